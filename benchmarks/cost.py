@@ -128,7 +128,7 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
     """Messages, message delays, syncs, bytes. In Raft the first server is the one that leads."""
     spec = instance(case.spec, servers)
     first = {sort.__name__: spec.elements(sort)[0] for sort in spec.model.sizes}
-    (state,) = spec.initial()
+    (state,) = spec.initial_states()
 
     def sent(shown: Any) -> set[Any]:
         return {m for name in spec.networks or ["sent"] for m in shown[name]}
@@ -141,9 +141,9 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
             and "s" in inspect.signature(spec.execution.actions[action]).parameters
         )
         for step in list(spec.execution.steps_of(action, state)):
-            after = spec.take(state, action, step.arguments)
+            after = spec.take_step(state, action, step.arguments)
             if after is not None and not (by_leader and step.arguments[0] != first["Server"]):
-                old, new, state = spec.shown(state), spec.shown(after), after
+                old, new, state = spec.field_values(state), spec.field_values(after), after
                 for m in sent(new) - sent(old):
                     copies = 1 if any(hasattr(m, x) for x in SENDERS) else servers
                     messages += copies
@@ -153,13 +153,15 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
 
     def reached() -> bool:
         with spec.execution.universe:
-            return bool(case.goal(spec.object(state), first))
+            return bool(case.goal(spec.as_object(state), first))
 
     # The network keeps no message twice, so it is emptied of what has been handled.
     for action in case.before.split():
         phase(action)
-    blank = spec.shown(next(iter(spec.initial())))
-    state = spec.snapshot({**spec.shown(state), **{name: blank[name] for name in spec.networks}})
+    blank = spec.field_values(next(iter(spec.initial_states())))
+    state = spec.make_state(
+        {**spec.field_values(state), **{name: blank[name] for name in spec.networks}}
+    )
     early, phases = reached(), [phase(action) for action in case.counted.split()]
     if early or not reached():
         raise AssertionError(f"{case.spec}: these actions are not {case.what}")

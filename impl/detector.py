@@ -12,7 +12,7 @@ safety must never depend on it (:mod:`ballotproof.spec.detector`).
 
 >>> peer = Detector(interval=1.0, now=0.0)
 >>> for second in range(1, 10):
-...     peer.heard(second)
+...     peer.record_heartbeat(second)
 >>> peer.suspects(11.0), peer.suspects(13.0)
 (False, True)
 """
@@ -52,7 +52,7 @@ class Detector:
         self._last = now
         self._gaps = deque([1.0], maxlen=WINDOW)
 
-    def heard(self, now: float) -> None:
+    def record_heartbeat(self, now: float) -> None:
         """Record that a message from the peer arrived. Bursts do not shorten the expected gap."""
         self._gaps.append(min(max((now - self._last) / self.interval, 1.0), LONGEST_GAP))
         self._last = now

@@ -14,11 +14,11 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from .api import Delete, Key, Message, Put
-from .errors import Why
-from .spans import covered, span_of
-from .transactions import Request, extent, leaves
+from .errors import EtcdError
+from .spans import is_covered, span_of
+from .transactions import Request, key_span, leaf_operations
 
-__all__ = ["ROOT", "Access", "Manage", "Password", "Permission", "Verb", "hashed"]
+__all__ = ["ROOT", "AccessControl", "Manage", "Password", "Permission", "Verb", "hash_password"]
 
 ROOT = "root"
 READ, WRITE, BOTH = 0, 1, 2
@@ -57,121 +57,121 @@ class User(Struct):
     roles: list[str] = []
 
 
-def hashed(password: str, salt: bytes) -> bytes:
+def hash_password(password: str, salt: bytes) -> bytes:
     """Hash a password with scrypt. **Cost** 16 MiB and about 50 ms, on purpose."""
     return hashlib.scrypt(password.encode(), salt=salt, n=1 << 14, r=8, p=1, dklen=32)
 
 
-class Access(Struct):
+class AccessControl(Struct):
     """The users and roles. ``revision`` counts changes. **Errors** Every method may raise
-    Failure."""
+    RequestError."""
 
     enabled: bool = False
     revision: int = 0
     users: dict[str, User] = {}
     roles: dict[str, list[Permission]] = {}
 
-    def user(self, name: str) -> User:
+    def get_user(self, name: str) -> User:
         if name not in self.users:
-            raise Why.NO_USER()
+            raise EtcdError.NO_USER()
         return self.users[name]
 
-    def role(self, name: str) -> list[Permission]:
+    def get_role(self, name: str) -> list[Permission]:
         if name not in self.roles:
-            raise Why.NO_ROLE()
+            raise EtcdError.NO_ROLE()
         return self.roles[name]
 
-    def manage(self, x: Manage) -> None:
+    def apply_command(self, x: Manage) -> None:
         if self.enabled and (x.verb, x.user, x.role) in (
             ("user/delete", ROOT, ""),
             ("user/revoke", ROOT, ROOT),
             ("role/delete", "", ROOT),
         ):
-            raise Why.BAD_MANAGEMENT()
+            raise EtcdError.BAD_MANAGEMENT()
         match x.verb:
             case "enable":
                 if ROOT not in self.users:
-                    raise Why.NO_ROOT()
+                    raise EtcdError.NO_ROOT()
                 if ROOT not in self.users[ROOT].roles:
-                    raise Why.NO_ROOT_ROLE()
+                    raise EtcdError.NO_ROOT_ROLE()
                 self.enabled = True
             case "disable":
                 self.enabled = False
             case "user/add":
                 if not x.user:
-                    raise Why.EMPTY_USER()
+                    raise EtcdError.EMPTY_USER()
                 if x.user in self.users:
-                    raise Why.USER_EXISTS()
+                    raise EtcdError.USER_EXISTS()
                 self.users[x.user] = User(x.password)
             case "user/delete":
-                self.user(x.user)
+                self.get_user(x.user)
                 del self.users[x.user]
             case "user/changepw":
-                self.user(x.user).password = x.password
+                self.get_user(x.user).password = x.password
             case "user/grant":
-                user = self.user(x.user)
+                user = self.get_user(x.user)
                 if x.role != ROOT:
-                    self.role(x.role)
+                    self.get_role(x.role)
                 user.roles = sorted({*user.roles, x.role})
             case "user/revoke":
-                if x.role not in self.user(x.user).roles:
-                    raise Why.ROLE_NOT_GRANTED()
-                self.user(x.user).roles.remove(x.role)
+                if x.role not in self.get_user(x.user).roles:
+                    raise EtcdError.ROLE_NOT_GRANTED()
+                self.get_user(x.user).roles.remove(x.role)
             case "role/add":
                 if not x.role:
-                    raise Why.EMPTY_ROLE()
+                    raise EtcdError.EMPTY_ROLE()
                 if x.role in self.roles:
-                    raise Why.ROLE_EXISTS()
+                    raise EtcdError.ROLE_EXISTS()
                 self.roles[x.role] = []
             case "role/delete":
-                self.role(x.role)
+                self.get_role(x.role)
                 del self.roles[x.role]
                 for user in self.users.values():
                     user.roles = [name for name in user.roles if name != x.role]
             case "role/grant" | "role/revoke":
-                old, new = self.role(x.role), x.permission
+                old, new = self.get_role(x.role), x.permission
                 rest = [p for p in old if (p.key, p.range_end) != (new.key, new.range_end)]
                 if x.verb == "role/grant":
                     rest.append(new)
                 elif rest == old:
-                    raise Why.NOT_GRANTED()
+                    raise EtcdError.NOT_GRANTED()
                 self.roles[x.role] = sorted(rest, key=lambda p: p.key)
         self.revision += 1
 
     # ------------------------------------------------------------------------------- tokens
-    def token(self, name: str, until_s: int) -> str:
+    def issue_token(self, name: str, until_s: int) -> str:
         said = f"{name.encode().hex()}.{until_s}"
         secret = self.users[name].password.secret
         return f"{said}.{hmac.digest(secret, said.encode(), 'sha256').hex()}"
 
-    def bearer(self, token: str, now_s: float) -> str:
+    def verify_token(self, token: str, now_s: float) -> str:
         """Verify a token and return its user's name."""
         try:
             who, until, _ = token.split(".")
             name, until_s = bytes.fromhex(who).decode(), int(until)
         except ValueError:
-            raise Why.BAD_TOKEN() from None
+            raise EtcdError.BAD_TOKEN() from None
         if name in self.users and now_s < until_s:
-            if hmac.compare_digest(self.token(name, until_s).encode(), token.encode()):
+            if hmac.compare_digest(self.issue_token(name, until_s).encode(), token.encode()):
                 return name
-        raise Why.BAD_TOKEN()
+        raise EtcdError.BAD_TOKEN()
 
     # -------------------------------------------------------------------------- permissions
     def is_root(self, name: str) -> bool:
         return not self.enabled or (name in self.users and ROOT in self.users[name].roles)
 
-    def permit(self, name: str, request: Request) -> None:
+    def check_permission(self, name: str, request: Request) -> None:
         """Check that a user may make a request. Both branches of a transaction are checked, and
         asking for previous values needs read permission."""
         if self.is_root(name):
             return
         roles = self.users[name].roles if name in self.users else []
         granted = [p for role in roles for p in self.roles[role]]
-        for x in leaves(request):
+        for x in leaf_operations(request):
             needs = [READ]
             if isinstance(x, Put | Delete):
                 needs = [READ, WRITE] if x.prev_kv else [WRITE]
             for need in needs:
                 fit = (span_of(p.key, p.range_end) for p in granted if p.perm_type in (need, BOTH))
-                if not covered(extent(x), fit):
-                    raise Why.DENIED()
+                if not is_covered(key_span(x), fit):
+                    raise EtcdError.DENIED()

@@ -16,12 +16,27 @@ from typing import Annotated, Any, TypeVar, cast
 import msgspec
 from msgspec import Meta, Struct
 
-from .errors import Code, Failure
+from .errors import GrpcCode, RequestError
 from .spans import KEY_BYTES
 
 __all__ = [
-    "ENUMS", "Answer", "Compaction", "Compare", "Delete", "Int", "Key", "KeyValue", "Message",
-    "Operation", "Put", "Range", "Txn", "parsed", "plain_put", "rendered", "shown",
+    "ENUMS",
+    "Answer",
+    "Compaction",
+    "Compare",
+    "Delete",
+    "Int",
+    "Key",
+    "KeyValue",
+    "Message",
+    "Operation",
+    "Put",
+    "Range",
+    "Txn",
+    "encode_response",
+    "parse_plain_put",
+    "parse_request",
+    "to_json_value",
 ]  # fmt: skip
 
 Int = Annotated[int, Meta(ge=-(1 << 63), le=(1 << 63) - 1)]
@@ -127,7 +142,7 @@ T = TypeVar("T", bound=Message)
 _plain = msgspec.json.Decoder(PlainPut).decode
 
 
-def plain_put(body: bytes) -> Put | None:
+def parse_plain_put(body: bytes) -> Put | None:
     """Decode a put that has a key and a value and nothing else; otherwise return None."""
     try:
         plain = _plain(body)
@@ -136,49 +151,51 @@ def plain_put(body: bytes) -> Put | None:
     return Put(plain.key, plain.value)
 
 
-def parsed(body: bytes, kind: type[T]) -> T:
-    """Decode a request body. **Errors** Failure.
+def parse_request(body: bytes, kind: type[T]) -> T:
+    """Decode a request body. **Errors** RequestError.
 
-    >>> parsed(b'{"key": "YQ==", "sortOrder": "DESCEND", "limit": "2"}', Range).sort_order
+    >>> parse_request(
+    ...     b'{"key": "YQ==", "sortOrder": "DESCEND", "limit": "2"}', Range
+    ... ).sort_order
     2
     """
-    if kind is Put and (put := plain_put(body)) is not None:
+    if kind is Put and (put := parse_plain_put(body)) is not None:
         return cast("T", put)
     try:
         said = msgspec.json.decode(body.removeprefix(b"\xef\xbb\xbf").strip() or b"{}")
-        return msgspec.convert(_normal("", said), kind, strict=False)
+        return msgspec.convert(_normalise_json("", said), kind, strict=False)
     except (msgspec.DecodeError, UnicodeError) as error:
-        raise Failure(Code.INVALID, f"the request cannot be read: {error}") from None
+        raise RequestError(GrpcCode.INVALID, f"the request cannot be read: {error}") from None
     except RecursionError:
-        raise Failure(Code.INVALID, "the request is nested too deeply") from None
+        raise RequestError(GrpcCode.INVALID, "the request is nested too deeply") from None
 
 
 _HUMP = re.compile(r"(?<=[a-z])(?=[A-Z])")
 
 
-def _normal(name: str, said: object) -> object:
+def _normalise_json(name: str, said: object) -> object:
     if isinstance(said, dict):
         named = ((k if k.islower() else _HUMP.sub("_", k).lower(), v) for k, v in said.items())
-        return {k: _normal(k, v) for k, v in named if v is not None}
+        return {k: _normalise_json(k, v) for k, v in named if v is not None}
     if isinstance(said, list):
-        return [_normal(name, x) for x in said]
+        return [_normalise_json(name, x) for x in said]
     if name in ENUMS and isinstance(said, str):
         if said not in ENUMS[name]:
-            raise Failure(Code.INVALID, f"{name} is one of {', '.join(ENUMS[name])}")
+            raise RequestError(GrpcCode.INVALID, f"{name} is one of {', '.join(ENUMS[name])}")
         return ENUMS[name].index(said)
     return said
 
 
-def rendered(answer: Answer) -> bytes:
+def encode_response(answer: Answer) -> bytes:
     """Encode a response as JSON.
 
-    >>> rendered({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
+    >>> encode_response({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
     b'{"count":"1","kvs":[{"key":"YQ==","mod_revision":"2"}]}'
     """
-    return msgspec.json.encode(shown(answer))
+    return msgspec.json.encode(to_json_value(answer))
 
 
-class ShownKey(Struct, omit_defaults=True, gc=False):
+class JsonKeyValue(Struct, omit_defaults=True, gc=False):
     key: bytes
     create_revision: str | None = None
     mod_revision: str | None = None
@@ -187,18 +204,24 @@ class ShownKey(Struct, omit_defaults=True, gc=False):
     lease: str | None = None
 
 
-def _text(number: int) -> str | None:
+def _number_to_json(number: int) -> str | None:
     return str(number) if number else None
 
 
-def shown(x: Any) -> object:
+def to_json_value(x: Any) -> object:
     """Convert part of a response to its JSON form, ready to be encoded."""
     kind = type(x)
     if kind is dict:
-        return {k: str(v) if type(v) is int else shown(v) for k, v in x.items() if v or v == {}}
+        return {
+            k: str(v) if type(v) is int else to_json_value(v) for k, v in x.items() if v or v == {}
+        }
     if kind is list:
-        return [shown(v) for v in x]
+        return [to_json_value(v) for v in x]
     if kind is KeyValue:
-        numbers = _text(x.create_revision), _text(x.mod_revision), _text(x.version)
-        return ShownKey(x.key, *numbers, x.value or None, _text(x.lease))
+        numbers = (
+            _number_to_json(x.create_revision),
+            _number_to_json(x.mod_revision),
+            _number_to_json(x.version),
+        )
+        return JsonKeyValue(x.key, *numbers, x.value or None, _number_to_json(x.lease))
     return str(x) if kind is int else x

@@ -12,9 +12,9 @@ from ..raft.configuration import Configuration
 from ..raft.records import Record, Snapshot
 from ..raft.sessions import Sessions
 from .directory import Found
-from .machine import Machine
+from .state_machine import StateMachine
 
-__all__ = ["Backup", "backup_of", "read_backup", "restored"]
+__all__ = ["Backup", "encode_backup", "read_backup", "restore_records"]
 
 MARK = b"ballotproof backup 1\n"
 
@@ -26,7 +26,7 @@ class Backup(Struct, frozen=True):
     groups: dict[int, tuple[int, bytes]]
 
 
-def backup_of(cluster: str, machines: Iterable[Machine]) -> bytes:
+def encode_backup(cluster: str, machines: Iterable[StateMachine]) -> bytes:
     data = msgpack.encode(Backup(cluster, {m.group: (m.index, m.snapshot()) for m in machines}))
     return MARK + data + hashlib.sha256(data).digest()
 
@@ -41,18 +41,18 @@ def read_backup(content: bytes) -> Backup:
     return msgpack.decode(data, type=Backup)
 
 
-def restored(backup: Backup, founders: dict[NodeId, str]) -> list[tuple[int, Record]]:
+def restore_records(backup: Backup, founders: dict[NodeId, str]) -> list[tuple[int, Record]]:
     """Return the first records for each founder's disk: the backup without members and sessions."""
     voters, records = tuple(sorted(founders)), list[tuple[int, Record]]()
     for group, (last, data) in backup.groups.items():
         index = last + 1
-        machine = Machine(group, index, data)
+        machine = StateMachine(group, index, data)
         machine.state.table = Sessions()
         if group == 0:
             machine.state.backup = hashlib.sha256(msgpack.encode(backup)).hexdigest()[:16]
             directory = machine.state.directory
             directory.named, directory.groups = 0, dict.fromkeys(directory.groups, voters)
-            directory.change(Found(founders))
+            directory.apply_change(Found(founders))
         snapshot = Snapshot(index, 1, Configuration(voters), machine.snapshot())
         records.append((group, Record(1, None, snapshot=snapshot, base=index)))
     return records

@@ -9,7 +9,7 @@ from random import Random
 from .messages import Pulse
 from .spans import Span
 
-__all__ = ["Meter", "cut", "relief"]
+__all__ = ["LoadMeter", "choose_rebalancing_move", "choose_split_key"]
 
 LEAST_LOAD = 100
 """A load of fewer requests than this is not significant."""
@@ -17,7 +17,7 @@ SAMPLE, MOST_SAMPLES, LEAST_SAMPLES = 16, 8192, 20
 """The number of samples in one pulse, the most that are kept, and the fewest for a split."""
 
 
-class Meter:
+class LoadMeter:
     """Counts requests by the first key of their range, and samples the keys that they access.
 
     ``traffic`` and ``samples`` cover all servers. Each sample is weighted with the number of
@@ -31,7 +31,7 @@ class Meter:
         self._sample: list[Span] = []
         self._seen, self._chance = 0, Random(0)
 
-    def sample(self, span: Span) -> None:
+    def sample_request(self, span: Span) -> None:
         """Reservoir sampling: each request since the last pulse is as likely to be kept."""
         self._seen += 1
         if self._seen <= SAMPLE:
@@ -39,15 +39,15 @@ class Meter:
         elif (place := int(self._chance.random() * self._seen)) < SAMPLE:
             self._sample[place] = span
 
-    def pulse(self, *, stopping: bool) -> Pulse:
+    def make_pulse(self, *, stopping: bool) -> Pulse:
         """Report the requests that this server has received since the last pulse."""
         pulse = Pulse(dict(self.asked), stopping, self._sample)
         self._sample, self._seen = [], 0
         self.asked.clear()
-        self.heard(pulse)
+        self.record_pulse(pulse)
         return pulse
 
-    def heard(self, pulse: Pulse) -> None:
+    def record_pulse(self, pulse: Pulse) -> None:
         self.traffic.update(pulse.traffic)
         requests = sum(pulse.traffic.values())
         self.samples.extend((span, requests / len(pulse.sample)) for span in pulse.sample)
@@ -57,16 +57,16 @@ class Meter:
         self.samples.clear()
 
 
-def cut(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
+def choose_split_key(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
     r"""Choose the key that best halves a range's load. Each side must get a fifth of the load, so a
     single hot key is left alone, and no request may have keys on both sides.
 
     >>> single = [((key, key + b"\0"), 1.0) for key in (b"a", b"b", b"c", b"d") * 5]
-    >>> cut((b"", b"z"), single)
+    >>> choose_split_key((b"", b"z"), single)
     b'c'
-    >>> cut((b"", b"z"), [*single, ((b"a", b"c\0"), 1.0)])
+    >>> choose_split_key((b"", b"z"), [*single, ((b"a", b"c\0"), 1.0)])
     b'd'
-    >>> cut((b"", b"z"), [*single, ((b"a", b"a\0"), 100.0)])
+    >>> choose_split_key((b"", b"z"), [*single, ((b"a", b"a\0"), 100.0)])
     """
     inside = sorted(x for x in samples if x[0][0] < within[1] and within[0] < x[0][1])
     total, below, reach = sum(weight for _, weight in inside), 0.0, within[0] + b"\0"
@@ -78,7 +78,7 @@ def cut(within: Span, samples: Iterable[tuple[Span, float]]) -> bytes | None:
     return min(found)[1] if found and len(inside) >= LEAST_SAMPLES else None
 
 
-def relief(
+def choose_rebalancing_move(
     loads: Mapping[int, int], places: Mapping[int, int], among: Sequence[int]
 ) -> tuple[int, int] | None:
     """Choose an item to move to the least loaded place, given each item's load and place.
@@ -87,10 +87,12 @@ def relief(
     with the others there, and must be clearly smaller than the difference, so that it does not
     oscillate.
 
-    >>> relief({0: 500, 1: 400, 2: 100}, {0: 7, 1: 7, 2: 8}, [7, 8])
+    >>> choose_rebalancing_move({0: 500, 1: 400, 2: 100}, {0: 7, 1: 7, 2: 8}, [7, 8])
     (1, 8)
-    >>> relief({0: 500, 1: 400, 2: 100}, {0: 7, 1: 8, 2: 8}, [7, 8])
-    >>> relief(dict.fromkeys(range(50), 10), dict.fromkeys(range(50), 7), [7, 8])
+    >>> choose_rebalancing_move({0: 500, 1: 400, 2: 100}, {0: 7, 1: 8, 2: 8}, [7, 8])
+    >>> choose_rebalancing_move(
+    ...     dict.fromkeys(range(50), 10), dict.fromkeys(range(50), 7), [7, 8]
+    ... )
     (0, 8)
     """
     things = {p: [x for x in places if places[x] == p] for p in among}

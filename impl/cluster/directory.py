@@ -1,7 +1,8 @@
 """The directory of members and of the ranges that each group owns, in the first group's state.
 
 The directory holds the desired state. The leader of each group reconciles its own configuration
-with it, one change at a time, and the leader of the first group carries out moves (:mod:`.chores`).
+with it, one change at a time, and the leader of the first group carries out moves
+(:mod:`.maintenance`).
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from msgspec import Struct
 
 from ..core import NodeId
 from .api import Answer, Int, Key, Message
-from .errors import Again, Code, Failure, Why
+from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .spans import END, Span
 
 __all__ = [
@@ -144,16 +145,16 @@ class Directory(Struct):
     automatic: tuple[bytes, ...] = ()
     arrivals: dict[int, int] = {}
 
-    def place(self, key: bytes) -> int:
+    def range_index(self, key: bytes) -> int:
         return bisect_right(self.starts, key) - 1
 
-    def span(self, n: int) -> Span:
+    def range_span(self, n: int) -> Span:
         return self.starts[n], self.starts[n + 1] if n + 1 < len(self.starts) else END
 
     def route(self, span: Span) -> list[tuple[Span, int]]:
         """Split a span by ranges, and return each part with its group. There is at least one."""
         (start, end), found = span, list[tuple[Span, int]]()
-        n = self.place(start)
+        n = self.range_index(start)
         while n + 1 < len(self.starts) and self.starts[n + 1] < end:
             found.append(((start, self.starts[n + 1]), self.owners[n]))
             n += 1
@@ -164,46 +165,49 @@ class Directory(Struct):
         """List the members that have started and are meant to vote."""
         return sorted(n for n, m in self.members.items() if m.url and not (m.learner or m.leaving))
 
-    def removed(self, node: NodeId) -> bool:
+    def is_removed(self, node: NodeId) -> bool:
         return node < self.named and node not in self.members
 
-    def member(self, node: NodeId) -> Member:
+    def get_member(self, node: NodeId) -> Member:
         if node not in self.members:
-            raise Why.NO_MEMBER()
+            raise EtcdError.NO_MEMBER()
         return self.members[node]
 
-    def change(self, x: Change) -> Answer:
-        """Apply a directory command. **Errors** Failure; Again while a move is in progress."""
+    def apply_change(self, x: Change) -> Answer:
+        """Apply a directory command. **Errors** RequestError; RetryRequest while a move is in
+        progress."""
         if self.move is not None and isinstance(x, Split | Merge | Cut | Join | Begin):
-            raise Again
+            raise RetryRequest
         match x:
             case Found(peers):
                 if not self.named:
                     self.members = {n: Member(peer) for n, peer in peers.items()}
                     self.named = max(peers) + 1
             case Announce(node, url, disk):
-                member = self.member(node)
+                member = self.get_member(node)
                 member.url, member.disk = url, member.disk or disk
             case AddMember(peer, learner):
-                self._unused(peer, self.named)
+                self._check_address_unused(peer, self.named)
                 if self.named >= MOST_NAMES:
-                    raise Failure(Code.EXHAUSTED, f"all {MOST_NAMES} names of servers are used")
+                    raise RequestError(
+                        GrpcCode.EXHAUSTED, f"all {MOST_NAMES} names of servers are used"
+                    )
                 self.members[self.named] = Member(peer, learner=learner)
                 self.named += 1
                 return {"node": self.named - 1}
             case Readdress(node, peer):
-                self._unused(peer, node)
-                self.member(node).peer = peer
+                self._check_address_unused(peer, node)
+                self.get_member(node).peer = peer
             case Promote(node):
-                if not self.member(node).learner:
-                    raise Why.NO_LEARNER()
-                if not self.member(node).url:
-                    raise Why.LEARNER_LAGS()
-                self.member(node).learner = False
+                if not self.get_member(node).learner:
+                    raise EtcdError.NO_LEARNER()
+                if not self.get_member(node).url:
+                    raise EtcdError.LEARNER_LAGS()
+                self.get_member(node).learner = False
             case RemoveMember(node):
                 if self.voters() == [node]:
-                    raise Why.FEW_MEMBERS()
-                self.member(node).leaving = True
+                    raise EtcdError.FEW_MEMBERS()
+                self.get_member(node).leaving = True
             case Forget(node):
                 self.members.pop(node, None)
             case Split(key):
@@ -217,54 +221,56 @@ class Directory(Struct):
                 self.automatic += (key,)
             case Join(key):
                 if key in self.automatic:
-                    self._begin(self.place(key), self.owners[self.place(key) - 1])
+                    self._begin_move(self.range_index(key), self.owners[self.range_index(key) - 1])
                     if self.move is None:
                         self._merge(key)
             case Begin(key, group):
-                self._begin(self.place(key), group)
+                self._begin_move(self.range_index(key), group)
             case Finish(epoch):
                 if self.move is not None and self.move.epoch == epoch:
-                    n = self.place(self.move.span[0])
+                    n = self.range_index(self.move.span[0])
                     self.owners = (*self.owners[:n], self.move.target, *self.owners[n + 1 :])
                     self.arrivals[self.move.target] = epoch
                     self.move = None
         return {}
 
-    def boundary(self, key: bytes) -> int:
+    def range_starting_at(self, key: bytes) -> int:
         """Return the index of the range that begins at this key, which must not be the first."""
         if key not in self.starts[1:]:
-            raise Failure(Code.PRECONDITION, "no two ranges meet at this key")
-        return self.place(key)
+            raise RequestError(GrpcCode.PRECONDITION, "no two ranges meet at this key")
+        return self.range_index(key)
 
-    def _unused(self, peer: str, node: NodeId) -> None:
+    def _check_address_unused(self, peer: str, node: NodeId) -> None:
         if any(m.peer == peer for n, m in self.members.items() if n != node):
-            raise Why.PEER_EXISTS()
+            raise EtcdError.PEER_EXISTS()
 
     def _split(self, key: bytes) -> None:
         if key in self.starts:
-            raise Failure(Code.PRECONDITION, "a range begins at this key already")
+            raise RequestError(GrpcCode.PRECONDITION, "a range begins at this key already")
         if len(self.starts) >= MOST_RANGES:
-            raise Failure(Code.EXHAUSTED, f"there are {MOST_RANGES} ranges; merge some first")
-        n = self.place(key) + 1
+            raise RequestError(
+                GrpcCode.EXHAUSTED, f"there are {MOST_RANGES} ranges; merge some first"
+            )
+        n = self.range_index(key) + 1
         self.starts = (*self.starts[:n], key, *self.starts[n:])
         self.owners = self.owners[:n] + self.owners[n - 1 :]
 
     def _merge(self, key: bytes) -> None:
-        n = self.boundary(key)
+        n = self.range_starting_at(key)
         if self.owners[n - 1] != self.owners[n]:
-            raise Again
+            raise RetryRequest
         self.starts = self.starts[:n] + self.starts[n + 1 :]
         self.owners = self.owners[:n] + self.owners[n + 1 :]
         self.automatic = tuple(k for k in self.automatic if k != key)
 
-    def _begin(self, n: int, group: int) -> None:
+    def _begin_move(self, n: int, group: int) -> None:
         last = min(len(self.groups) + 1, MOST_GROUPS - 1)
         if not 0 <= group <= last:
-            raise Failure(Code.INVALID, f"the group is a number from 0 to {last}")
+            raise RequestError(GrpcCode.INVALID, f"the group is a number from 0 to {last}")
         if group > len(self.groups):
             if not self.voters():
-                raise Again
+                raise RetryRequest
             self.groups[group] = tuple(self.voters())
         if group != self.owners[n]:
             self.epoch += 1
-            self.move = Move(self.epoch, self.span(n), self.owners[n], group)
+            self.move = Move(self.epoch, self.range_span(n), self.owners[n], group)

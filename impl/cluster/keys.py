@@ -11,10 +11,10 @@ from operator import attrgetter
 from msgspec import Struct
 
 from .api import KeyValue
-from .errors import Why
+from .errors import EtcdError
 from .spans import Span
 
-__all__ = ["VERSION_BYTES", "Keys", "SavedKeys", "size_of"]
+__all__ = ["VERSION_BYTES", "KeyStore", "SavedKeys", "size_of"]
 
 VERSION_BYTES = 256
 
@@ -40,7 +40,7 @@ class SavedKeys(Struct, frozen=True):
     changes: list[bytes] = []
 
 
-class Keys:
+class KeyStore:
     """The versions of all keys of one group.
 
     **Cost** O(1) for one key; O(log n) plus its length for a span. New keys are sorted in when a
@@ -59,9 +59,9 @@ class Keys:
         self.changes = [next(left[key]) for key in reversed(saved.changes)][::-1]
         self.leased: dict[int, set[bytes]] = {}
         for x in saved.versions:
-            self._attach(x[-1])
+            self._attach_lease(x[-1])
 
-    def saved(self) -> SavedKeys:
+    def to_snapshot(self) -> SavedKeys:
         changes = [kv.key for kv in self.changes]
         return SavedKeys(self.revision, self.compacted, list(self.versions.values()), changes)
 
@@ -74,13 +74,13 @@ class Keys:
         n = bisect_right(versions, revision, key=_revision) if revision > 0 else len(versions)
         return versions[n - 1] if n and versions[n - 1].version else None
 
-    def within(self, span: Span, revision: int = 0) -> list[KeyValue]:
+    def get_range(self, span: Span, revision: int = 0) -> list[KeyValue]:
         if revision <= 0:
             versions = self.versions
-            return [x for key in self._names(span) if (x := versions[key][-1]).version]
-        return [kv for key in self._names(span) if (kv := self.get(key, revision)) is not None]
+            return [x for key in self._keys_in(span) if (x := versions[key][-1]).version]
+        return [kv for key in self._keys_in(span) if (kv := self.get(key, revision)) is not None]
 
-    def since(self, revision: int, most: int) -> list[KeyValue]:
+    def changes_since(self, revision: int, most: int) -> list[KeyValue]:
         """Return ``most`` changes from this revision on, plus the rest of the last one's
         revision."""
         changes = self.changes
@@ -90,7 +90,7 @@ class Keys:
         last = changes[first + most - 1].mod_revision
         return changes[first : bisect_right(changes, last, key=_revision)]
 
-    def _names(self, span: Span) -> list[bytes]:
+    def _keys_in(self, span: Span) -> list[bytes]:
         start, end = span
         if end == start + b"\0":
             return [start] if start in self.versions else []
@@ -107,9 +107,9 @@ class Keys:
         return found
 
     # ----------------------------------------------------------------------------- changing
-    def change(self, kv: KeyValue) -> None:
+    def record_change(self, kv: KeyValue) -> None:
         """Add a version at the latest or the next revision, and record it for watches."""
-        self.add(kv)
+        self.add_version(kv)
         self.changes.append(kv)
         self.revision = kv.mod_revision
 
@@ -120,32 +120,32 @@ class Keys:
         if versions is not None and (old := versions[-1]).version:
             kv = KeyValue(old.key, old.create_revision, revision, old.version + 1, value)
             if old.lease:
-                self._detach(old)
+                self._detach_lease(old)
             versions.append(kv)
             self.size += len(key) + len(value) + VERSION_BYTES
         else:
-            self.add(kv := KeyValue(key, revision, revision, 1, value))
+            self.add_version(kv := KeyValue(key, revision, revision, 1, value))
         self.changes.append(kv)
         return revision
 
-    def add(self, kv: KeyValue) -> None:
+    def add_version(self, kv: KeyValue) -> None:
         """Add a version without recording it for watches."""
         versions = self.versions.get(kv.key)
         if versions is None:
             self.versions[kv.key] = [kv]
             self._new.append(kv.key)
         else:
-            self._detach(versions[-1])
+            self._detach_lease(versions[-1])
             versions.append(kv)
-        self._attach(kv)
+        self._attach_lease(kv)
         self.size += size_of(kv)
 
     def compact(self, revision: int) -> None:
-        """Discard the versions that only earlier revisions need. **Errors** Failure."""
+        """Discard the versions that only earlier revisions need. **Errors** RequestError."""
         if revision <= self.compacted:
-            raise Why.COMPACTED()
+            raise EtcdError.COMPACTED()
         if revision > self.revision:
-            raise Why.FUTURE()
+            raise EtcdError.FUTURE()
         self.compacted, count = revision, len(self.versions)
         for key in {x.key for x in self.changes if x.mod_revision <= revision}:
             versions = self.versions[key]
@@ -159,26 +159,26 @@ class Keys:
                 del self.versions[key]
         del self.changes[: bisect_left(self.changes, revision, key=_revision)]
         if len(self.versions) < count:
-            self._tidy()
+            self._prune_index()
 
-    def drop(self, span: Span) -> None:
+    def drop_range(self, span: Span) -> None:
         """Delete these keys with their history."""
-        for key in self._names(span):
+        for key in self._keys_in(span):
             versions = self.versions.pop(key)
-            self._detach(versions[-1])
+            self._detach_lease(versions[-1])
             self.size -= sum(map(size_of, versions))
         self.changes = [kv for kv in self.changes if kv.key in self.versions]
-        self._tidy()
+        self._prune_index()
 
-    def _tidy(self) -> None:
+    def _prune_index(self) -> None:
         self._sorted = [key for key in self._sorted if key in self.versions]
         self._new = [key for key in self._new if key in self.versions]
 
-    def _attach(self, kv: KeyValue) -> None:
+    def _attach_lease(self, kv: KeyValue) -> None:
         if kv.lease:
             self.leased.setdefault(kv.lease, set()).add(kv.key)
 
-    def _detach(self, kv: KeyValue) -> None:
+    def _detach_lease(self, kv: KeyValue) -> None:
         if kv.lease:
             self.leased[kv.lease].remove(kv.key)
             if not self.leased[kv.lease]:

@@ -26,26 +26,26 @@ from ..detector import Detector
 from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
 from ..raft.server import Server, Timer
-from .balance import Meter
+from .balance import LoadMeter
 from .directory import Directory
-from .errors import Why
-from .machine import State
+from .durable_state import DurableState
+from .errors import EtcdError
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
-from .stored import Stored
-from .tasks import Task, Waiter, parked
+from .state_machine import GroupState
+from .tasks import Task, Waiter, suspend
 from .trace import Tracer
 from .watches import Watch, notify
 
-__all__ = ["Node", "Output"]
+__all__ = ["Node", "TurnOutput"]
 
 LARGE_BYTES = 64 << 20
 
-_busy, _overgrown = attrgetter("busy"), attrgetter("overgrown")
+_busy, _is_snapshot_due = attrgetter("busy"), attrgetter("is_snapshot_due")
 
 
-class Output(Struct, frozen=True):
+class TurnOutput(Struct, frozen=True):
     early: dict[NodeId, list[Letter]]
     records: list[tuple[int, Record]]
     late: dict[NodeId, list[Letter]]
@@ -58,7 +58,7 @@ class Node:
     def __init__(
         self,
         me: NodeId,
-        disk: Stored,
+        disk: DurableState,
         tuning: Tuning,
         limits: Limits,
         chance: Random,
@@ -75,7 +75,7 @@ class Node:
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
-        self.meter = Meter()
+        self.meter = LoadMeter()
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
@@ -84,11 +84,11 @@ class Node:
         self._pulse_at = now
         self._compact_at: int | None = None
         self.replicas: dict[int, Replica] = {}
-        self.first = self._open(0, tuple(sorted(disk.founders)))
-        self.first.apply()
+        self.first = self._open_replica(0, tuple(sorted(disk.founders)))
+        self.first.apply_committed()
 
     @property
-    def state(self) -> State:
+    def state(self) -> GroupState:
         """The first group's state, as far as this server has applied its log."""
         return self.first.machine.state
 
@@ -101,7 +101,7 @@ class Node:
         """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
 
-    def alive(self, node: NodeId) -> bool:
+    def seems_alive(self, node: NodeId) -> bool:
         """Guess whether a server is alive. This is only a hint; safety never depends on it."""
         detector = self.detectors.get(node)
         return node == self.me or (detector is not None and not detector.suspects(self.now))
@@ -121,7 +121,7 @@ class Node:
             times.append(at)
         return min(times)
 
-    def turn(self, now: int) -> Output:
+    def run_turn(self, now: int) -> TurnOutput:
         """Process all pending inputs. **Errors** ProtocolError, after which the server must
         stop."""
         self.now = now
@@ -129,7 +129,7 @@ class Node:
         for sender, letters in inbox:
             for group, note in letters:
                 if isinstance(note, Pulse):
-                    self._heard(sender, note)
+                    self._on_pulse(sender, note)
                 elif group in self.replicas:
                     self.replicas[group].receive(sender, note)
         if self._sleeping:
@@ -138,66 +138,66 @@ class Node:
             for task in awake:
                 task.resume()
         if now >= self._pulse_at:
-            self._pulse()
+            self._run_heartbeat()
         for replica in list(self.replicas.values()):
-            replica.expire()
-            replica.ask()
-            replica.apply()
-        self._compact()
-        output = Output(self._early, self.records, self._late)
+            replica.fire_timers()
+            replica.send_to_leader()
+            replica.apply_committed()
+        self._snapshot_if_due()
+        output = TurnOutput(self._early, self.records, self._late)
         self._early, self.records, self._late = {}, [], {}
         self._storing = [(r, r.core) for r in self.replicas.values()]
         return output
 
-    def stored(self) -> None:
+    def on_records_synced(self) -> None:
         for replica, core in self._storing:
             replica.stable = core
-            replica.apply()
+            replica.apply_committed()
 
-    def _compact(self) -> None:
+    def _snapshot_if_due(self) -> None:
         """Take the snapshots that are due.
 
         A server pauses while it writes one, and all servers are due at the same entry. So for a
         large snapshot they take turns, and each first transfers its leaderships.
         """
         replicas, timeout = self.replicas.values(), self.tuning.election_ms
-        due = list(filter(_overgrown, replicas))
+        due = list(filter(_is_snapshot_due, replicas))
         if due and sum(r.machine.keys.size for r in due) > LARGE_BYTES:
             if self._compact_at is None:
                 self._compact_at = self.now + 5 * timeout * sum(n < self.me for n in self.peers)
             if self.now < self._compact_at:
                 return
             if self.now < self._compact_at + 2 * timeout:
-                if [r for r in replicas if self.abdicate(r) or r.core.leader is None]:
+                if [r for r in replicas if self.transfer_leadership(r) or r.core.leader is None]:
                     return
         self._compact_at = None
         for replica in due:
             replica.compact()
 
-    def _heard(self, sender: NodeId, pulse: Pulse) -> None:
+    def _on_pulse(self, sender: NodeId, pulse: Pulse) -> None:
         if sender not in self.detectors:
             self.detectors[sender] = Detector(self.tuning.heartbeat_ms, self.now)
-        self.detectors[sender].heard(self.now)
-        self.meter.heard(pulse)
+        self.detectors[sender].record_heartbeat(self.now)
+        self.meter.record_pulse(pulse)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
-    def _pulse(self) -> None:
+    def _run_heartbeat(self) -> None:
         self._pulse_at = self.now + self.tuning.heartbeat_ms
-        pulse = self.meter.pulse(stopping=self.me in self.stopping)
+        pulse = self.meter.make_pulse(stopping=self.me in self.stopping)
         for peer in self.peers:
             if peer != self.me:
-                self.post(peer, 0, pulse, early=True)
+                self.queue_message(peer, 0, pulse, early=True)
         for task in [t for t in self.tasks if t.deadline <= self.now]:
-            task.end(Why.TIMEOUT())
+            task.end(EtcdError.TIMEOUT())
         for replica in self.replicas.values():
-            replica.sweep()
+            replica.drop_abandoned_requests()
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
             watch.catch_up(self.replicas, self.now)
         self.chores()
 
     # -------------------------------------------------------------------------------- tasks
-    def start(
+    def start_task(
         self, steps: Coroutine[Any, Any, Any], done: Callable[[Any], object], within_ms: int
     ) -> None:
         Task(steps, done, self.now + within_ms, self.tasks).resume()
@@ -205,44 +205,44 @@ class Node:
     def pause(self) -> Awaitable[None]:
         """Sleep briefly, before polling again for something that takes a commit or two."""
         until = self.now + self.tuning.heartbeat_ms // 10 + 1
-        return parked(lambda task: self._sleeping.append((until, task)))
+        return suspend(lambda task: self._sleeping.append((until, task)))
 
     def close(self) -> None:
         """End all waiting tasks with the error that the server has stopped."""
         for task in list(self.tasks):
-            task.end(Why.STOPPED())
+            task.end(EtcdError.STOPPED())
 
     # --------------------------------------------------------------------------- leadership
-    def successors(self, replica: Replica) -> list[NodeId]:
+    def transfer_candidates(self, replica: Replica) -> list[NodeId]:
         """List the servers that could take over a group that this one leads, most up to date
         first."""
         core, members = replica.core, self.directory.members
         fit = [
             n
             for n in core.configuration.voters
-            if n != self.me and n not in self.stopping and self.alive(n)
+            if n != self.me and n not in self.stopping and self.seems_alive(n)
             if n in members and not members[n].leaving
         ]
         return sorted(fit, key=lambda n: -core.progress_of(n).match)
 
-    def abdicate(self, replica: Replica) -> bool:
+    def transfer_leadership(self, replica: Replica) -> bool:
         """Start transferring a group's leadership. Return whether there is anything to wait for."""
-        heirs = self.successors(replica) if replica.leads else []
+        heirs = self.transfer_candidates(replica) if replica.is_leader else []
         if heirs and replica.core.transfer is None:
-            replica.give(Transfer(heirs[0]))
+            replica.step_core(Transfer(heirs[0]))
         return bool(heirs)
 
     # ------------------------------------------------------------------------- for replicas
-    def _open(self, group: int, voters: tuple[NodeId, ...]) -> Replica:
+    def _open_replica(self, group: int, voters: tuple[NodeId, ...]) -> Replica:
         disk = self._disks.pop(group, Durable())
         self.replicas[group] = Replica(self, group, voters, disk, self.chance.getrandbits(62))
         return self.replicas[group]
 
-    def post(self, to: NodeId, group: int, note: Note, *, early: bool) -> None:
+    def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None:
         box = self._early if early else self._late
         box.setdefault(to, []).append((group, note))
 
-    def drawn(self, replica: Replica, timer: SetTimer[Timer]) -> int:
+    def choose_timeout(self, replica: Replica, timer: SetTimer[Timer]) -> int:
         """Choose a timer's duration.
 
         Raft randomises election timeouts. If the leader seems dead, the live servers instead
@@ -252,18 +252,18 @@ class Node:
         if timer.least == timer.most:
             return timer.least
         core = replica.core
-        if timer.least == 0 and (core.leader is None or not self.alive(core.leader)):
-            alive = [n for n in core.configuration.voters if self.alive(n)]
+        if timer.least == 0 and (core.leader is None or not self.seems_alive(core.leader)):
+            alive = [n for n in core.configuration.voters if self.seems_alive(n)]
             if self.me in alive:
                 rank = (alive.index(self.me) - replica.group) % len(alive)
                 return min(timer.most * (3 + 8 * rank) // 100, timer.most)
         return self.chance.randint(timer.least, timer.most)
 
-    def applied(self, replica: Replica, before: int) -> None:
+    def on_applied(self, replica: Replica, before: int) -> None:
         """React to a change of a replica's state machine, which was at revision ``before``."""
         groups = replica.machine.state.directory.groups
         if len(groups) >= len(self.replicas):
             for group in sorted(groups.keys() - self.replicas.keys()):
-                self._open(group, groups[group]).apply()
+                self._open_replica(group, groups[group]).apply_committed()
         if self.watches:
             notify(self.watches, replica.machine, before + 1)

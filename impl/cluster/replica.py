@@ -26,14 +26,14 @@ from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
 from .api import Answer
 from .commands import Command, Proposal
-from .errors import Why
-from .machine import Machine
+from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .tasks import Waiter, parked
+from .state_machine import StateMachine
+from .tasks import Waiter, suspend
 from .trace import Tracer
 
-__all__ = ["Home", "Replica"]
+__all__ = ["Replica", "ReplicaHost"]
 
 BATCH_BYTES = 256 << 10
 MOST_FLIGHTS = 8
@@ -49,7 +49,7 @@ NOTICE_MS = 5
 _encode = msgpack.Encoder().encode
 
 
-class Home(Protocol):
+class ReplicaHost(Protocol):
     """The services that a replica needs from its server."""
 
     me: NodeId
@@ -58,13 +58,13 @@ class Home(Protocol):
     tracer: Tracer | None
     records: list[tuple[int, Record]]
 
-    def post(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
-    def drawn(self, replica: Replica, timer: SetTimer[Timer]) -> int: ...
-    def applied(self, replica: Replica, before: int) -> None: ...
+    def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
+    def choose_timeout(self, replica: Replica, timer: SetTimer[Timer]) -> int: ...
+    def on_applied(self, replica: Replica, before: int) -> None: ...
 
 
 @dataclass(slots=True)
-class Flight:
+class InFlightRequest:
     """A request to the leader. It was last sent in ``term``, and is resent at the time
     ``again``."""
 
@@ -78,10 +78,10 @@ class Replica:
     """A group's replica. ``origin`` is unique among all replicas, even across restarts."""
 
     def __init__(
-        self, home: Home, group: int, voters: tuple[NodeId, ...], disk: Durable, origin: int
+        self, home: ReplicaHost, group: int, voters: tuple[NodeId, ...], disk: Durable, origin: int
     ) -> None:
         self.home, self.group, self.origin = home, group, origin
-        self.machine = Machine(group)
+        self.machine = StateMachine(group)
         self.timers: dict[Timer, int] = {}
         self.committed: deque[Applied | Restored] = deque()
         self.log_bytes = 0
@@ -92,23 +92,23 @@ class Replica:
         self.session: int | None = None
         self.sequence = 0
         self.queue: deque[tuple[bytes, Waiter]] = deque()
-        self.flights: dict[int, Flight] = {}
+        self.flights: dict[int, InFlightRequest] = {}
         self.held_until: int | None = None
         # reads
         self.name = origin
         self.readers: list[Waiter] = []
-        self.questions: dict[int, Flight] = {}
+        self.questions: dict[int, InFlightRequest] = {}
         self.askers: dict[int, tuple[NodeId, int]] = {}
         self.behind: list[tuple[int, list[Waiter]]] = []
         self.core, effects = recovered(home.me, Configuration(voters), disk, home.tuning.config)
         self.stable = self.core
         """The core as it was at the last sync."""
         if home.tracer is not None:
-            home.tracer.started(group, home.now, voters, self.core)
-        self._carry_out(effects)
+            home.tracer.record_start(group, home.now, voters, self.core)
+        self._carry_out_effects(effects)
 
     @property
-    def leads(self) -> bool:
+    def is_leader(self) -> bool:
         return self.core.role is Role.LEADER
 
     @property
@@ -121,40 +121,43 @@ class Replica:
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
-        """Commit and apply a command. **Errors** Failure and Again, from the state machine."""
+        """Commit and apply a command. **Errors** RequestError and RetryRequest, from the state
+        machine."""
         data = _encode((permitted, command))
-        return parked(lambda task: self.queue.append((data, task)))
+        return suspend(lambda task: self.queue.append((data, task)))
 
     def enqueue(self, command: Command, permitted: int | None, waiter: Waiter) -> None:
         """Like :meth:`write`, for a caller that is not a coroutine."""
         self.queue.append((_encode((permitted, command)), waiter))
 
-    def current(self) -> Awaitable[None]:
+    def read_barrier(self) -> Awaitable[None]:
         """Wait until the state machine has applied everything committed before this call."""
-        return parked(self.readers.append)
+        return suspend(self.readers.append)
 
-    def ask(self) -> None:
+    def send_to_leader(self) -> None:
         """Send the leader this turn's writes and reads, and resend what may have been lost."""
         if self.session is None and not self.flights:
-            self.flights[0] = Flight(Forward(_encode(Proposal(self.origin, sessions.Open()))), [])
-        if not self._holds():
+            self.flights[0] = InFlightRequest(
+                Forward(_encode(Proposal(self.origin, sessions.Open()))), []
+            )
+        if not self._should_delay_batch():
             while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
-                self._batch(self.session)
+                self._make_batch(self.session)
         if self.readers:
             self.name += 1
-            self.questions[self.name] = Flight(AskIndex(self.name), self.readers)
+            self.questions[self.name] = InFlightRequest(AskIndex(self.name), self.readers)
             self.readers = []
             if self.home.tracer is not None:
-                self.home.tracer.asked(self.group, self.name)
+                self.home.tracer.record_index_request(self.group, self.name)
         home, leader, term = self.home, self.core.leader, self.core.term
         if leader is None:
             return
         for flight in (*self.flights.values(), *self.questions.values()):
             if flight.term != term or flight.again <= home.now:
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
-                self._tell(leader, flight.note)
+                self._send_or_loop_back(leader, flight.note)
 
-    def _holds(self) -> bool:
+    def _should_delay_batch(self) -> bool:
         if 0 < len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
             if self.held_until is None:
                 self.held_until = self.home.now + HOLD_MS
@@ -163,7 +166,7 @@ class Replica:
         self.held_until = None
         return False
 
-    def _batch(self, session: int) -> None:
+    def _make_batch(self, session: int) -> None:
         commands, tasks, size = list[Raw](), list[Waiter](), 0
         while self.queue and size < BATCH_BYTES:
             data, task = self.queue.popleft()
@@ -176,9 +179,9 @@ class Replica:
             oldest = next(iter(self.flights), self.sequence)
             operation = sessions.Perform(session, self.sequence, oldest, _encode(commands))
             note = Forward(_encode(Proposal(self.origin, operation)))
-            self.flights[self.sequence] = Flight(note, tasks)
+            self.flights[self.sequence] = InFlightRequest(note, tasks)
 
-    def sweep(self) -> None:
+    def drop_abandoned_requests(self) -> None:
         """Drop the requests that no task waits for any more."""
         for flights in (self.flights, self.questions):
             for name in [n for n, x in flights.items() if n and all(t.over for t in x.tasks)]:
@@ -191,24 +194,24 @@ class Replica:
     def receive(self, sender: NodeId, note: Note) -> None:
         match note:
             case Forward(proposal):
-                self._hurry(sender)
-                self.give(Propose(proposal))
+                self._flush_commit_notice(sender)
+                self.step_core(Propose(proposal))
             case AskIndex(name):
-                self._hurry(sender)
+                self._flush_commit_notice(sender)
                 self.name += 1
                 self.askers[self.name] = sender, name
-                self.give(Read(self.name, self.home.now))
+                self.step_core(Read(self.name, self.home.now))
             case TellIndex(name, index):
                 if name in self.questions:
                     self.behind.append((index, self.questions.pop(name).tasks))
                     if self.home.tracer is not None:
-                        self.home.tracer.told(self.group, note)
+                        self.home.tracer.record_index_reply(self.group, note)
             case Pulse():
                 pass
             case _:
-                self.give(Receive(sender, note, self.home.now))
+                self.step_core(Receive(sender, note, self.home.now))
 
-    def _hurry(self, to: NodeId) -> None:
+    def _flush_commit_notice(self, to: NodeId) -> None:
         self.eager[to] = self.home.now + self.home.tuning.election_ms
         if to in self.notices:
             self._send(to, self.notices[to][1])
@@ -222,7 +225,7 @@ class Replica:
             times.append(self.held_until)
         return times
 
-    def expire(self) -> None:
+    def fire_timers(self) -> None:
         now = self.home.now
         for to, (at, notice) in list(self.notices.items()):
             if at <= now:
@@ -230,19 +233,25 @@ class Replica:
         for timer, at in list(self.timers.items()):
             if at <= now and self.timers[timer] == at:
                 del self.timers[timer]
-                self.give(TimerExpired(timer, now))
+                self.step_core(TimerExpired(timer, now))
 
-    def give(self, given: Input) -> None:
+    def step_core(self, given: Input) -> None:
         before = self.core
         self.core, effects = step(before, given)
         if self.home.tracer is not None:
-            self.home.tracer.stepped(
-                self.group, self.home.now, given, self.core, effects, self._early, self.askers
+            self.home.tracer.record_step(
+                self.group,
+                self.home.now,
+                given,
+                self.core,
+                effects,
+                self._can_send_before_sync,
+                self.askers,
             )
         commits = self.core.commit > before.commit and self.core.reads is before.reads
-        self._carry_out(effects, commits=commits)
+        self._carry_out_effects(effects, commits=commits)
 
-    def _carry_out(self, effects: Effects, *, commits: bool = False) -> None:
+    def _carry_out_effects(self, effects: Effects, *, commits: bool = False) -> None:
         home = self.home
         for effect in effects:
             if isinstance(effect, Send):
@@ -253,17 +262,17 @@ class Replica:
                 else:
                     self._send(to, m)
             elif isinstance(effect, SetTimer):
-                self.timers[effect.timer] = home.now + home.drawn(self, effect)
+                self.timers[effect.timer] = home.now + home.choose_timeout(self, effect)
             elif isinstance(effect, Persist):
                 home.records.append((self.group, effect.record))
             else:
-                self._told(effect.value)
+                self._on_deliver(effect.value)
 
     def _send(self, to: NodeId, note: Note) -> None:
         self.notices.pop(to, None)
-        self.home.post(to, self.group, note, early=self._early(note))
+        self.home.queue_message(to, self.group, note, early=self._can_send_before_sync(note))
 
-    def _early(self, note: Note) -> bool:
+    def _can_send_before_sync(self, note: Note) -> bool:
         """Whether a message may leave before the sync.
 
         A leader may send entries while it stores them (thesis, 10.2.1). Replies are not read before
@@ -279,27 +288,27 @@ class Replica:
             and note.commit <= self.stable.log.last_index
         )
 
-    def _told(self, value: object) -> None:
+    def _on_deliver(self, value: object) -> None:
         match value:
             case Applied() | Restored():
                 self.committed.append(value)
             case ReadReady(name, index):
                 asker, name = self.askers.pop(name)
-                self._tell(asker, TellIndex(name, index))
+                self._send_or_loop_back(asker, TellIndex(name, index))
             case Rejected(Read(name)):
                 del self.askers[name]
             case _:
                 pass
 
-    def _tell(self, to: NodeId, note: Note) -> None:
+    def _send_or_loop_back(self, to: NodeId, note: Note) -> None:
         if to == self.home.me:
             self.receive(to, note)
         else:
-            early = not isinstance(note, TellIndex) or self._early(note)
-            self.home.post(to, self.group, note, early=early)
+            early = not isinstance(note, TellIndex) or self._can_send_before_sync(note)
+            self.home.queue_message(to, self.group, note, early=early)
 
     # ------------------------------------------------------------------------ state machine
-    def apply(self) -> None:
+    def apply_committed(self) -> None:
         """Apply the committed entries that are also on this server's disk."""
         committed = self.committed
         while committed:
@@ -309,15 +318,15 @@ class Replica:
                 break
             committed.popleft()
             if self.home.tracer is not None:
-                self.home.tracer.fed(self.group, x)
+                self.home.tracer.record_applied(self.group, x)
             if isinstance(x, Restored):
                 before = self.machine.keys.revision
-                self.machine, self.log_bytes = Machine(self.group, index, x.snapshot.data), 0
-                self.home.applied(self, before)
+                self.machine, self.log_bytes = StateMachine(self.group, index, x.snapshot.data), 0
+                self.home.on_applied(self, before)
             else:
                 self.machine.index = index
                 if isinstance(x.entry.payload, bytes):
-                    self._entry(x.entry.payload)
+                    self._apply_entry(x.entry.payload)
         if self.behind:
             waiting, self.behind = self.behind, []
             for index, tasks in waiting:
@@ -327,14 +336,14 @@ class Replica:
                     for task in tasks:
                         task.resume()
 
-    def _entry(self, data: bytes) -> None:
+    def _apply_entry(self, data: bytes) -> None:
         self.log_bytes += len(data)
         tracer, before = self.home.tracer, self.machine.keys.revision
         if tracer is None:
-            done = self.machine.apply(data, Machine.command)
+            done = self.machine.apply(data, StateMachine.execute_command)
         else:
-            done = tracer.apply(self.machine, data)
-        self.home.applied(self, before)
+            done = tracer.apply_and_record(self.machine, data)
+        self.home.on_applied(self, before)
         if done is None or done[0].origin != self.origin:
             return
         proposal, outcome, results = done
@@ -348,10 +357,10 @@ class Replica:
             # Without results, the batch may have been executed in entries that this server skipped
             # by installing a snapshot.
             for n, task in enumerate(self.flights.pop(operation.sequence).tasks):
-                task.resume(results[n] if results else Why.TIMEOUT())
+                task.resume(results[n] if results else EtcdError.TIMEOUT())
 
     @property
-    def overgrown(self) -> bool:
+    def is_snapshot_due(self) -> bool:
         """Whether a snapshot is due. The log since the last one must be at least as large as that
         snapshot. A server that joined waits until it knows the configuration at that index."""
         last, index = self.core.snapshot, self.machine.index
@@ -364,4 +373,4 @@ class Replica:
 
     def compact(self) -> None:
         self.log_bytes = 0
-        self.give(Compact(self.machine.index, self.machine.snapshot()))
+        self.step_core(Compact(self.machine.index, self.machine.snapshot()))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-__all__ = ["ALL", "END", "KEY_BYTES", "Span", "common", "covered", "span_of", "without"]
+__all__ = ["ALL", "END", "KEY_BYTES", "Span", "intersect", "is_covered", "span_of", "subtract"]
 
 KEY_BYTES = 4096
 END = b"\xff" * (KEY_BYTES + 2)
@@ -21,21 +21,21 @@ def span_of(key: bytes, range_end: bytes = b"") -> Span:
     return key, END if range_end == b"\0" else max(key, range_end)
 
 
-def common(a: Span, b: Span) -> Span | None:
+def intersect(a: Span, b: Span) -> Span | None:
     start, end = max(a[0], b[0]), min(a[1], b[1])
     return (start, end) if start < end else None
 
 
-def without(a: Span, b: Span) -> list[Span]:
+def subtract(a: Span, b: Span) -> list[Span]:
     """Return the parts of ``a`` that are outside ``b``.
 
-    >>> without((b"a", b"z"), (b"c", b"d"))
+    >>> subtract((b"a", b"z"), (b"c", b"d"))
     [(b'a', b'c'), (b'd', b'z')]
     """
-    return [x for x in (common(a, (b"", b[0])), common(a, (b[1], END))) if x is not None]
+    return [x for x in (intersect(a, (b"", b[0])), intersect(a, (b[1], END))) if x is not None]
 
 
-def covered(span: Span, by: Iterable[Span]) -> bool:
+def is_covered(span: Span, by: Iterable[Span]) -> bool:
     """Whether the spans ``by`` leave no gap in a span. An empty span counts as its start key."""
     reached = span[0]
     for start, end in sorted(by):

@@ -7,19 +7,19 @@ import types
 from collections.abc import Callable, Coroutine, Generator
 from typing import Any, Protocol
 
-from .errors import Failure
+from .errors import RequestError
 
-__all__ = ["Task", "Waiter", "parked"]
+__all__ = ["Task", "Waiter", "suspend"]
 
 
 @types.coroutine
-def parked(keep: Callable[[Task], object]) -> Generator[Any, Any, Any]:
+def suspend(keep: Callable[[Task], object]) -> Generator[Any, Any, Any]:
     """Suspend the running task and pass it to ``keep``. Return the value it is resumed with."""
     return (yield keep)
 
 
 class Waiter(Protocol):
-    """Something that waits. It is resumed with a value, or ended with a Failure at its
+    """Something that waits. It is resumed with a value, or ended with a RequestError at its
     ``deadline``."""
 
     deadline: int
@@ -30,7 +30,8 @@ class Waiter(Protocol):
 
 
 class Task:
-    """A running coroutine. It stays in ``running`` until ``done`` gets its result or a Failure."""
+    """A running coroutine. It stays in ``running`` until ``done`` gets its result or a
+    RequestError."""
 
     __slots__ = ("deadline", "done", "over", "running", "steps")
 
@@ -54,7 +55,7 @@ class Task:
             keep = steps.throw(value) if isinstance(value, Exception) else steps.send(value)
         except StopIteration as stop:
             self.end(stop.value)
-        except Failure as failure:
+        except RequestError as failure:
             self.end(failure)
         else:
             keep(self)

@@ -1,9 +1,9 @@
 """A server's execution trace, for validation against the specifications
 (:mod:`ballotproof.impl.refine.cluster`). A trace contains keys, but only checksums of values.
 
-A host writes each turn's :class:`Page` before it sends or stores anything of that turn. The first
-page after a restart gives the number of turns on disk, which shows whether the previous turn was
-stored.
+A host writes each turn's :class:`TracePage` before it sends or stores anything of that turn. The
+first page after a restart gives the number of turns on disk, which shows whether the previous turn
+was stored.
 """
 
 from __future__ import annotations
@@ -23,16 +23,26 @@ from ..raft.server import Effects, Input, Role, Server, Timer
 from .api import Answer
 from .commands import Adopt, Command, Proposal
 from .directory import Move
-from .machine import Machine, Result
 from .messages import Note, TellIndex
+from .state_machine import Result, StateMachine
 
 __all__ = [
-    "Asked", "Deed", "Event", "Fed", "Known", "Loaded", "Page", "Ran", "Served", "Step", "Told",
+    "Asked",
+    "CommandEffect",
+    "CoreSummary",
+    "Event",
+    "Fed",
+    "Loaded",
+    "Ran",
+    "Served",
+    "Step",
+    "Told",
+    "TracePage",
     "Tracer",
 ]  # fmt: skip
 
 
-class Known(Struct, frozen=True, array_like=True):
+class CoreSummary(Struct, frozen=True, array_like=True):
     """The part of a Raft core's state that a trace records."""
 
     term: int = 0
@@ -48,11 +58,11 @@ class Known(Struct, frozen=True, array_like=True):
     confirmed: int = 0
 
 
-class Noted(Struct, frozen=True, omit_defaults=True, tag=True):
+class TraceEvent(Struct, frozen=True, omit_defaults=True, tag=True):
     group: int
 
 
-class Step(Noted, frozen=True):
+class Step(TraceEvent, frozen=True):
     """One input of a Raft core, with its effects.
 
     ``entries`` are those that it stored. ``early`` is true if a message left before the sync.
@@ -62,7 +72,7 @@ class Step(Noted, frozen=True):
     """
 
     now: int
-    after: Known
+    after: CoreSummary
     received: tuple[NodeId, Message] | None = None
     timer: Timer | None = None
     sent: tuple[tuple[NodeId, Message], ...] = ()
@@ -74,41 +84,41 @@ class Step(Noted, frozen=True):
     ticks: tuple[int, int] | None = None
 
 
-class Asked(Noted, frozen=True):
+class Asked(TraceEvent, frozen=True):
     """A request for a read index. ``moment`` numbers these requests across all groups."""
 
     name: int
     moment: int
 
 
-class Told(Noted, frozen=True):
+class Told(TraceEvent, frozen=True):
     """The reply to a request for a read index."""
 
     name: int
     index: int
 
 
-class Served(Noted, frozen=True):
+class Served(TraceEvent, frozen=True):
     """A linearizable read that ``came`` at that moment was served from the state at ``index``."""
 
     came: int
     index: int
 
 
-class Fed(Noted, frozen=True):
+class Fed(TraceEvent, frozen=True):
     """The state machine was given an entry."""
 
     index: int
     entry: Entry
 
 
-class Loaded(Noted, frozen=True):
+class Loaded(TraceEvent, frozen=True):
     """The state machine was loaded from a snapshot."""
 
     index: int
 
 
-class Ran(Noted, frozen=True):
+class Ran(TraceEvent, frozen=True):
     """An entry's commands were executed ``times`` times. An entry without a ``number`` opens its
     session, which may have evicted the sessions in ``ended``."""
 
@@ -123,7 +133,7 @@ class Ran(Noted, frozen=True):
 Event = Step | Asked | Told | Served | Fed | Loaded | Ran
 
 
-class Deed(Struct, frozen=True, omit_defaults=True):
+class CommandEffect(Struct, frozen=True, omit_defaults=True):
     """What command ``number`` of an entry did to the keys. ``values`` are those that it wrote, or
     all values in the range that it adopted. None is a deletion."""
 
@@ -136,7 +146,7 @@ class Deed(Struct, frozen=True, omit_defaults=True):
     dropped: Move | None = None
 
 
-class Page(Struct, frozen=True, omit_defaults=True):
+class TracePage(Struct, frozen=True, omit_defaults=True):
     """One turn's trace. ``stored`` counts the records on disk before it; ``stores`` if it adds
     one."""
 
@@ -144,13 +154,13 @@ class Page(Struct, frozen=True, omit_defaults=True):
     stored: int
     stores: bool = False
     steps: list[Event] = []
-    deeds: list[Deed] = []
+    deeds: list[CommandEffect] = []
 
 
-def _known(s: Server) -> Known:
+def _summarise_core(s: Server) -> CoreSummary:
     snapshot = 0 if s.snapshot is None else s.snapshot.index
     hears = s.recent and s.leader is not None
-    return Known(
+    return CoreSummary(
         s.term,
         s.voted_for,
         s.role,
@@ -165,40 +175,42 @@ def _known(s: Server) -> Known:
     )
 
 
-def _entry(e: Entry) -> Entry:
+def _redact_entry(e: Entry) -> Entry:
     return Entry(e.term, zlib.crc32(e.payload).to_bytes(4)) if isinstance(e.payload, bytes) else e
 
 
-def _message(m: Message) -> Message:
+def _redact_message(m: Message) -> Message:
     if isinstance(m, AppendEntries) and m.entries:
-        return replace(m, entries=tuple(map(_entry, m.entries)))
+        return replace(m, entries=tuple(map(_redact_entry, m.entries)))
     return replace(m, data=b"") if isinstance(m, InstallSnapshot) else m
 
 
 class Tracer:
     def __init__(self) -> None:
         self.steps: list[Event] = []
-        self.deeds: list[Deed] = []
+        self.deeds: list[CommandEffect] = []
         self.moment = 0
         self.number = 0
         """The number of commands of the current entry that have been executed."""
 
-    def page(self, node: NodeId, stored: int, *, stores: bool) -> Page | None:
+    def take_page(self, node: NodeId, stored: int, *, stores: bool) -> TracePage | None:
         """Return the events since the last page, or None if there are none."""
         if not (self.steps or self.deeds):
             return None
-        page = Page(node, stored, stores, self.steps, self.deeds)
+        page = TracePage(node, stored, stores, self.steps, self.deeds)
         self.steps, self.deeds = [], []
         return page
 
-    def started(self, group: int, now: int, founders: tuple[NodeId, ...], core: Server) -> None:
-        entries = tuple(map(_entry, core.log.entries))
+    def record_start(
+        self, group: int, now: int, founders: tuple[NodeId, ...], core: Server
+    ) -> None:
+        entries = tuple(map(_redact_entry, core.log.entries))
         ticks = core.config.lease_ticks, core.config.election_ticks
         self.steps.append(
-            Step(group, now, _known(core), entries=entries, founders=founders, ticks=ticks)
+            Step(group, now, _summarise_core(core), entries=entries, founders=founders, ticks=ticks)
         )
 
-    def stepped(
+    def record_step(
         self,
         group: int,
         now: int,
@@ -208,48 +220,53 @@ class Tracer:
         early: Callable[[Note], bool],
         askers: Mapping[int, tuple[NodeId, int]],
     ) -> None:
-        sent = tuple((e.to, _message(e.message)) for e in effects if isinstance(e, Send))
+        sent = tuple((e.to, _redact_message(e.message)) for e in effects if isinstance(e, Send))
         told = (e.value for e in effects if isinstance(e, Deliver))
         ready = tuple((x.name, x.index) for x in told if isinstance(x, ReadReady))
         step = Step(
             group,
             now,
-            _known(core),
-            (given.sender, _message(given.message)) if isinstance(given, Receive) else None,
+            _summarise_core(core),
+            (given.sender, _redact_message(given.message)) if isinstance(given, Receive) else None,
             given.timer if isinstance(given, TimerExpired) else None,
             sent,
-            tuple(_entry(x) for e in effects if isinstance(e, Persist) for x in e.record.entries),
+            tuple(
+                _redact_entry(x)
+                for e in effects
+                if isinstance(e, Persist)
+                for x in e.record.entries
+            ),
             any(early(m) for _, m in sent) or any(early(TellIndex(*x)) for x in ready),
             (given.name, *askers[given.name]) if isinstance(given, Read) else None,
             ready,
         )
         self.steps.append(step)
 
-    def asked(self, group: int, name: int) -> None:
+    def record_index_request(self, group: int, name: int) -> None:
         self.moment += 1
         self.steps.append(Asked(group, name, self.moment))
 
-    def told(self, group: int, note: TellIndex) -> None:
+    def record_index_reply(self, group: int, note: TellIndex) -> None:
         self.steps.append(Told(group, note.name, note.index))
 
-    def served(self, machine: Machine, came: int) -> None:
+    def record_read(self, machine: StateMachine, came: int) -> None:
         served = Served(machine.group, came, machine.index)
         if self.steps[-1:] != [served]:
             self.steps.append(served)
 
-    def fed(self, group: int, x: Applied | Restored) -> None:
+    def record_applied(self, group: int, x: Applied | Restored) -> None:
         if isinstance(x, Applied):
-            self.steps.append(Fed(group, x.index, _entry(x.entry)))
+            self.steps.append(Fed(group, x.index, _redact_entry(x.entry)))
         else:
             self.steps.append(Loaded(group, x.snapshot.index))
 
-    def apply(
-        self, machine: Machine, data: bytes
+    def apply_and_record(
+        self, machine: StateMachine, data: bytes
     ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
         """Apply an entry, and count the actual executions rather than trust the reported
         outcome."""
         self.number, before = 0, machine.state.table
-        done = machine.apply(data, self.command)
+        done = machine.apply(data, self.execute_and_record)
         if done is not None:
             x, at = done[0].operation, (machine.group, machine.index)
             if isinstance(x, sessions.Perform):
@@ -261,16 +278,16 @@ class Tracer:
                 self.steps.append(Ran(*at, machine.index, ended=ended))
         return done
 
-    def command(self, machine: Machine, command: Command) -> Answer:
+    def execute_and_record(self, machine: StateMachine, command: Command) -> Answer:
         """Execute a command and record what it changed."""
         keys, state = machine.keys, machine.state
         revision, frozen, held = keys.revision, state.frozen, len(state.held)
         self.number += 1
-        answer = machine.command(command)
-        nothing = deed = Deed(machine.group, machine.index, self.number)
-        kvs = keys.since(revision + 1, 1)
+        answer = machine.execute_command(command)
+        nothing = deed = CommandEffect(machine.group, machine.index, self.number)
+        kvs = keys.changes_since(revision + 1, 1)
         if isinstance(command, Adopt) and len(state.held) > held:
-            deed, kvs = replace(deed, adopted=command.move), keys.within(command.move.span)
+            deed, kvs = replace(deed, adopted=command.move), keys.get_range(command.move.span)
         elif state.frozen is not None and state.frozen != frozen:
             deed = replace(deed, frozen=state.frozen.move)
         elif frozen is not None and state.frozen is None:

@@ -12,11 +12,18 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec.structs import replace
 
 from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
-from .errors import Code, Failure, Why
-from .keys import Keys, size_of
+from .errors import EtcdError, GrpcCode, RequestError
+from .keys import KeyStore, size_of
 from .spans import Span, span_of
 
-__all__ = ["Request", "extent", "leaves", "perform", "selected", "validate"]
+__all__ = [
+    "Request",
+    "build_range_response",
+    "execute_request",
+    "key_span",
+    "leaf_operations",
+    "validate",
+]
 
 Request = Range | Put | Delete | Txn
 
@@ -34,136 +41,141 @@ NAMES = {
 
 
 # ------------------------------------------------------------------------ a request by itself
-def inner(x: Operation) -> Request:
+def unwrap_operation(x: Operation) -> Request:
     for request in (x.request_range, x.request_put, x.request_delete_range, x.request_txn):
         if request is not None:
             return request
-    raise Why.NO_KEY()
+    raise EtcdError.NO_KEY()
 
 
-def leaves(request: Request) -> Iterator[Range | Put | Delete | Compare]:
+def leaf_operations(request: Request) -> Iterator[Range | Put | Delete | Compare]:
     """Yield every comparison and operation that a request may perform, in either branch."""
     if isinstance(request, Txn):
         yield from request.compare
         for x in request.success + request.failure:
-            yield from leaves(inner(x))
+            yield from leaf_operations(unwrap_operation(x))
     else:
         yield request
 
 
-def extent(request: Request | Compare) -> Span:
+def key_span(request: Request | Compare) -> Span:
     """Return the smallest span that contains all keys that a request may touch."""
     if isinstance(request, Put):
         return request.key, request.key + b"\0"
     if not isinstance(request, Txn):
         return span_of(request.key, request.range_end)
-    spans = [extent(x) for x in leaves(request)] or [(b"", b"")]
+    spans = [key_span(x) for x in leaf_operations(request)] or [(b"", b"")]
     return min(x[0] for x in spans), max(x[1] for x in spans)
 
 
 def validate(request: Request) -> None:
-    """Check a request by itself. **Errors** Failure if it is invalid in every state."""
-    _well_formed(request, MOST_OPERATIONS)
+    """Check a request by itself. **Errors** RequestError if it is invalid in every state."""
+    _check_well_formed(request, MOST_OPERATIONS)
     if isinstance(request, Txn):
-        if sum(1 for _ in leaves(request)) > 3 * MOST_OPERATIONS:  # as many as without nesting
-            raise Why.MANY_OPERATIONS()
-        _written(request.success)
-        _written(request.failure)
+        if (
+            sum(1 for _ in leaf_operations(request)) > 3 * MOST_OPERATIONS
+        ):  # as many as without nesting
+            raise EtcdError.MANY_OPERATIONS()
+        _write_set(request.success)
+        _write_set(request.failure)
 
 
-def _well_formed(request: Request | Compare, room: int) -> None:
+def _check_well_formed(request: Request | Compare, room: int) -> None:
     if isinstance(request, Txn):
         room -= max(len(request.compare), len(request.success), len(request.failure))
         if room < 0:
-            raise Why.MANY_OPERATIONS()
+            raise EtcdError.MANY_OPERATIONS()
         for compare in request.compare:
-            _well_formed(compare, room)
+            _check_well_formed(compare, room)
         for x in request.success + request.failure:
-            _well_formed(inner(x), room)
+            _check_well_formed(unwrap_operation(x), room)
     elif not request.key:
-        raise Why.EMPTY_KEY()
+        raise EtcdError.EMPTY_KEY()
     elif isinstance(request, Put):
         if request.ignore_value and request.value:
-            raise Why.VALUE_GIVEN()
+            raise EtcdError.VALUE_GIVEN()
         if request.ignore_lease and request.lease:
-            raise Why.LEASE_GIVEN()
+            raise EtcdError.LEASE_GIVEN()
 
 
-def _written(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
-    """Return what a branch may put and delete. **Errors** Failure if it may change a key twice."""
+def _write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
+    """Return what a branch may put and delete. **Errors** RequestError if it may change a key
+    twice."""
     puts: set[bytes] = set()
     deletes: list[Span] = []
-    for request in map(inner, branch):
+    for request in map(unwrap_operation, branch):
         put = {request.key} if isinstance(request, Put) else set[bytes]()
-        delete = [extent(request)] if isinstance(request, Delete) else []
+        delete = [key_span(request)] if isinstance(request, Delete) else []
         if isinstance(request, Txn):
-            yes, no = _written(request.success), _written(request.failure)
+            yes, no = _write_set(request.success), _write_set(request.failure)
             put, delete = yes[0] | no[0], yes[1] + no[1]
         pairs = ((put, deletes), (puts, delete))
         if put & puts or any(a <= k < b for keys, spans in pairs for a, b in spans for k in keys):
-            raise Why.DUPLICATE_KEY()
+            raise EtcdError.DUPLICATE_KEY()
         puts |= put
         deletes += delete
     return puts, deletes
 
 
 # -------------------------------------------------------------------------------- on a state
-def perform(keys: Keys, request: Request, floor: int, granted: Callable[[int], bool]) -> Answer:
+def execute_request(
+    keys: KeyStore, request: Request, floor: int, granted: Callable[[int], bool]
+) -> Answer:
     """Execute a request. ``floor`` is the earliest revision known for these keys, and ``granted``
     tells whether a lease exists.
 
-    **Errors** Failure, in which case nothing is changed.
+    **Errors** RequestError, in which case nothing is changed.
     """
     if isinstance(request, Put):
         # In a transaction, etcd reports this error second.
         if request.lease and not granted(request.lease):
-            raise Why.NO_LEASE()
-        _possible(keys, request, granted)
+            raise EtcdError.NO_LEASE()
+        _check_put(keys, request, granted)
         return _put(keys, request, keys.revision + 1)
     path: list[bool] = []
-    chosen = list(_chosen(keys, request, path))
+    chosen = list(_choose_branches(keys, request, path))
     for x in chosen:
         if isinstance(x, Put):
-            _possible(keys, x, granted)
+            _check_put(keys, x, granted)
     for x in chosen:
         if isinstance(x, Range) and x.revision > 0:
             if x.revision > keys.revision:
-                raise Why.FUTURE()
+                raise EtcdError.FUTURE()
             if x.revision < max(floor, keys.compacted):
-                raise Why.COMPACTED()
+                raise EtcdError.COMPACTED()
     _limit_rereading(keys, chosen)
-    answer = _done(keys, request, iter(path), keys.revision + 1)
+    answer = _execute_checked(keys, request, iter(path), keys.revision + 1)
     answer["header"] = {"revision": keys.revision}
     return answer
 
 
-def _chosen(keys: Keys, request: Request, path: list[bool]) -> Iterator[Request]:
+def _choose_branches(keys: KeyStore, request: Request, path: list[bool]) -> Iterator[Request]:
     if isinstance(request, Txn):
-        path.append(all(_holds(keys, x) for x in request.compare))
+        path.append(all(_comparison_holds(keys, x) for x in request.compare))
         for x in request.success if path[-1] else request.failure:
-            yield from _chosen(keys, inner(x), path)
+            yield from _choose_branches(keys, unwrap_operation(x), path)
     else:
         yield request
 
 
-def _holds(keys: Keys, compare: Compare) -> bool:
+def _comparison_holds(keys: KeyStore, compare: Compare) -> bool:
     """Whether a comparison holds for every key in its span. A missing key has zeros, and no
     value."""
-    found, field = keys.within(extent(compare)), COMPARED[compare.target]
+    found, field = keys.get_range(key_span(compare)), COMPARED[compare.target]
     if not found and field == "value":
         return False
     relation, other = RELATIONS[compare.result], getattr(compare, field)
     return all(relation(getattr(kv, field), other) for kv in found or [KeyValue(b"")])
 
 
-def _possible(keys: Keys, put: Put, granted: Callable[[int], bool]) -> None:
+def _check_put(keys: KeyStore, put: Put, granted: Callable[[int], bool]) -> None:
     if (put.ignore_value or put.ignore_lease) and keys.get(put.key) is None:
-        raise Why.NO_KEY()
+        raise EtcdError.NO_KEY()
     if put.lease and not granted(put.lease):
-        raise Why.NO_LEASE()
+        raise EtcdError.NO_LEASE()
 
 
-def _limit_rereading(keys: Keys, chosen: list[Request]) -> None:
+def _limit_rereading(keys: KeyStore, chosen: list[Request]) -> None:
     """Reject heavily overlapping reads, whose response could be hundreds of times the store's
     size."""
     reads = [x for x in chosen if isinstance(x, Range) and not x.count_only]
@@ -172,24 +184,32 @@ def _limit_rereading(keys: Keys, chosen: list[Request]) -> None:
     puts = [KeyValue(x.key, version=1, value=x.value) for x in chosen if isinstance(x, Put)]
     seen, size = set[bytes](), 0
     for read in reads:
-        start, end = extent(read)
-        found = keys.within((start, end), read.revision) + [x for x in puts if start <= x.key < end]
+        start, end = key_span(read)
+        found = keys.get_range((start, end), read.revision) + [
+            x for x in puts if start <= x.key < end
+        ]
         size += sum(size_of(kv) for kv in found if kv.key in seen)
         if size > REREAD_BYTES:
-            raise Failure(Code.INVALID, "the transaction reads the same keys too often; split it")
+            raise RequestError(
+                GrpcCode.INVALID, "the transaction reads the same keys too often; split it"
+            )
         seen.update(kv.key for kv in found)
 
 
-def _done(keys: Keys, request: Request, path: Iterator[bool], revision: int) -> Answer:
+def _execute_checked(
+    keys: KeyStore, request: Request, path: Iterator[bool], revision: int
+) -> Answer:
     match request:
         case Put():
             return _put(keys, request, revision)
         case Range():
-            return selected(request, keys.within(extent(request), request.revision), keys.revision)
+            return build_range_response(
+                request, keys.get_range(key_span(request), request.revision), keys.revision
+            )
         case Delete():
-            found = keys.within(extent(request))
+            found = keys.get_range(key_span(request))
             for kv in found:
-                keys.change(KeyValue(kv.key, mod_revision=revision))
+                keys.record_change(KeyValue(kv.key, mod_revision=revision))
             return {
                 "header": {"revision": keys.revision},
                 "deleted": len(found),
@@ -197,25 +217,29 @@ def _done(keys: Keys, request: Request, path: Iterator[bool], revision: int) -> 
             }
         case Txn():
             succeeded = next(path)
-            branch = map(inner, request.success if succeeded else request.failure)
-            responses = [{NAMES[type(x)]: _done(keys, x, path, revision)} for x in branch]
+            branch = map(unwrap_operation, request.success if succeeded else request.failure)
+            responses = [
+                {NAMES[type(x)]: _execute_checked(keys, x, path, revision)} for x in branch
+            ]
             return {"header": {}, "succeeded": succeeded, "responses": responses}
 
 
-def _put(keys: Keys, put: Put, revision: int) -> Answer:
+def _put(keys: KeyStore, put: Put, revision: int) -> Answer:
     old = keys.get(put.key)
     if old is None:
-        keys.change(KeyValue(put.key, revision, revision, 1, put.value, put.lease))
+        keys.record_change(KeyValue(put.key, revision, revision, 1, put.value, put.lease))
     else:
         value = old.value if put.ignore_value else put.value
         lease = old.lease if put.ignore_lease else put.lease
-        keys.change(KeyValue(old.key, old.create_revision, revision, old.version + 1, value, lease))
+        keys.record_change(
+            KeyValue(old.key, old.create_revision, revision, old.version + 1, value, lease)
+        )
     if put.prev_kv:
         return {"header": {"revision": revision}, "prev_kv": old}
     return {"header": {"revision": revision}}
 
 
-def selected(asked: Range, found: list[KeyValue], revision: int) -> Answer:
+def build_range_response(asked: Range, found: list[KeyValue], revision: int) -> Answer:
     """Build the response to a read from the versions that it found, which are in key order."""
     count = len(found)
     if asked.count_only:

@@ -15,19 +15,19 @@ from typing import Annotated, Protocol
 from msgspec import Meta
 
 from .api import Answer, Int, Key, KeyValue, Message
-from .errors import Again, Code, Failure
-from .machine import Machine
+from .errors import GrpcCode, RequestError, RetryRequest
 from .replica import Replica
-from .spans import END, Span, common, without
+from .spans import END, Span, intersect, subtract
+from .state_machine import StateMachine
 
-__all__ = ["Create", "Cursor", "Stream", "Watch", "notify"]
+__all__ = ["Cursor", "Stream", "Watch", "WatchCreateRequest", "notify"]
 
 MOST_EVENTS, MOST_BYTES = 1000, 256 << 10
 """The limits of one message, which may be exceeded to complete its last revision."""
 PROGRESS_MS = 5000
 
 
-class Create(Message, frozen=True):
+class WatchCreateRequest(Message, frozen=True):
     key: Key = b""
     range_end: Key = b""
     start_revision: Int = 0
@@ -61,24 +61,24 @@ class Cursor:
 
 @dataclass(slots=True, eq=False)
 class Watch:
-    """One watch. ``permit`` raises a Failure when the client may no longer read its keys. A watch
-    without cursors has ended."""
+    """One watch. ``permit`` raises a RequestError when the client may no longer read its keys. A
+    watch without cursors has ended."""
 
-    asked: Create
+    asked: WatchCreateRequest
     cursors: list[Cursor]
     stream: Stream
     send: Callable[[Answer], None]
     permit: Callable[[], None]
     progress_at: int = 0
 
-    def tell(self, revision: int, **said: object) -> None:
+    def send_response(self, revision: int, **said: object) -> None:
         self.send({"header": {"revision": revision}, "watch_id": self.asked.watch_id, **said})
 
     def cancel(self, **why: object) -> None:
         self.cursors = []
-        self.tell(0, canceled=True, **why)
+        self.send_response(0, canceled=True, **why)
 
-    def feed(self, machine: Machine) -> None:
+    def send_new_events(self, machine: StateMachine) -> None:
         """Send the changes of this group that the watch has not yet seen."""
         keys, state = machine.keys, machine.state
         while not self.stream.full:
@@ -86,43 +86,43 @@ class Watch:
             if not here:
                 return
             for cursor in here:
-                earliest = self._earliest(machine, cursor)
+                earliest = self._earliest_revision(machine, cursor)
                 if cursor.next < earliest:
                     self.cancel(compact_revision=earliest)
                     return
-            changes = keys.since(min(c.next for c in here), MOST_EVENTS)
+            changes = keys.changes_since(min(c.next for c in here), MOST_EVENTS)
             mine = [
                 kv
                 for kv in changes
                 for c in here
                 if c.span[0] <= kv.key < c.span[1] and kv.mod_revision >= c.next
             ]
-            cut = self._events(machine, mine)
+            cut = self._send_events(machine, mine)
             more = bool(cut) or len(changes) >= MOST_EVENTS
             for cursor in here:
                 reached = (cut or changes[-1].mod_revision) if more else keys.revision
                 if not more and state.frozen is not None and self.cursors:
-                    self._follow(machine, cursor)
+                    self._follow_moved_range(machine, cursor)
                 cursor.next = max(cursor.next, reached + 1)
                 cursor.epoch = cursor.epoch if more else state.epoch
             if not more:
                 return
 
-    def _earliest(self, machine: Machine, cursor: Cursor) -> int:
+    def _earliest_revision(self, machine: StateMachine, cursor: Cursor) -> int:
         """Return the revision from which this group has the complete history of these keys."""
         spans, floor, frozen = [cursor.span], 0, machine.state.frozen
-        if frozen is not None and common(cursor.span, frozen.move.span):
-            spans, floor = without(cursor.span, frozen.move.span), frozen.floor
+        if frozen is not None and intersect(cursor.span, frozen.move.span):
+            spans, floor = subtract(cursor.span, frozen.move.span), frozen.floor
         try:
-            floor = max([floor, *map(machine.floor, spans)])
-        except Again:  # the range has left while the watch was behind
+            floor = max([floor, *map(machine.earliest_revision, spans)])
+        except RetryRequest:  # the range has left while the watch was behind
             return max(cursor.next, machine.keys.revision) + 1
         for x in machine.state.held:
-            if x.floor < cursor.next <= x.arrived and not without(cursor.span, x.span):
+            if x.floor < cursor.next <= x.arrived and not subtract(cursor.span, x.span):
                 cursor.next = x.arrived + 1  # skip revisions from before this group held the keys
         return max(floor + 1, machine.keys.compacted)
 
-    def _events(self, machine: Machine, changes: list[KeyValue]) -> int:
+    def _send_events(self, machine: StateMachine, changes: list[KeyValue]) -> int:
         """Send changes as events. If they are too large, send only some and return the last
         revision sent; otherwise return 0."""
         events: list[Answer] = []
@@ -136,32 +136,32 @@ class Watch:
                 old = machine.keys.get(kv.key, revision - 1) if self.asked.prev_kv else None
                 events.append({"type": "" if kv.version else "DELETE", "kv": kv, "prev_kv": old})
                 size += len(kv.key) + len(kv.value) + (0 if old is None else len(old.value))
-        if events and self._permitted():
-            self.tell(machine.keys.revision, events=events)
+        if events and self._check_permission():
+            self.send_response(machine.keys.revision, events=events)
         return cut
 
-    def _permitted(self) -> bool:
+    def _check_permission(self) -> bool:
         """Check the permission, and cancel the watch without it. An invalid token ends the whole
         stream, which no client can overlook."""
         try:
             self.permit()
-        except Failure as failure:
+        except RequestError as failure:
             self.cancel(cancel_reason=failure.text)
-            if failure.code is Code.UNAUTHENTICATED:
+            if failure.code is GrpcCode.UNAUTHENTICATED:
                 self.stream.finish()
             return False
         return True
 
-    def _follow(self, machine: Machine, cursor: Cursor) -> None:
+    def _follow_moved_range(self, machine: StateMachine, cursor: Cursor) -> None:
         """Move a cursor to the target group of a frozen range, once all changes here were sent."""
         frozen = machine.state.frozen
-        leaving = None if frozen is None else common(cursor.span, frozen.move.span)
+        leaving = None if frozen is None else intersect(cursor.span, frozen.move.span)
         if frozen is not None and leaving is not None:
             move, start = frozen.move, self.asked.start_revision
             here, there = max(start, machine.keys.revision + 1), max(start, frozen.revision + 1)
             self.cursors.remove(cursor)
             self.cursors.append(Cursor(leaving, move.target, there, move.epoch))
-            for span in without(cursor.span, leaving):
+            for span in subtract(cursor.span, leaving):
                 self.cursors.append(Cursor(span, cursor.group, here, cursor.epoch))
 
     def catch_up(self, replicas: Mapping[int, Replica], now: int) -> None:
@@ -170,21 +170,21 @@ class Watch:
             if cursor.group in replicas:
                 machine = replicas[cursor.group].machine
                 if cursor.next <= machine.keys.revision or cursor.epoch != machine.state.epoch:
-                    self.feed(machine)
+                    self.send_new_events(machine)
         if self.cursors and now >= self.progress_at + PROGRESS_MS:
             self.progress_at = now
-            if not (self._permitted() and self.asked.progress_notify):
+            if not (self._check_permission() and self.asked.progress_notify):
                 return
             told = min((c.next for c in self.cursors), default=0) - 1
             if told >= max(self.asked.start_revision, 1) and not self.stream.full:
-                self.tell(told)
+                self.send_response(told)
 
 
-def notify(watches: Iterable[Watch], machine: Machine, first: int) -> None:
+def notify(watches: Iterable[Watch], machine: StateMachine, first: int) -> None:
     """Notify watches of the changes from revision ``first`` on. **Cost** One binary search for a
     watch that is up to date and unaffected."""
     keys, group, epoch = machine.keys, machine.group, machine.state.epoch
-    changed = [*sorted(kv.key for kv in keys.since(first, len(keys.changes))), END]
+    changed = [*sorted(kv.key for kv in keys.changes_since(first, len(keys.changes))), END]
     known = keys.compacted < first
     for watch in watches:
         for cursor in watch.cursors:
@@ -192,6 +192,6 @@ def notify(watches: Iterable[Watch], machine: Machine, first: int) -> None:
                 start, end = cursor.span
                 current = known and cursor.next == first and cursor.epoch == epoch
                 if not current or changed[bisect_left(changed, start)] < end:
-                    watch.feed(machine)
+                    watch.send_new_events(machine)
                     break
                 cursor.next = keys.revision + 1

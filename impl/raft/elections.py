@@ -27,7 +27,7 @@ def campaign(s: Server, handed_over: bool = False) -> tuple[Server, Effects]:
         recent=False,
         votes=frozenset({s.me}),
     )
-    s, effects = count(s)
+    s, effects = become_leader_if_elected(s)
     if s.role is Role.LEADER:
         return s, effects
     ask = RequestVote(s.term, s.log.last_index, s.log.last_term, handed_over)
@@ -87,10 +87,10 @@ def on_vote_reply(s: Server, sender: NodeId, m: VoteReply) -> tuple[Server, Effe
     s = adopt(s, m.term)
     if not m.granted or m.term != s.term or s.role is not Role.CANDIDATE:
         return s, ()
-    return count(replace(s, votes=s.votes | {sender}))
+    return become_leader_if_elected(replace(s, votes=s.votes | {sender}))
 
 
-def count(s: Server) -> tuple[Server, Effects]:
+def become_leader_if_elected(s: Server) -> tuple[Server, Effects]:
     """Become the leader if a quorum has voted.
 
     The followers' logs are still unknown, so probing starts at the end of this log, with no match

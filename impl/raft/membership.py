@@ -48,7 +48,7 @@ def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effec
     if new is None:
         return s, rejected(s, asked, Reason.INVALID)
     index = s.log.last_index + 1
-    s, sent = appended(s, new)
+    s, sent = append_configuration(s, new)
     return s, (*sent, Deliver(Accepted(index, s.term)))
 
 
@@ -76,21 +76,21 @@ def changed(
     if not voters or (voters == old and learners == set(c.learners)):
         return None
     if transition is Transition.AUTOMATIC and len(voters ^ old) <= 1:
-        return Configuration(in_order(voters), in_order(learners))
+        return Configuration(sorted_nodes(voters), sorted_nodes(learners))
     return Configuration(
-        voters=in_order(voters),
-        learners=in_order(learners - old),
+        voters=sorted_nodes(voters),
+        learners=sorted_nodes(learners - old),
         outgoing=c.voters,
-        leaving=in_order(learners & old),
+        leaving=sorted_nodes(learners & old),
         automatic=transition is not Transition.EXPLICIT,
     )
 
 
-def in_order(nodes: Iterable[NodeId]) -> tuple[NodeId, ...]:
+def sorted_nodes(nodes: Iterable[NodeId]) -> tuple[NodeId, ...]:
     return tuple(sorted(nodes))
 
 
-def appended(s: Server, new: Configuration) -> tuple[Server, Effects]:
+def append_configuration(s: Server, new: Configuration) -> tuple[Server, Effects]:
     """Append a configuration to the leader's log, where it takes effect at once. New members start
     with unknown progress, and removed members are sent nothing more."""
     s = append(s, s.log.last_index, (Entry(s.term, new),))
@@ -107,7 +107,7 @@ def follow_up(s: Server) -> tuple[Server, Effects]:
         return s, ()
     here = placed.configuration
     if here.joint:
-        return appended(s, here.left()) if here.automatic else (s, ())
+        return append_configuration(s, here.left()) if here.automatic else (s, ())
     if here.votes(s.me):
         return s, ()
     return replace(s, role=Role.FOLLOWER, leader=None), ()

@@ -24,12 +24,12 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
         return s, rejected(s, asked, Reason.NO_LEADER)
     reads = s.reads
     index = max(s.commit, reads.first)
-    if leased(s, asked.now):
+    if has_valid_lease(s, asked.now):
         return with_pending(s, Pending(asked.name, index, reads.confirmed)), ()
     s = with_pending(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:
         return s, ()
-    s, sent = broadcast(begin(s, asked.now), anyway=True)
+    s, sent = broadcast(begin_round(s, asked.now), anyway=True)
     s, more = confirm(s)
     return s, (*sent, *more)
 
@@ -38,7 +38,7 @@ def with_pending(s: Server, new: Pending) -> Server:
     return replace(s, reads=replace(s.reads, pending=(*s.reads.pending, new)))
 
 
-def begin(s: Server, now: int | None) -> Server:
+def begin_round(s: Server, now: int | None) -> Server:
     """Begin a confirmation round. If ``now`` is given, the round may establish a lease."""
     reads, ticks = s.reads, s.config.lease_ticks
     begun = reads.begun
@@ -51,11 +51,11 @@ def heartbeat_round(s: Server, now: int) -> Server:
     """Begin a round with a heartbeat, if a read waits for one or leases are enabled."""
     reads = s.reads
     if s.config.lease_ticks or any(p.round > reads.round for p in reads.pending):
-        return begin(s, now)
+        return begin_round(s, now)
     return s
 
 
-def leased(s: Server, now: int) -> bool:
+def has_valid_lease(s: Server, now: int) -> bool:
     """Whether no other leader can have been elected yet (6.4.1). An entry of the current term must
     be committed, or the commit index could be incomplete."""
     reads = s.reads
@@ -82,7 +82,7 @@ def confirm(s: Server) -> tuple[Server, Effects]:
         lease, begun = begun[0][1], begun[1:]
     s = replace(s, reads=replace(reads, confirmed=confirmed, lease=lease, begun=begun))
     if confirmed == reads.round and any(p.round > confirmed for p in reads.pending):
-        s, sent = broadcast(begin(s, None), anyway=True)
+        s, sent = broadcast(begin_round(s, None), anyway=True)
         s, more = confirm(s)
         return s, (*sent, *more)
     return s, ()
@@ -100,7 +100,7 @@ def settle(s: Server) -> tuple[Server, Effects]:
     return s, tuple(Deliver(ReadReady(p.name, p.index)) for p in ready)
 
 
-def given_up(reads: Reads) -> Reads:
+def revoke_lease(reads: Reads) -> Reads:
     """Revoke the lease for the rest of the term when a leadership transfer starts, because the
     successor's voters ignore leader stickiness (6.4.1)."""
     return replace(reads, lease=None, begun=(), handed_over=True)

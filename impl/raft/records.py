@@ -58,13 +58,13 @@ def written(disk: Durable, record: Record) -> Durable:
     log, snapshot = disk.log, disk.snapshot
     if record.snapshot is not None:
         snapshot = record.snapshot
-        log = cut(log, snapshot, record.base)
+        log = compact_log(log, snapshot, record.base)
     if record.behind is not None:
         log = log.with_entries(record.behind, record.entries)
     return Durable(record.term, record.voted_for, log, snapshot, record.counts)
 
 
-def cut(log: Log, snapshot: Snapshot, base: Index) -> Log:
+def compact_log(log: Log, snapshot: Snapshot, base: Index) -> Log:
     """Compact a log up to ``base``, which is at most the snapshot's index. If the log lacks the
     snapshot's last entry, it has diverged, and is emptied."""
     if not log.holds(snapshot.index, snapshot.term):

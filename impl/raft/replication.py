@@ -61,7 +61,7 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
     for node, p in s.progress:
         new = p
         if node != s.me:
-            new, messages = supply(s, p, anyway)
+            new, messages = next_messages(s, p, anyway)
             effects += [Send(node, m) for m in messages]
             changed = changed or new is not p
         progress.append((node, new))
@@ -70,7 +70,7 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
     return s, tuple(effects)
 
 
-def supply(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
+def next_messages(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
     """Return a follower's new progress and the messages to send to it."""
     if p.flow is Flow.SNAPSHOT or p.next <= s.log.base:
         return chunks(s, lacking(s, p), anyway)
@@ -111,7 +111,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
     if here is None or known is None:
         return s, ()
     s = here
-    new = answered(s, known, m)
+    new = update_progress(s, known, m)
     if new == known:
         return s, ()
     before = s.commit
@@ -122,13 +122,13 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
         return broadcast(s, anyway=True)
     if new.match == s.log.last_index:
         return s, ()
-    supplied, messages = supply(s, new, anyway=False)
+    supplied, messages = next_messages(s, new, anyway=False)
     if supplied is not new:
         s = with_progress(s, sender, supplied)
     return s, tuple([Send(sender, x) for x in messages])
 
 
-def answered(s: Server, p: Progress, m: AppendReply) -> Progress:
+def update_progress(s: Server, p: Progress, m: AppendReply) -> Progress:
     """Return a follower's progress after its reply."""
     if m.success:
         if s.config.window or p.flow is Flow.SNAPSHOT:
@@ -140,10 +140,10 @@ def answered(s: Server, p: Progress, m: AppendReply) -> Progress:
     if p.flow is Flow.REPLICATE:
         stale = m.refused is not None and m.refused.prev_index <= p.match
         return p if stale else probing(p, p.match + 1)
-    return probing(p, retreat(s, p, m.refused))
+    return probing(p, next_index_after_rejection(s, p, m.refused))
 
 
-def retreat(s: Server, p: Progress, refused: Refused | None) -> Index:
+def next_index_after_rejection(s: Server, p: Progress, refused: Refused | None) -> Index:
     """Return the index to try after a rejection: one entry back, or as far as its hint shows. The
     caller never goes below the match index, because the rejection may be stale."""
     if refused is None:

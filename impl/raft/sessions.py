@@ -154,7 +154,7 @@ def apply(
             session = table.find(name)
             if session is None:
                 return table, state, Closed()
-            session = used(session, index, answered)
+            session = touch_session(session, index, answered)
             if sequence < session.answered:
                 return table.having(session), state, Known()
             for n, response in session.responses:
@@ -168,7 +168,7 @@ def apply(
             assert_never(operation)
 
 
-def used(session: Session, index: Index, answered: int) -> Session:
+def touch_session(session: Session, index: Index, answered: int) -> Session:
     """Update a session for a new entry, and drop the responses that the client has acknowledged."""
     answered = max(answered, session.answered)
     kept = tuple([x for x in session.responses if x[0] >= answered])

@@ -8,7 +8,7 @@ from ..core import NodeId, Send
 from .check_quorum import contact, heard
 from .messages import AppendReply, InstallSnapshot, Message, SnapshotReply
 from .progress import Flow, Progress, Sending
-from .records import Snapshot, cut
+from .records import Snapshot, compact_log
 from .requests import Compact
 from .server import Effects, Incoming, Placed, Role, Server, progress_at, with_progress
 from .terms import adopt
@@ -30,7 +30,7 @@ def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
 
 def with_snapshot(s: Server, snapshot: Snapshot, base: int) -> Server:
     """Install a snapshot, and keep the log from ``base`` on if it agrees with the snapshot."""
-    log = cut(s.log, snapshot, base)
+    log = compact_log(s.log, snapshot, base)
     later = tuple(p for p in s.configurations if snapshot.index < p.index <= log.last_index)
     configurations = (Placed(snapshot.index, snapshot.configuration), *later)
     return replace(s, snapshot=snapshot, log=log, configurations=configurations)
@@ -118,7 +118,7 @@ def on_install_snapshot(s: Server, sender: NodeId, m: InstallSnapshot) -> tuple[
     incoming = s.incoming
     if incoming is None or (incoming.term, incoming.last_index) != (m.term, m.last_index):
         incoming = Incoming(m.term, m.last_index)
-    incoming = received(incoming, m.offset, m.data)
+    incoming = add_chunk(incoming, m.offset, m.data)
     if incoming.received < m.size:
         reply = SnapshotReply(s.term, m.last_index, incoming.received, m.round, s.counts)
         return replace(s, incoming=incoming), (*waits, Send(sender, reply))
@@ -133,7 +133,7 @@ MOST_AHEAD = 64
 """The most out-of-order chunks that are kept."""
 
 
-def received(x: Incoming, offset: int, data: bytes) -> Incoming:
+def add_chunk(x: Incoming, offset: int, data: bytes) -> Incoming:
     """Add a chunk to a partly received snapshot."""
     if offset > x.received:
         if len(x.ahead) >= MOST_AHEAD or (offset, data) in x.ahead:

@@ -74,27 +74,27 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
 
     **Errors** ProtocolError if a peer sends what no correct peer can send.
     """
-    after, effects = handled(s, given)
+    after, effects = handle_input(s, given)
     if after is s:
         return s, effects
     told: Effects = ()
     if after.role is Role.LEADER:
-        after, more = leading(s, after)
+        after, more = run_leader_follow_ups(s, after)
         effects += more
     if s.role is Role.LEADER is not after.role:
-        after, more = resigned(after)
+        after, more = clear_leader_state(after)
         effects += more
     elif after.reads.pending:
         after, told = settle(after)
-    return after, (*changes(s, after), *effects, *applied(s, after), *told)
+    return after, (*persist_changes(s, after), *effects, *deliver_committed(s, after), *told)
 
 
-def handled(s: Server, given: Input) -> tuple[Server, Effects]:
+def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
     match given:
         case Receive(sender, message):
-            return received(s, sender, message)
+            return handle_message(s, sender, message)
         case TimerExpired(timer, now):
-            return expired(s, timer, now)
+            return handle_timer(s, timer, now)
         case Propose():
             return propose(s, given)
         case Read():
@@ -113,7 +113,7 @@ def handled(s: Server, given: Input) -> tuple[Server, Effects]:
             assert_never(given)
 
 
-def received(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
+def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
     match m:
         case AppendEntries():
             return on_append_entries(s, sender, m)
@@ -137,7 +137,7 @@ def received(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
             assert_never(m)
 
 
-def expired(s: Server, timer: Timer, now: int) -> tuple[Server, Effects]:
+def handle_timer(s: Server, timer: Timer, now: int) -> tuple[Server, Effects]:
     match timer:
         case Timer.ELECTION:
             return election_timeout(s)
@@ -160,7 +160,7 @@ def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
 
 
 # ------------------------------------------------------------------------- what follows a step
-def leading(before: Server, s: Server) -> tuple[Server, Effects]:
+def run_leader_follow_ups(before: Server, s: Server) -> tuple[Server, Effects]:
     """Do what follows for a leader from the followers' progress. That may advance the commit index
     again: in a cluster of one, a configuration is committed as soon as it is appended."""
     effects: Effects = ()
@@ -177,7 +177,7 @@ def leading(before: Server, s: Server) -> tuple[Server, Effects]:
     return s, effects
 
 
-def resigned(s: Server) -> tuple[Server, Effects]:
+def clear_leader_state(s: Server) -> tuple[Server, Effects]:
     """After losing leadership, reject the pending reads and start the election timer."""
     told = tuple(
         Deliver(Rejected(Read(p.name), Reason.NO_LEADER, s.leader)) for p in s.reads.pending
@@ -187,7 +187,7 @@ def resigned(s: Server) -> tuple[Server, Effects]:
     return s, (election_timer(s), *told)
 
 
-def changes(before: Server, after: Server) -> Effects:
+def persist_changes(before: Server, after: Server) -> Effects:
     """Return one record with the step's changes to the state that must survive a crash."""
     old, log = before.log, after.log
     same = (
@@ -210,7 +210,7 @@ def changes(before: Server, after: Server) -> Effects:
     return (Persist(record),)
 
 
-def applied(before: Server, after: Server) -> Effects:
+def deliver_committed(before: Server, after: Server) -> Effects:
     """Deliver the newly committed entries in order."""
     if before.commit == after.commit:
         return ()

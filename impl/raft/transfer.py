@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from ..core import NodeId, Send, SetTimer
 from .elections import campaign, may_stand
 from .messages import TimeoutNow
-from .reads import given_up
+from .reads import revoke_lease
 from .requests import Reason, Transfer
 from .server import Effects, Role, Server, Timer, progress_at, rejected
 from .terms import adopt
@@ -24,7 +24,7 @@ def transfer(s: Server, asked: Transfer) -> tuple[Server, Effects]:
         return s, rejected(s, asked, Reason.TRANSFER)
     if asked.to == s.me or not s.configuration.votes(asked.to):
         return s, rejected(s, asked, Reason.INVALID)
-    s = replace(s, transfer=asked.to, reads=given_up(s.reads))
+    s = replace(s, transfer=asked.to, reads=revoke_lease(s.reads))
     ticks = s.config.election_ticks
     return s, (SetTimer(Timer.TRANSFER, ticks, ticks),)
 
@@ -32,14 +32,14 @@ def transfer(s: Server, asked: Transfer) -> tuple[Server, Effects]:
 def hand_over(before: Server, s: Server) -> Effects:
     """Steps 2 and 3: once the successor has the whole log, tell it to start an election."""
     to = s.transfer
-    if to is None or not caught_up(s, to):
+    if to is None or not is_caught_up(s, to):
         return ()
-    if before.transfer == to and caught_up(before, to):
+    if before.transfer == to and is_caught_up(before, to):
         return ()  # it has already been told
     return (Send(to, TimeoutNow(s.term)),)
 
 
-def caught_up(s: Server, node: NodeId) -> bool:
+def is_caught_up(s: Server, node: NodeId) -> bool:
     p = progress_at(s, node)
     return p is not None and p.match == s.log.last_index
 

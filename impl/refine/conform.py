@@ -23,20 +23,20 @@ from ...spec.lang.model import Model
 from ..host.simulator.faults import FaultProfile
 from ..host.simulator.runs import KINDS, run_of
 from .exhaustive import Deviation, Refinement, conform
-from .paxos.multi import MultiCluster
-from .paxos.simulated import judged_kinds
+from .paxos.multi import MultiPaxosCluster
+from .paxos.simulated import checked_kinds
 from .paxos.single_decree import SingleDecreeCluster
 from .raft.chunks import ChunkCluster
-from .raft.leases import LoyalLeaseCluster
+from .raft.leases import CheckQuorumLeaseCluster
 from .raft.log import RaftLog
 from .raft.membership import JointCluster, SingleChangeCluster
 from .raft.pipelining import PipeliningCluster
-from .raft.polite import PoliteCluster
+from .raft.pre_vote import PreVoteCluster
 from .raft.reads import ReadCluster
 from .raft.replication import ReplicationCluster
 from .raft.sessions import SessionCluster
 from .raft.snapshots import SnapshotCluster
-from .raft.transfer import PoliteTransferCluster, TransferCluster
+from .raft.transfer import PreVoteTransferCluster, TransferCluster
 from .specification import Specification
 from .stepwise import Deviates, Stepwise
 
@@ -62,16 +62,20 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     """Check the implementations against their specifications. Exit code 12 on a deviation."""
     begin = time.process_time()
     if deep is not None:
-        explored("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
+        check_exhaustively("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
         click.echo(f"{'':12}{time.process_time() - begin:.0f} CPU s")
         return
-    paxos = explored("paxos.single_decree", [SingleDecreeCluster(*size) for size in PAXOS])
-    multi = explored("paxos.reconfiguration", multi_clusters())
-    exhaustive = explored("raft.replication", [ReplicationCluster(*size) for size in RAFT])
-    unused = list(featured())
-    stepwise = simulated(runs)
-    stepwise_paxos = simulated_paxos(runs)
-    replayed = logged(logs)
+    paxos = check_exhaustively(
+        "paxos.single_decree", [SingleDecreeCluster(*size) for size in PAXOS]
+    )
+    multi = check_exhaustively("paxos.reconfiguration", multi_paxos_clusters())
+    exhaustive = check_exhaustively(
+        "raft.replication", [ReplicationCluster(*size) for size in RAFT]
+    )
+    unused = list(check_features())
+    stepwise = check_raft_simulations(runs)
+    stepwise_paxos = check_paxos_simulations(runs)
+    replayed = check_logs(logs)
     click.echo("\nhow often each action of the specification explained what a program did\n")
     click.echo(f"{'':28}{'exhaustive':>12}{'simulated':>12}{'logs':>12}")
     never = unused
@@ -85,7 +89,7 @@ def main(runs: int, logs: int, deep: int | None) -> None:
         ),
         (
             "paxos.reconfiguration",
-            Specification(MultiCluster().model).actions,
+            Specification(MultiPaxosCluster().model).actions,
             (multi, stepwise_paxos["paxos.reconfiguration"]),
         ),
     ):
@@ -99,15 +103,15 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     raise SystemExit(12 if never else 0)
 
 
-def features() -> dict[str, list[Refinement]]:
+def feature_clusters() -> dict[str, list[Refinement]]:
     """Return the clusters that check each of Raft's features against its specification."""
     return {
         "raft.pipelining": [PipeliningCluster(2, 1, 1), PipeliningCluster(3, 1, 1)],
-        "raft.check_quorum": [PoliteCluster(2, 1, 1, 1), PoliteCluster(3, 1)],
+        "raft.check_quorum": [PreVoteCluster(2, 1, 1, 1), PreVoteCluster(3, 1)],
         "raft.transfer": [
             TransferCluster(2, 2, 1, 1),
             TransferCluster(3, 2),
-            PoliteTransferCluster(2, 2, 1),
+            PreVoteTransferCluster(2, 2, 1),
         ],
         "raft.snapshots": [SnapshotCluster(2, 2, 1, 1), SnapshotCluster(3, 1, 0, 1)],
         IN_CHUNKS: [
@@ -125,10 +129,10 @@ def features() -> dict[str, list[Refinement]]:
         ],
         "raft.reads": [ReadCluster(2, 2, 0, 0), ReadCluster(2, 1, 1, 1)],
         "raft.lease_reads": [
-            LoyalLeaseCluster(2, 1),
-            LoyalLeaseCluster(2, 1, 0, 1, horizon=1),
-            LoyalLeaseCluster(2, 2),
-            LoyalLeaseCluster(3, 1, horizon=1),
+            CheckQuorumLeaseCluster(2, 1),
+            CheckQuorumLeaseCluster(2, 1, 0, 1, horizon=1),
+            CheckQuorumLeaseCluster(2, 2),
+            CheckQuorumLeaseCluster(3, 1, horizon=1),
         ],
         "raft.sessions": [SessionCluster(2, 1, 3, 1), SessionCluster(3, 2, 2)],
     }
@@ -142,30 +146,32 @@ SILENT = ("disregard_request_vote", "refuse_as_promised")
 """Actions for which the implementation does nothing, so that they match no step."""
 
 
-def featured() -> Iterable[str]:
+def check_features() -> Iterable[str]:
     """Explore small clusters with one feature each, and yield the actions never exercised."""
-    for title, clusters in features().items():
-        taken = explored(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
+    for title, clusters in feature_clusters().items():
+        taken = check_exhaustively(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
         for action in Specification(clusters[-1].model).actions:
             if not taken[action] and action not in SILENT:
                 yield f"{title} {action}"
 
 
-def multi_clusters() -> list[MultiCluster]:
+def multi_paxos_clusters() -> list[MultiPaxosCluster]:
     """Return three cases: a replaced group with a crash, two leaders in one slot, and a gap."""
     return [
-        MultiCluster(founders=(0,), groups=((1,),), crashes=1),
-        MultiCluster(slots=1),
-        MultiCluster(window=2, commands=2),
+        MultiPaxosCluster(founders=(0,), groups=((1,),), crashes=1),
+        MultiPaxosCluster(slots=1),
+        MultiPaxosCluster(window=2, commands=2),
     ]
 
 
-def explored(title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS) -> Counter[str]:
+def check_exhaustively(
+    title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS
+) -> Counter[str]:
     """Check every interleaving of some small clusters."""
     taken: Counter[str] = Counter()
     for cluster in clusters:
         result = conform(cluster, most)
-        say(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
+        report_result(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
         part = "" if result.complete else f"; the first levels, {result.depth} deep"
         click.echo(
             f"{'':12}{result.worlds:,} worlds, {result.events:,} events, all explained{part}"
@@ -174,7 +180,7 @@ def explored(title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS
     return taken
 
 
-def simulated(runs: int) -> Counter[str]:
+def check_raft_simulations(runs: int) -> Counter[str]:
     """Check simulated runs of Raft step by step."""
     taken: Counter[str] = Counter()
     for kind in (k for k in KINDS if "Figure 2" in k.name):
@@ -185,20 +191,20 @@ def simulated(runs: int) -> Counter[str]:
             try:
                 run_of(seed, kind).run(judge)
             except Deviates as wrong:
-                say(f"simulated   {kind.name}, run {seed}", wrong.deviation)
+                report_result(f"simulated   {kind.name}, run {seed}", wrong.deviation)
             steps += judge.steps
             taken += judge.taken
         click.echo(f"simulated   {kind.name}: {runs} runs, {steps:,} steps, all explained")
     return taken
 
 
-def simulated_paxos(runs: int) -> dict[str, Counter[str]]:
+def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
     """Check simulated runs of Paxos step by step, and count the actions by specification.
 
     Each Multi-Paxos step is checked with all of its thousands of messages, so it gets fewer runs.
     """
     taken: dict[str, Counter[str]] = {}
-    for judged in judged_kinds():
+    for judged in checked_kinds():
         steps = 0
         actions = taken.setdefault(judged.specification, Counter())
         some = runs if judged.specification == "paxos.single_decree" else -(-runs // 4)
@@ -206,7 +212,7 @@ def simulated_paxos(runs: int) -> dict[str, Counter[str]]:
             try:
                 judge = judged.run(seed)
             except Deviates as wrong:
-                say(f"simulated   {judged.kind.name}, run {seed}", wrong.deviation)
+                report_result(f"simulated   {judged.kind.name}, run {seed}", wrong.deviation)
                 raise
             steps += judge.steps
             actions.update(judge.taken)
@@ -214,7 +220,7 @@ def simulated_paxos(runs: int) -> dict[str, Counter[str]]:
     return taken
 
 
-def logged(logs: int) -> Counter[str]:
+def check_logs(logs: int) -> Counter[str]:
     """Validate the logs of simulated runs, in which each server reports its own state."""
     taken: Counter[str] = Counter()
     lines = unseen = 0
@@ -249,7 +255,7 @@ def instance_of(cluster: ReplicationCluster, spec: str) -> Model:
     return cluster.model
 
 
-def say(title: str, deviation: Deviation | None) -> None:
+def report_result(title: str, deviation: Deviation | None) -> None:
     if deviation is None:
         click.echo(title)
         return

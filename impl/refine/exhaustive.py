@@ -24,30 +24,30 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model
 from ..core import Receive
-from .local import LocalSteps, OutsideError
+from .local import LocalSteps, NonLocalAccess
 from .specification import Action, Specification
 from .world import (
     BITS,
     PLACES,
     Cluster,
+    ClusterSystem,
     Event,
+    InternTable,
     Move,
     Packet,
-    Table,
-    Timed,
+    TimedCluster,
     World,
-    Worlds,
-    bits_of,
+    set_bit_positions,
 )
 
 __all__ = [
-    "Conformance",
+    "ConformanceResult",
     "Deviation",
-    "Owned",
     "Refinement",
+    "RefinementWithOwners",
     "TimedRefinement",
+    "abstract_messages",
     "conform",
-    "seen_from",
 ]
 
 
@@ -90,7 +90,7 @@ class Refinement(Cluster, Protocol):
 
 
 @runtime_checkable
-class Owned(Protocol):
+class RefinementWithOwners(Protocol):
     """A refinement whose specification has map entries that belong to a server without having it as
     their key, and fields that keep a constant value."""
 
@@ -102,13 +102,13 @@ class Owned(Protocol):
 
 
 @runtime_checkable
-class TimedRefinement(Timed, Protocol):
+class TimedRefinement(TimedCluster, Protocol):
     """A refinement of a cluster with clocks. ``clocks`` names the specification's map of them."""
 
     clocks: str
 
 
-def seen_from(refinement: Refinement, packet: Packet) -> Iterator[Any]:
+def abstract_messages(refinement: Refinement, packet: Packet) -> Iterator[Any]:
     """Yield the specification's message for a packet, if any, and the packet's signs."""
     message = refinement.message(packet)
     if message is not None:
@@ -151,7 +151,7 @@ class Deviation:
 
 
 @dataclass(slots=True)
-class Conformance:
+class ConformanceResult:
     """The statistics of a search, and the deviation if one was found.
 
     ``complete`` is true if nothing was left to explore. ``taken`` counts, for each action of the
@@ -175,7 +175,7 @@ def conform(
     most_worlds: int | None = None,
     locally: bool = True,
     begin: Sequence[Event] = (),
-) -> Conformance:
+) -> ConformanceResult:
     """Explore up to ``most_worlds`` states of a cluster, and check every event.
 
     With ``locally``, an event is checked on the server's own state where that suffices
@@ -185,16 +185,16 @@ def conform(
     **Errors** SpecError for a run-time error in the specification; ValueError if one of the first
     events cannot happen; and whatever a core raises.
     """
-    return _Search(refinement, most_worlds, locally).run(begin)
+    return _RefinementSearch(refinement, most_worlds, locally).run(begin)
 
 
-class _Search:
+class _RefinementSearch:
     def __init__(self, refinement: Refinement, most_worlds: int | None, locally: bool) -> None:
         self.refinement = refinement
         self.most = most_worlds
         self.spec = Specification(refinement.model)
-        self.worlds = Worlds(refinement)
-        owned = refinement if isinstance(refinement, Owned) else None
+        self.worlds = ClusterSystem(refinement)
+        owned = refinement if isinstance(refinement, RefinementWithOwners) else None
         self.local_steps = (
             LocalSteps(self.spec.execution)
             if owned is None
@@ -204,41 +204,41 @@ class _Search:
         self.locally = locally and self.local_steps.usable
         self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent`
         self.known_states: set[int] = set()
-        self.servers: Table[tuple[int, ...]] = Table()
+        self.servers: InternTable[tuple[int, ...]] = InternTable()
         self.servers_at: dict[int, int] = {}
         self.restarts = refinement.model.restarts
         self.fine: set[int] = set()  # moves that are allowed everywhere
         self.not_local: set[int] = set()
         self.fine_then: dict[tuple[int, tuple[int, ...]], bool] = {}  # with these clocks
         self.explained: dict[Hashable, list[str] | None] = {}
-        self.without_messages = lru_cache(4096)(self._without_messages)
-        self.states: Table[Snapshot] = Table()
+        self.without_messages = lru_cache(4096)(self._abstract_without_messages)
+        self.states: InternTable[Snapshot] = InternTable()
         self.abstracts: dict[tuple[tuple[int, ...], int, int], int] = {}
-        self.locals: Table[Any] = Table()
+        self.locals: InternTable[Any] = InternTable()
         self.local_of: dict[int, int] = {}
         self.locals_of: dict[World, tuple[int, ...]] = {}
-        self.known: Table[Any] = Table()  # messages
+        self.known: InternTable[Any] = InternTable()  # messages
         self.message_of: list[int] = []  # the bits of each packet's message and signs
         self.messages_of: dict[int, int] = {}
         self.judged: set[tuple[int, int, int]] = set()
-        self.result = Conformance()
+        self.result = ConformanceResult()
 
-    def run(self, begin: Sequence[Event]) -> Conformance:
+    def run(self, begin: Sequence[Event]) -> ConformanceResult:
         result = self.result
         first = self.worlds.initial()
-        packed = self.worlds.packed(first)
+        packed = self.worlds.pack(first)
         self.parents[packed] = -1
-        self.known_states.add(self.key(first, packed))
-        start = self.abstract(first)
-        if self.states[start] not in self.spec.initial():
+        self.known_states.add(self.abstract_key(first, packed))
+        start = self.abstract_state_id(first)
+        if self.states[start] not in self.spec.initial_states():
             result.deviation = Deviation((), (), None, ("the beginning is no initial state",))
-        world, position = self.after(first, begin)
+        world, position = self.replay_prefix(first, begin)
         positions = chain([position], count(len(self.parents)))
-        level = [self.worlds.packed(world)]
+        level = [self.worlds.pack(world)]
         while level and result.deviation is None:
             result.depth += 1
-            level = list(self.found_after(level, positions))
-            if self.full():
+            level = list(self.expand_level(level, positions))
+            if self.is_at_limit():
                 break
         else:
             result.complete = result.deviation is None
@@ -247,7 +247,7 @@ class _Search:
         result.never = tuple(a for a in self.spec.actions if not result.taken[a])
         return result
 
-    def after(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
+    def replay_prefix(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
         """Apply and check these events, stopping at a deviation. Return the resulting world and its
         position in discovery order."""
         position = 0
@@ -258,24 +258,24 @@ class _Search:
                 raise ValueError(f"this cannot happen: {event}")
             move, new = found[0]
             self.result.events += 1
-            if not self.judge(world, move, new):
-                self.result.deviation = self.deviation(world, position, move, new)
+            if not self.check_move(world, move, new):
+                self.result.deviation = self.build_deviation(world, position, move, new)
                 return world, position
-            packed = self.worlds.packed(new)
-            self.parents.setdefault(packed, come_from(position, move))
+            packed = self.worlds.pack(new)
+            self.parents.setdefault(packed, pack_parent(position, move))
             position = list(self.parents).index(packed)
-            self.known_states.add(self.key(new, packed))
+            self.known_states.add(self.abstract_key(new, packed))
             world = new
         return world, position
 
-    def full(self) -> bool:
+    def is_at_limit(self) -> bool:
         return self.most is not None and len(self.parents) >= self.most
 
-    def found_after(self, level: Iterable[int], positions: Iterator[int]) -> Iterator[int]:
+    def expand_level(self, level: Iterable[int], positions: Iterator[int]) -> Iterator[int]:
         """Yield the new successors of a level. Worlds are expanded in discovery order, so each
         one's position is the next in ``positions``."""
         fine, parents, known = self.fine, self.parents, self.known_states
-        packed, unpacked = self.worlds.packed, self.worlds.unpacked
+        packed, unpacked = self.worlds.pack, self.worlds.unpack
         for old in level:
             world, position = unpacked(old), next(positions)
             for move, new in self.worlds.successors(world):
@@ -283,155 +283,160 @@ class _Search:
                 number = packed(new)
                 fresh = number not in parents
                 if fresh:
-                    parents[number] = come_from(position, move)
-                if move not in fine and not self.judge(world, move, new):
-                    self.result.deviation = self.deviation(world, position, move, new)
+                    parents[number] = pack_parent(position, move)
+                if move not in fine and not self.check_move(world, move, new):
+                    self.result.deviation = self.build_deviation(world, position, move, new)
                     return
                 if fresh:
-                    self.grown(world[-3] | world[-2], new[-3] | new[-2])
-                    known.add(self.key(new, number))
+                    self.cache_messages(world[-3] | world[-2], new[-3] | new[-2])
+                    known.add(self.abstract_key(new, number))
                     yield number
-            if self.full():
+            if self.is_at_limit():
                 return
 
-    def judge(self, world: World, move: int, new: World) -> bool:
+    def check_move(self, world: World, move: int, new: World) -> bool:
         """Whether the specification allows this move."""
         if self.locally and move not in self.not_local:
-            if self.allowed(self.worlds.moves[move]):
+            if self.is_allowed_locally(self.worlds.moves[move]):
                 self.fine.add(move)
                 return True
             self.not_local.add(move)
-        if self.locally and self.clocks and self.allowed_then(world, move):
+        if self.locally and self.clocks and self.is_allowed_with_clocks(world, move):
             return True
         self.result.whole += 1
-        before, after = self.abstract(world), self.abstract(new)
+        before, after = self.abstract_state_id(world), self.abstract_state_id(new)
         if before == after:
             return True
         key = (before, after, move)
         if key in self.judged:
             return True
-        for actions in self.claimed(self.worlds.moves[move].event, before, after):
-            if self.spec.follow(self.states[before], actions) == self.states[after]:
+        for actions in self.candidate_steps(self.worlds.moves[move].event, before, after):
+            if self.spec.take_steps(self.states[before], actions) == self.states[after]:
                 self.judged.add(key)
                 self.result.taken.update(name for name, _ in actions)
                 return True
         return False
 
-    def allowed_then(self, world: World, move: int) -> bool:
+    def is_allowed_with_clocks(self, world: World, move: int) -> bool:
         """Whether the server may make this move in every world with these clocks."""
         key = (move, self.worlds.clocks(world))
         found = self.fine_then.get(key)
         if found is None:
-            found = self.fine_then[key] = self.allowed(self.worlds.moves[move], world)
+            found = self.fine_then[key] = self.is_allowed_locally(self.worlds.moves[move], world)
         return found
 
-    def allowed(self, move: Move, world: World | None = None) -> bool:
+    def is_allowed_locally(self, move: Move, world: World | None = None) -> bool:
         """Whether the move is allowed whatever the other servers' states are, or, if a world is
         given, whatever they are apart from their clocks. False also if that cannot be decided
         locally."""
-        old, new = self.local(move.before), self.local(move.after)
+        old, new = self.local_state_id(move.before), self.local_state_id(move.after)
         clocks = self.worlds.clocks(world) if world else None
-        key = (move.event, old, new, self.messages(move.packets), clocks)
+        key = (move.event, old, new, self.message_bits(move.packets), clocks)
         if key not in self.explained:  # many cores look the same to the specification
-            self.explained[key] = self.explanation(move, old, new, world)
+            self.explained[key] = self.explain_locally(move, old, new, world)
         names = self.explained[key]
         for name in names or ():
             self.result.taken[name] += 1
         return names is not None
 
-    def explanation(self, move: Move, old: int, new: int, world: World | None) -> list[str] | None:
+    def explain_locally(
+        self, move: Move, old: int, new: int, world: World | None
+    ) -> list[str] | None:
         steps, event = self.local_steps, move.event
         given = event.given
-        sent = frozenset(self.known[i] for i in bits_of(self.messages(move.packets)))
+        sent = frozenset(self.known[i] for i in set_bit_positions(self.message_bits(move.packets)))
         with self.spec.execution.universe:
             heard: tuple[Any, ...] = ()
             if isinstance(given, Receive):
                 packet = Packet(given.sender, event.node, given.message)
-                heard = tuple(seen_from(self.refinement, packet))
+                heard = tuple(abstract_messages(self.refinement, packet))
             if old == new and not sent and event.crash is None:
                 return []
             server, shown = self.local_steps.servers[move.place], self.clocks if world else ""
-            everybody = [self.local(x) for x in world[: self.worlds.size]] if world else [old]
+            everybody = (
+                [self.local_state_id(x) for x in world[: self.worlds.size]] if world else [old]
+            )
             there = everybody * (self.worlds.size // len(everybody))
             before = self.without_messages(tuple(there))
             there[move.place] = new
             after = self.without_messages(tuple(there))
-            start = steps.part(server, before, heard, shown)
-            end = steps.part(server, after, heard, shown)
+            start = steps.local_state(server, before, heard, shown)
+            end = steps.local_state(server, after, heard, shown)
             try:
                 for actions in self.refinement.explanations(event, start, end, sent):
-                    if steps.leads(start, server, actions, end, sent):
+                    if steps.steps_lead_to(start, server, actions, end, sent):
                         return [name for name, _ in actions]
-                    start = steps.part(server, before, heard, shown)
-            except (OutsideError, LookupError, SpecError):
+                    start = steps.local_state(server, before, heard, shown)
+            except (NonLocalAccess, LookupError, SpecError):
                 pass
         return None
 
-    def _without_messages(self, servers: tuple[int, ...]) -> Mapping[str, Any]:
+    def _abstract_without_messages(self, servers: tuple[int, ...]) -> Mapping[str, Any]:
         return self.refinement.abstract([self.locals[x] for x in servers], ())
 
-    def key(self, world: World, packed: int) -> int:
+    def abstract_key(self, world: World, packed: int) -> int:
         """Encode what the specification sees of a world as one number."""
         places = packed & PLACES
         servers = self.servers_at.get(places)
         if servers is None:
-            servers = self.servers_at[places] = self.servers.number(self.seen(world)[0])
+            servers = self.servers_at[places] = self.servers.intern(self.abstract_view(world)[0])
         restarts = world[-1] if self.restarts else 0
-        return (self.messages(world[-3] | world[-2]) << BITS | restarts) << BITS | servers
+        return (self.message_bits(world[-3] | world[-2]) << BITS | restarts) << BITS | servers
 
-    def seen(self, world: World) -> tuple[tuple[int, ...], int, int]:
+    def abstract_view(self, world: World) -> tuple[tuple[int, ...], int, int]:
         """Return what the specification sees of a world."""
         cores = world[: self.worlds.size]
         servers = self.locals_of.get(cores)
         if servers is None:
-            servers = self.locals_of[cores] = tuple(map(self.local, cores))
+            servers = self.locals_of[cores] = tuple(map(self.local_state_id, cores))
         restarts = world[-1] if self.restarts else 0
-        return servers, self.messages(world[-3] | world[-2]), restarts
+        return servers, self.message_bits(world[-3] | world[-2]), restarts
 
-    def abstract(self, world: World) -> int:
+    def abstract_state_id(self, world: World) -> int:
         """Return the number of the specification state to which a world maps."""
-        key = self.seen(world)
+        key = self.abstract_view(world)
         servers, _, restarts = key
         found = self.abstracts.get(key)
         if found is None:
             with self.spec.execution.universe:
                 fields = self.refinement.abstract(
-                    [self.locals[x] for x in servers], [self.known[i] for i in bits_of(key[1])]
+                    [self.locals[x] for x in servers],
+                    [self.known[i] for i in set_bit_positions(key[1])],
                 )
-            snapshot = self.spec.snapshot(fields, restarts)
-            found = self.abstracts[key] = self.states.number(snapshot)
+            snapshot = self.spec.make_state(fields, restarts)
+            found = self.abstracts[key] = self.states.intern(snapshot)
         return found
 
-    def local(self, core: int) -> int:
+    def local_state_id(self, core: int) -> int:
         found = self.local_of.get(core)
         if found is None:
             local = self.refinement.local(self.worlds.cores[core])
-            found = self.local_of[core] = self.locals.number(local)
+            found = self.local_of[core] = self.locals.intern(local)
         return found
 
-    def grown(self, old: int, new: int) -> None:
+    def cache_messages(self, old: int, new: int) -> None:
         """Compute the messages of a set of packets incrementally, from those of a subset."""
         if new not in self.messages_of:
-            self.messages_of[new] = self.messages(old) | self.messages(new ^ old)
+            self.messages_of[new] = self.message_bits(old) | self.message_bits(new ^ old)
 
-    def messages(self, packets: int) -> int:
+    def message_bits(self, packets: int) -> int:
         """Map a bit set of packets to the bit set of their messages."""
         found = self.messages_of.get(packets)
         if found is None:
             found = 0
-            for i in bits_of(packets):
+            for i in set_bit_positions(packets):
                 while len(self.message_of) <= i:
                     packet = self.worlds.packets[len(self.message_of)]
                     bits = 0
-                    for m in seen_from(self.refinement, packet):
-                        bits |= 1 << self.known.number(m)
+                    for m in abstract_messages(self.refinement, packet):
+                        bits |= 1 << self.known.intern(m)
                     self.message_of.append(bits)
                 found |= self.message_of[i]
             self.messages_of[packets] = found
         return found
 
-    def claimed(self, event: Event, before: int, after: int) -> list[tuple[Action, ...]]:
-        old, new = (self.spec.object(self.states[x]) for x in (before, after))
+    def candidate_steps(self, event: Event, before: int, after: int) -> list[tuple[Action, ...]]:
+        old, new = (self.spec.as_object(self.states[x]) for x in (before, after))
         sent = frozenset(
             m
             for name in (*self.spec.networks, *self.spec.sets)
@@ -441,28 +446,31 @@ class _Search:
         with self.spec.execution.universe:
             return [tuple(x) for x in self.refinement.explanations(event, old, new, sent)]
 
-    def deviation(self, world: World, position: int, move: int, new: World) -> Deviation:
+    def build_deviation(self, world: World, position: int, move: int, new: World) -> Deviation:
         moves = self.worlds.moves
         events = [moves[move].event]
-        before, after = self.abstract(world), self.abstract(new)
-        claimed = self.claimed(events[0], before, after)
+        before, after = self.abstract_state_id(world), self.abstract_state_id(new)
+        claimed = self.candidate_steps(events[0], before, after)
         steps = list(self.parents.values())
         while steps[position] >= 0:
             position, earlier = divmod(steps[position], MOVES)
             events.append(moves[earlier].event)
         events.reverse()
         return min(
-            (self.compared(tuple(events), before, after, actions) for actions in claimed or [()]),
+            (
+                self.compare_with_steps(tuple(events), before, after, actions)
+                for actions in claimed or [()]
+            ),
             key=Deviation.distance,
         )
 
-    def compared(
+    def compare_with_steps(
         self, events: tuple[Event, ...], before: int, after: int, actions: tuple[Action, ...]
     ) -> Deviation:
-        led = self.spec.follow(self.states[before], actions)
+        led = self.spec.take_steps(self.states[before], actions)
         if isinstance(led, int):
             return Deviation(events, actions, actions[led], ())
-        shown = differences(self.spec.shown(led), self.spec.shown(self.states[after]))
+        shown = differences(self.spec.field_values(led), self.spec.field_values(self.states[after]))
         return Deviation(events, actions, None, tuple(shown))
 
 
@@ -470,6 +478,6 @@ MOVES = 1 << 32
 """A bound on the number of moves."""
 
 
-def come_from(position: int, move: int) -> int:
+def pack_parent(position: int, move: int) -> int:
     """Encode a world's parent position and the move from there as one number."""
     return position * MOVES + move

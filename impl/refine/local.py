@@ -22,28 +22,28 @@ from ...spec.lang.protocol import Disabled
 from ...spec.lang.values import Map, Set, elements
 from .specification import Action
 
-__all__ = ["LocalSteps", "OutsideError", "owner_of"]
+__all__ = ["LocalSteps", "NonLocalAccess", "owner_of"]
 
 K = TypeVar("K")
 V = TypeVar("V")
 M = TypeVar("M")
 
 
-class OutsideError(Exception):
+class NonLocalAccess(Exception):
     """A step accessed state that does not belong to its server."""
 
 
-class Part(Map[K, V]):
+class LocalMap(Map[K, V]):
     """One server's entries of a map. Operations on the whole map are refused."""
 
     __slots__ = ()
     __hash__ = None  # mutable
 
     def __eq__(self, other: object) -> bool:
-        raise OutsideError
+        raise NonLocalAccess
 
     def items(self) -> Any:
-        raise OutsideError
+        raise NonLocalAccess
 
     def entries(self) -> dict[K, V]:
         """Return the entries, for the checker's own use."""
@@ -65,21 +65,21 @@ class Mailbox(Network[M]):
 
     def receive(self, m: M) -> None:
         if m not in self.given:
-            raise OutsideError
+            raise NonLocalAccess
 
     def __contains__(self, m: object) -> bool:
         if m not in self.given:
-            raise OutsideError
+            raise NonLocalAccess
         return True
 
     def __iter__(self) -> Any:
-        raise OutsideError
+        raise NonLocalAccess
 
     def __eq__(self, other: object) -> bool:
-        raise OutsideError
+        raise NonLocalAccess
 
 
-class Record(Set[M]):
+class LocalSet(Set[M]):
     """A growing set that shows only the given and the added elements."""
 
     __slots__ = ("given", "out")
@@ -95,22 +95,22 @@ class Record(Set[M]):
     def __contains__(self, x: object) -> bool:
         if x in self.out or x in self.given:
             return True
-        raise OutsideError
+        raise NonLocalAccess
 
     def __iter__(self) -> Any:
-        raise OutsideError
+        raise NonLocalAccess
 
     def __len__(self) -> int:
-        raise OutsideError
+        raise NonLocalAccess
 
     def of(self, cls: type[Any]) -> Any:
-        raise OutsideError
+        raise NonLocalAccess
 
     def discard(self, x: M) -> None:
-        raise OutsideError
+        raise NonLocalAccess
 
     def __eq__(self, other: object) -> bool:
-        raise OutsideError
+        raise NonLocalAccess
 
 
 def owner_of(key: Any) -> Any:
@@ -163,7 +163,7 @@ class LocalSteps:
             self.usable = self.usable and bool(self.servers)
         self.blank = blank
 
-    def part(
+    def local_state(
         self, server: Any, fields: Mapping[str, Any], given: Sequence[Any], shown: str = ""
     ) -> Any:
         """Build one server's part of these fields, as an object of the specification's class. The
@@ -176,7 +176,7 @@ class LocalSteps:
             }
         state = protocol.__new__(protocol)
         for name, keys in self._own[server, shown].items():
-            part = state.__dict__[name] = Part.__new__(Part)
+            part = state.__dict__[name] = LocalMap.__new__(LocalMap)
             whole, part._entries = fields[name]._entries, {}
             for k in keys:
                 part._entries[k] = whole[k]
@@ -184,25 +184,25 @@ class LocalSteps:
         for name in self.networks:
             state.__dict__[name] = Mailbox(given)
         for name in self.sets:
-            state.__dict__[name] = Record(given)
+            state.__dict__[name] = LocalSet(given)
         return state
 
     def entries(self, state: Any) -> list[Any]:
         constants = [state.__dict__[name] for name in self.constants]
         return [*(state.__dict__[name].entries() for name in self.maps), *constants]
 
-    def leads(
+    def steps_lead_to(
         self, start: Any, server: Any, actions: Sequence[Action], end: Any, sent: frozenset[Any]
     ) -> bool:
         """Whether these actions lead from ``start`` to ``end`` and send exactly these messages.
         ``start`` is modified.
 
-        **Errors** OutsideError, or whatever the specification raises for a missing entry.
+        **Errors** NonLocalAccess, or whatever the specification raises for a missing entry.
         """
         for name, arguments in actions:
             if name == "restart":
                 if arguments[0] is not server:
-                    raise OutsideError
+                    raise NonLocalAccess
                 self.restart(start, server)
                 continue
             try:

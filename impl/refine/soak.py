@@ -47,10 +47,10 @@ def judged(run: Run) -> tuple[Result, str | None]:
     """Simulate and check a run. Return its result, and what is wrong with it or None."""
     simulator = run.simulator()
     result = simulator.run()
-    return result, wrong_with(simulator, result)
+    return result, find_violation(simulator, result)
 
 
-def wrong_with(simulator: Simulator, result: Result) -> str | None:
+def find_violation(simulator: Simulator, result: Result) -> str | None:
     if result.violation is not None:
         return result.violation
     if isinstance(simulator.program, PaxosProgram):
@@ -71,7 +71,7 @@ def stuck(run: Run) -> str | None:
     fault."""
     simulator = run.simulator()
     result = simulator.run()
-    wrong = wrong_with(simulator, result)
+    wrong = find_violation(simulator, result)
     if wrong is not None:
         return wrong
     late = [op for op in result.history if op.client % 1000 == 99]
@@ -90,7 +90,7 @@ def unsettled(run: Run) -> str | None:
     """
     simulator = run.simulator()
     result = simulator.run()
-    wrong = wrong_with(simulator, result)
+    wrong = find_violation(simulator, result)
     if wrong is not None:
         return wrong
     last = max((h.core for h in simulator.hosts.values()), key=lambda s: s.commit)
@@ -134,8 +134,8 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
         result, wrong = judged(run)
         faults.update(result.faults)
         if wrong is not None:
-            click.echo(disks(seed - first + 1, faults, int(result.lost)))
-            fail(run, wrong)
+            click.echo(format_disk_faults(seed - first + 1, faults, int(result.lost)))
+            report_failure(run, wrong)
         events += result.events
         called += len(result.history)
         answered += sum(op.returned is not None for op in result.history)
@@ -150,16 +150,16 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
         f"{answered:,} of {called:,} calls answered; {spent:.1f} s, "
         f"{events / max(spent, 1e-9):,.0f} events/s"
     )
-    click.echo(disks(runs, faults, 0))
+    click.echo(format_disk_faults(runs, faults, 0))
 
 
-def disks(runs: int, faults: Counter[str], losses: int) -> str:
+def format_disk_faults(runs: int, faults: Counter[str], losses: int) -> str:
     """Summarise the injected disk faults, and how often a store lost acknowledged data."""
     each = ", ".join(f"{count:,} {what}" for what, count in sorted(faults.items())) or "none"
     return f"disks: {runs:,} runs, {faults.total():,} faults ({each}), {losses} losses"
 
 
-def fail(run: Run, wrong: str) -> None:
+def report_failure(run: Run, wrong: str) -> None:
     """Print the violation with a minimised run that shows it, and exit with code 12."""
     click.echo(f"run {run.seed} ({run.kind.name}): {wrong}")
     small, wrong = smallest(run)

@@ -48,26 +48,28 @@ class Specification:
         found: tuple[Any, ...] = self.execution.universe.elements[sort]
         return found
 
-    def snapshot(self, fields: Mapping[str, Any], restarts: int = 0) -> Snapshot:
+    def make_state(self, fields: Mapping[str, Any], restarts: int = 0) -> Snapshot:
         """Build the state with these field values, after ``restarts`` restarts."""
         execution = self.execution
         with execution.universe:
             return execution.freeze(execution.protocol(**fields), restarts)
 
-    def object(self, state: Snapshot) -> Any:
+    def as_object(self, state: Snapshot) -> Any:
         """Return a state as a fresh object of the specification's class."""
         with self.execution.universe:
             return self.execution.thaw(state)
 
-    def shown(self, state: Snapshot) -> Mapping[str, Any]:
+    def field_values(self, state: Snapshot) -> Mapping[str, Any]:
         """Return the values of a state's fields."""
-        there = self.object(state)
+        there = self.as_object(state)
         return {name: getattr(there, name) for name in self.execution.fields}
 
-    def initial(self) -> frozenset[Snapshot]:
+    def initial_states(self) -> frozenset[Snapshot]:
         return frozenset(self.execution.initial())
 
-    def take(self, state: Snapshot, action: str, arguments: tuple[Any, ...]) -> Snapshot | None:
+    def take_step(
+        self, state: Snapshot, action: str, arguments: tuple[Any, ...]
+    ) -> Snapshot | None:
         """Return the state after this step, or None if it is not enabled in ``state``.
 
         **Errors** UsageError if there is no such action; SpecError for a run-time error in the
@@ -75,18 +77,20 @@ class Specification:
         """
         key = (state, action, arguments)
         if key not in self.taken:
-            self.taken[key] = self._take(*key)
+            self.taken[key] = self._take_uncached(*key)
         return self.taken[key]
 
-    def _take(self, state: Snapshot, action: str, arguments: tuple[Any, ...]) -> Snapshot | None:
+    def _take_uncached(
+        self, state: Snapshot, action: str, arguments: tuple[Any, ...]
+    ) -> Snapshot | None:
         if action not in self.execution.actions and action != "restart":
             raise UsageError(f"{self.execution.protocol.__name__} has no action {action}")
         return self.execution.take(state, action, arguments)
 
-    def follow(self, state: Snapshot, actions: Sequence[Action]) -> Snapshot | int:
+    def take_steps(self, state: Snapshot, actions: Sequence[Action]) -> Snapshot | int:
         """Return the state after all these steps, or the position of the first disabled one."""
         for i, (name, arguments) in enumerate(actions):
-            after = self.take(state, name, arguments)
+            after = self.take_step(state, name, arguments)
             if after is None:
                 return i
             state = after

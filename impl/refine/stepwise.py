@@ -20,7 +20,7 @@ from typing import Any, Protocol, runtime_checkable
 from ...model_check.answers.difference import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
-from .exhaustive import Deviation, Refinement, seen_from
+from .exhaustive import Deviation, Refinement, abstract_messages
 from .specification import Action, Specification
 from .world import Crash, Event, Packet
 
@@ -39,7 +39,7 @@ class Deviates(Exception):
 
 
 @runtime_checkable
-class Telling(Protocol):
+class RefinementWithClients(Protocol):
     """A refinement that also checks the responses to clients."""
 
     def told(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
@@ -80,17 +80,17 @@ class Stepwise:
         received = []
         if isinstance(x.given, Receive):
             packet = Packet(x.given.sender, x.node, x.given.message)
-            for message in seen_from(self.refinement, packet):
+            for message in abstract_messages(self.refinement, packet):
                 received.append(message)
                 if message not in self.sent:
                     self.deviates((), None, (f"nobody has sent {message}",))
         effects = x.effects
-        if isinstance(self.refinement, Telling):
+        if isinstance(self.refinement, RefinementWithClients):
             effects = (*effects, *self.refinement.told(effects))
         sends = [
             m
-            for e in messages_of(effects, x.crashed)
-            for m in seen_from(self.refinement, Packet(x.node, e.to, e.message))
+            for e in sent_messages(effects, x.crashed)
+            for m in abstract_messages(self.refinement, Packet(x.node, e.to, e.message))
         ]
         known = self.sent.copy() if self.whole else received
         self.sent.update(sends)
@@ -109,7 +109,7 @@ class Stepwise:
         with spec.execution.universe:
             servers = [self.locals[n] for n in self.refinement.nodes]
             fields = self.refinement.abstract(servers, messages)
-        return spec.snapshot(fields, restarts)
+        return spec.make_state(fields, restarts)
 
     def judge(self, event: Event, before: Any, after: Any, sent: frozenset[Any]) -> None:
         """Check that some candidate steps lead from ``before`` to ``after``. **Errors**
@@ -119,7 +119,7 @@ class Stepwise:
         spec = self.spec
         claimed = self.claimed(event, before, after, sent)
         for actions in claimed:
-            if spec.follow(before, actions) == after:
+            if spec.take_steps(before, actions) == after:
                 self.taken.update(name for name, _ in actions)
                 spec.taken.clear()  # states hardly ever recur in a run
                 return
@@ -133,17 +133,17 @@ class Stepwise:
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> list[tuple[Action, ...]]:
         """List the sequences of specification steps that an event may be."""
-        old, new = self.spec.object(before), self.spec.object(after)
+        old, new = self.spec.as_object(before), self.spec.as_object(after)
         with self.spec.execution.universe:
             return [tuple(x) for x in self.refinement.explanations(event, old, new, sent)]
 
     def compared(self, before: Any, after: Any, actions: tuple[Action, ...]) -> Deviation:
         """Describe how the result of these steps differs from ``after``."""
-        led = self.spec.follow(before, actions)
+        led = self.spec.take_steps(before, actions)
         events = tuple(self.recent)
         if isinstance(led, int):
             return Deviation(events, actions, actions[led], ())
-        shown = differences(self.spec.shown(led), self.spec.shown(after))
+        shown = differences(self.spec.field_values(led), self.spec.field_values(after))
         return Deviation(events, actions, None, tuple(shown))
 
     def deviates(
@@ -153,7 +153,7 @@ class Stepwise:
         raise Deviates(Deviation(tuple(self.recent), actions, refused, why))
 
 
-def messages_of(effects: Sequence[Any], crashed: int | None) -> Iterable[Send[Any]]:
+def sent_messages(effects: Sequence[Any], crashed: int | None) -> Iterable[Send[Any]]:
     """Return the messages that a step sent, or that others must assume it sent: those before a
     crash, and those that follow the last persisted record."""
     if crashed is None:

@@ -17,15 +17,15 @@ from ..core import Deliver, NodeId, Persist, Receive, Send, SetTimer
 __all__ = [
     "CLIENTS",
     "Cluster",
+    "ClusterSystem",
     "Crash",
     "Event",
+    "InternTable",
     "Move",
     "Packet",
-    "Table",
-    "Timed",
+    "TimedCluster",
     "World",
-    "Worlds",
-    "bits_of",
+    "set_bit_positions",
 ]
 
 T = TypeVar("T", bound=Hashable)
@@ -68,7 +68,7 @@ class Event:
 World = tuple[int, ...]
 """A state of the cluster: the number of each server's core state, the number of each server's disk,
 bit sets of the packets sent and of those lost in a crash, and the number of crashes. The numbers
-come from a :class:`Table`.
+come from a :class:`InternTable`.
 
 A packet is lost in a crash if it should have followed a persisted record but was not sent. Nobody
 can distinguish that from a packet that was sent and lost.
@@ -77,7 +77,7 @@ can distinguish that from a packet that was sent and lost.
 
 BITS, CRASHES = 36, 32
 PLACES, LOSSES, MOST_CRASHES = (1 << CRASHES) - 1, (1 << BITS) - 1, (1 << BITS - CRASHES) - 1
-"""The bit layout of a packed world; see :meth:`Worlds.packed`."""
+"""The bit layout of a packed world; see :meth:`ClusterSystem.pack`."""
 
 
 class Cluster(Protocol):
@@ -110,7 +110,7 @@ class Cluster(Protocol):
 
 
 @runtime_checkable
-class Timed(Protocol):
+class TimedCluster(Protocol):
     """A cluster whose servers have clocks, which external inputs advance. Two clocks never differ
     by more than ``skew``: a clock that is ahead waits for the others."""
 
@@ -119,14 +119,14 @@ class Timed(Protocol):
     def clock(self, core: Any) -> int: ...
 
 
-class Table(Generic[T]):
+class InternTable(Generic[T]):
     """Numbers objects in the order in which they are first seen (interning)."""
 
     def __init__(self) -> None:
         self.numbers: dict[T, int] = {}
         self.objects: list[T] = []
 
-    def number(self, x: T) -> int:
+    def intern(self, x: T) -> int:
         found = self.numbers.get(x)
         if found is None:
             found = self.numbers[x] = len(self.objects)
@@ -141,7 +141,7 @@ class Table(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class StepOutcome:
     """The result of one input to one core.
 
     It holds the next core state and, for each prefix of the effects, the disk, the packets sent,
@@ -169,21 +169,21 @@ class Move:
     packets: int
 
 
-Row = tuple[list[Outcome], dict[int, tuple[int, Outcome]]]
+Row = tuple[list[StepOutcome], dict[int, tuple[int, StepOutcome]]]
 """For one server in one state: the outcomes of its external inputs, and of each packet it has
 received. The latter come with the packets sent if that is the only effect, or else -1."""
 
 
 @dataclass
-class Worlds:
+class ClusterSystem:
     """The transition system of a cluster. A core's step is memoised by state and input."""
 
     cluster: Cluster
-    cores: Table[Any] = field(default_factory=Table)
-    disks: Table[Any] = field(default_factory=Table)
-    packets: Table[Packet] = field(default_factory=Table)
+    cores: InternTable[Any] = field(default_factory=InternTable)
+    disks: InternTable[Any] = field(default_factory=InternTable)
+    packets: InternTable[Packet] = field(default_factory=InternTable)
     moves: list[Move] = field(default_factory=list)
-    _outcomes: dict[tuple[int, int, int, Hashable], Outcome] = field(default_factory=dict)
+    _outcomes: dict[tuple[int, int, int, Hashable], StepOutcome] = field(default_factory=dict)
     _rests: dict[tuple[int, int, int], tuple[int, int]] = field(default_factory=dict)
     _inputs: dict[int, tuple[Any, ...]] = field(default_factory=dict)
     _recovered: dict[tuple[int, int], int] = field(default_factory=dict)
@@ -191,83 +191,87 @@ class Worlds:
     _rows: dict[tuple[int, int, int], Row] = field(default_factory=dict)
     _clocks: dict[int, int] = field(default_factory=dict)
     _near: dict[World, bool] = field(default_factory=dict)
-    _places: Table[World] = field(default_factory=Table)
-    _losses: Table[int] = field(default_factory=Table)
+    _places: InternTable[World] = field(default_factory=InternTable)
+    _losses: InternTable[int] = field(default_factory=InternTable)
 
     def __post_init__(self) -> None:
         if self.cluster.crashes > MOST_CRASHES:
             raise ValueError(f"at most {MOST_CRASHES} crashes are explored")
-        self.arriving = lru_cache(1 << 16)(self._arriving)
+        self.arriving = lru_cache(1 << 16)(self._deliverable_packets)
         self.size = len(self.cluster.nodes)
-        self.timed = self.cluster if isinstance(self.cluster, Timed) else None
+        self.timed = self.cluster if isinstance(self.cluster, TimedCluster) else None
 
     def initial(self) -> World:
-        blank = self.disks.number(self.cluster.blank())
-        cores = [self.start(i, blank) for i in range(self.size)]
+        blank = self.disks.intern(self.cluster.blank())
+        cores = [self.recover_core(i, blank) for i in range(self.size)]
         return (*cores, *(blank for _ in cores), 0, 0, 0)
 
-    def packed(self, world: World) -> int:
+    def pack(self, world: World) -> int:
         """Pack a world into one number, which halves its memory. From the lowest bits on: the
         number of its cores and disks, the crash count, the number of the lost set, and the sent
         set."""
-        lost = self._losses.number(world[-2])
-        places = self._places.number(world[:-3])
+        lost = self._losses.intern(world[-2])
+        places = self._places.intern(world[:-3])
         return (world[-3] << BITS | lost) << BITS | world[-1] << CRASHES | places
 
-    def unpacked(self, packed: int) -> World:
+    def unpack(self, packed: int) -> World:
         rest = packed >> BITS
         places, crashes = self._places[packed & PLACES], packed >> CRASHES & MOST_CRASHES
         return (*places, rest >> BITS, self._losses[rest & LOSSES], crashes)
 
-    def start(self, place: int, disk: int) -> int:
+    def recover_core(self, place: int, disk: int) -> int:
         key = (place, disk)
         if key not in self._recovered:
             node = self.cluster.nodes[place]
             core = self.cluster.recovered(node, self.disks[disk])
-            self._recovered[key] = self.cores.number(core)
+            self._recovered[key] = self.cores.intern(core)
         return self._recovered[key]
 
     def successors(self, world: World) -> list[tuple[int, World]]:
         """List the number and the target of every move that changes the world."""
         found: list[tuple[int, World]] = []
-        size, after = self.size, self.after
+        size, after = self.size, self.add_successors
         may_crash = world[-1] < self.cluster.crashes
         receipts = []
         for place in range(size):
             core, disk = world[place], world[size + place]
             row = self._rows.get((place, core, disk))
             if row is None:
-                own = [self.outcome(place, core, disk, given) for given in self.inputs(core)]
+                own = [self.cached_outcome(place, core, disk, given) for given in self.inputs(core)]
                 row = self._rows[place, core, disk] = own, {}
             receipts.append(row[1])
             for out in row[0]:
-                if self.timed is None or self.together(world, place, out.core):
+                if self.timed is None or self.is_within_skew(world, place, out.core):
                     after(world, place, out, found)
             if may_crash:
-                move, fresh = self.rest(place, core, disk)
+                move, fresh = self.crash_while_idle(place, core, disk)
                 found.append(
-                    (move, self.restarted(world, place, fresh, disk, world[-3], world[-2]))
+                    (move, self.with_restart(world, place, fresh, disk, world[-3], world[-2]))
                 )
         unsent = ~world[-3]
         for i, place in self.arriving(world[-3]):
             known = receipts[place].get(i)
             if known is None:
                 core, disk = world[place], world[size + place]
-                out = self._run(place, core, disk, self.receipt(i)[1])
+                out = self._run_step(place, core, disk, self.receiver_and_input(i)[1])
                 idle = out.core == core and out.disks[-1] == disk
                 known = receipts[place][i] = out.sent[-1] if idle else -1, out
             if may_crash or known[0] & unsent:
                 after(world, place, known[1], found)
         return found
 
-    def _arriving(self, sent: int) -> tuple[tuple[int, int], ...]:
+    def _deliverable_packets(self, sent: int) -> tuple[tuple[int, int], ...]:
         """List the packets addressed to servers, each with its server's position. The set is split
         in halves, which recur more often and so cache better."""
         if sent.bit_count() > 4:
             cut = (sent.bit_length() + (sent & -sent).bit_length()) // 2
             high = sent >> cut << cut
             return self.arriving(sent ^ high) + self.arriving(high)
-        return tuple((i, to) for i in bits_of(sent) if (to := self.receipt(i)[0]) != CLIENTS)
+        return tuple(
+            (i, to)
+            for i in set_bit_positions(sent)
+            if (to := self.receiver_and_input(i)[0]) != CLIENTS
+        )
 
     def clocks(self, world: World) -> tuple[int, ...]:
         """Return the servers' clock values, or nothing if they have no clocks."""
@@ -279,7 +283,7 @@ class Worlds:
                 found[core] = clock(self.cores[core])
         return tuple([found[core] for core in world[: self.size]])
 
-    def together(self, world: World, place: int, core: int) -> bool:
+    def is_within_skew(self, world: World, place: int, core: int) -> bool:
         """Whether the clocks stay within the skew if this core is at this position."""
         assert self.timed is not None
         cores = (*world[:place], core, *world[place + 1 : self.size])
@@ -289,7 +293,7 @@ class Worlds:
             near = self._near[cores] = max(shown) - min(shown) <= self.timed.skew
         return near
 
-    def receipt(self, packet: int) -> tuple[int, Hashable]:
+    def receiver_and_input(self, packet: int) -> tuple[int, Hashable]:
         """Return the position of a packet's receiver, or ``CLIENTS``, and the input that it
         gets."""
         while len(self._arrivals) <= packet:
@@ -298,16 +302,22 @@ class Worlds:
             self._arrivals.append((place, Receive(p.sender, p.message)))
         return self._arrivals[packet]
 
-    def rest(self, place: int, core: int, disk: int) -> tuple[int, int]:
+    def crash_while_idle(self, place: int, core: int, disk: int) -> tuple[int, int]:
         """Return the move for a crash between steps, and the restarted core."""
         key = (place, core, disk)
         found = self._rests.get(key)
         if found is None:
-            event, fresh = Event(self.cluster.nodes[place], None, Crash(0)), self.start(place, disk)
-            found = self._rests[key] = (self.move(Move(event, place, core, fresh, 0)), fresh)
+            event, fresh = (
+                Event(self.cluster.nodes[place], None, Crash(0)),
+                self.recover_core(place, disk),
+            )
+            found = self._rests[key] = (
+                self.register_move(Move(event, place, core, fresh, 0)),
+                fresh,
+            )
         return found
 
-    def move(self, move: Move) -> int:
+    def register_move(self, move: Move) -> int:
         self.moves.append(move)
         return len(self.moves) - 1
 
@@ -316,7 +326,9 @@ class Worlds:
             self._inputs[core] = tuple(self.cluster.inputs(self.cores[core]))
         return self._inputs[core]
 
-    def after(self, world: World, place: int, out: Outcome, found: list[tuple[int, World]]) -> None:
+    def add_successors(
+        self, world: World, place: int, out: StepOutcome, found: list[tuple[int, World]]
+    ) -> None:
         """Add an input's successors: after all its effects, and after a crash between any two."""
         sent = world[-3] | out.sent[-1]
         disk = self.size + place
@@ -330,10 +342,10 @@ class Worlds:
                     continue  # a timer or a delivery: the same as a crash before it
                 done, lost = world[-3] | out.sent[k], world[-2] | out.lost[k]
                 core = self.moves[out.moves[k]].after
-                new_world = self.restarted(world, place, core, out.disks[k], done, lost)
+                new_world = self.with_restart(world, place, core, out.disks[k], done, lost)
                 found.append((out.moves[k], new_world))
 
-    def restarted(
+    def with_restart(
         self, world: World, place: int, core: int, disk: int, sent: int, lost: int
     ) -> World:
         size = self.size
@@ -342,13 +354,13 @@ class Worlds:
         new[-3], new[-2], new[-1] = sent, lost & ~sent, world[-1] + 1
         return tuple(new)
 
-    def outcome(self, place: int, core: int, disk: int, given: Hashable) -> Outcome:
+    def cached_outcome(self, place: int, core: int, disk: int, given: Hashable) -> StepOutcome:
         key = (place, core, disk, given)
         if key not in self._outcomes:
-            self._outcomes[key] = self._run(place, core, disk, given)
+            self._outcomes[key] = self._run_step(place, core, disk, given)
         return self._outcomes[key]
 
-    def _run(self, place: int, core: int, disk: int, given: Any) -> Outcome:
+    def _run_step(self, place: int, core: int, disk: int, given: Any) -> StepOutcome:
         node = self.cluster.nodes[place]
         after, effects = self.cluster.step(self.cores[core], given)
         on_disk = self.disks[disk]
@@ -360,12 +372,12 @@ class Worlds:
                     on_disk = self.cluster.written(on_disk, record)
                     age += 1
                 case Send(to, message):
-                    bits = 1 << self.packets.number(Packet(node, to, message))
+                    bits = 1 << self.packets.intern(Packet(node, to, message))
                 case Deliver() | SetTimer():
                     pass
                 case _:
                     raise TypeError(f"{effect!r} is not an effect")
-            disks.append(disks[-1] if age == ages[-1] else self.disks.number(on_disk))
+            disks.append(disks[-1] if age == ages[-1] else self.disks.intern(on_disk))
             sent.append(sent[-1] | bits)
             ages.append(age)
         # The messages between the last persisted record and the next were due but not sent.
@@ -373,17 +385,19 @@ class Worlds:
         lost = tuple(
             last_of[age] & ~bits if age else 0 for age, bits in zip(ages, sent, strict=True)
         )
-        done = self.cores.number(after)
+        done = self.cores.intern(after)
         cut_short = disks[:-1] if self.cluster.crashes else []
         moves = [
-            self.move(Move(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k]))
-            for k, fresh in enumerate(self.start(place, disk) for disk in cut_short)
+            self.register_move(
+                Move(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k])
+            )
+            for k, fresh in enumerate(self.recover_core(place, disk) for disk in cut_short)
         ]
-        moves.append(self.move(Move(Event(node, given), place, core, done, sent[-1])))
-        return Outcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))
+        moves.append(self.register_move(Move(Event(node, given), place, core, done, sent[-1])))
+        return StepOutcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))
 
 
-def bits_of(mask: int) -> Iterator[int]:
+def set_bit_positions(mask: int) -> Iterator[int]:
     """Yield the positions of the set bits, lowest first."""
     while mask:
         low = mask & -mask

@@ -356,10 +356,10 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """
     import tempfile
 
-    from .impl.refine.cluster.traces import logs_of, pages_of, write_logs
+    from .impl.refine.cluster.traces import read_trace, traces_to_logs, write_logs
     from .model_check.commands.conform import run_conform
 
-    found = logs_of([pages_of(make_path(x)) for x in traces])
+    found = traces_to_logs([read_trace(make_path(x)) for x in traces])
     with tempfile.TemporaryDirectory() as folder:
         files = write_logs(found, make_path(logs or folder))
         return max(run_conform([str(file)], None, 0) for file in files)

@@ -172,8 +172,8 @@ MUTANTS = (
     raft(
         "impl-request-before-persist",
         "step",
-        "(*changes(s, after), *effects,",
-        "(*effects, *changes(s, after),",
+        "(*persist_changes(s, after), *effects,",
+        "(*effects, *persist_changes(s, after),",
     ),
     raft(
         "raft-vote-not-durable",
@@ -313,9 +313,10 @@ MUTANTS = (
     raft(
         "impl-joint-auto-leave",
         "membership",
-        "return appended(s, here.left()) if here.automatic else (s, ())",
+        "return append_configuration(s, here.left()) if here.automatic else (s, ())",
         "mine = s.log.term_at(placed.index) == s.term\n"
-        "        return appended(s, here.left()) if here.automatic and mine else (s, ())",
+        "        leave = here.automatic and mine\n"
+        "        return append_configuration(s, here.left()) if leave else (s, ())",
         "changes",
     ),
     raft(
@@ -338,7 +339,14 @@ MUTANTS = (
         SIM,
         "hand",
     ),
-    raft("read-local-leader", "reads", "if leased(s, asked.now):", "if s.commit:", SIM, "Figure"),
+    raft(
+        "read-local-leader",
+        "reads",
+        "if has_valid_lease(s, asked.now):",
+        "if s.commit:",
+        SIM,
+        "Figure",
+    ),
     raft(
         "read-index-no-own-commit",
         "reads",
@@ -371,7 +379,7 @@ MUTANTS = (
     raft(
         "lease-kept-after-hand-over",
         "transfer",
-        "reads=given_up(s.reads)",
+        "reads=revoke_lease(s.reads)",
         "reads=s.reads",
         SIM,
         "leases",
@@ -652,16 +660,16 @@ def features(mutant: Mutant) -> str | None:
     """Each feature against its own specification, in as small a cluster as shows it."""
     raft = "refine.raft."
     clusters = [
-        module(raft + "polite").PoliteCluster(2, 2, 0, 1),
+        module(raft + "pre_vote").PreVoteCluster(2, 2, 0, 1),
         module(raft + "transfer").TransferCluster(2, 2, 1),
-        module(raft + "transfer").PoliteTransferCluster(2, 2),
+        module(raft + "transfer").PreVoteTransferCluster(2, 2),
         module(raft + "snapshots").SnapshotCluster(2, 2, 0, 1),
         module(raft + "snapshots").SnapshotCluster(3, 1),
         module(raft + "membership").SingleChangeCluster((0, 1), [(0, 1, 2)], 2, 2),
         module(raft + "membership").JointCluster((0, 1), [(0, 2)]),
         module(raft + "chunks").ChunkCluster(3, 1, candidates=(0,)),
         module(raft + "reads").ReadCluster(2, 1, 1, 1),
-        module(raft + "leases").LoyalLeaseCluster(2, 1, horizon=1),
+        module(raft + "leases").CheckQuorumLeaseCluster(2, 1, horizon=1),
         module(raft + "sessions").SessionCluster(2, 1, 2),
     ]
     for cluster in clusters:
@@ -673,7 +681,7 @@ def features(mutant: Mutant) -> str | None:
 
 def exhaustive(mutant: Mutant) -> str | None:
     if mutant.module.startswith("paxos.multi"):
-        cluster = module("refine.paxos.multi").MultiCluster(
+        cluster = module("refine.paxos.multi").MultiPaxosCluster(
             2,
             founders=(0,),
             groups=((1,),),
@@ -685,11 +693,11 @@ def exhaustive(mutant: Mutant) -> str | None:
         found = module("refine.exhaustive").conform(cluster, most_worlds=200_000)
         return None if found.deviation is None else f"{len(found.deviation.events)} events"
     if mutant.module.startswith("paxos"):
-        divided, begin = module("refine.paxos.single_decree").divided()
+        divided, begin = module("refine.paxos.single_decree").split_vote_scenario()
         found = module("refine.exhaustive").conform(divided, 5_000, begin=begin)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, the first of them chosen"
-        overheard = module("refine.paxos.single_decree").OverheardCluster
+        overheard = module("refine.paxos.single_decree").ClusterWithOutsider
         found = module("refine.exhaustive").conform(overheard(2, 1, 1), 5_000)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, with a server that is no member"

@@ -25,8 +25,8 @@ def test_phi_is_the_tail_of_the_normal_distribution():
 def test_uneven_heartbeats_teach_patience_and_bursts_take_none_away():
     busy, uneven = Detector(1, 0), Detector(1, 0)
     for i in range(1, 201):
-        busy.heard(i / 200)
-        uneven.heard(3 * i - 2 * (i % 2))
+        busy.record_heartbeat(i / 200)
+        uneven.record_heartbeat(3 * i - 2 * (i % 2))
     assert (patience(busy, 1), patience(uneven, 600)) == (3, 14)
 
 
@@ -34,14 +34,14 @@ def test_uneven_heartbeats_teach_patience_and_bursts_take_none_away():
 def test_it_suspects_exactly_when_the_specification_does(seed):
     constants = {"least": 3, "most": 32, "gap": 100}
     spec = Specification(Model(name="any", protocol=detector.Detector, constants=constants))
-    (state,) = spec.initial()
+    (state,) = spec.initial_states()
     peer, r = Detector(1, 0), random.Random(seed)
     for now in range(1, 300):
-        state = spec.take(state, "tick", ())
-        assert spec.object(state).suspected() == peer.suspects(now)
+        state = spec.take_step(state, "tick", ())
+        assert spec.as_object(state).suspected() == peer.suspects(now)
         if now < 250 and r.random() < 0.3 * (seed + 1):
-            peer.heard(now)
-            state = spec.take(state, "hear", (patience(peer, now),))
+            peer.record_heartbeat(now)
+            state = spec.take_step(state, "hear", (patience(peer, now),))
     assert peer.suspects(300)
 
 

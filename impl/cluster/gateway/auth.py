@@ -8,11 +8,11 @@ from typing import Annotated, get_args
 
 from msgspec import Meta
 
-from ..access import Manage, Password, Permission, Verb, hashed
-from ..api import ENUMS, Answer, Key, Message, parsed
-from ..errors import Code, Failure, Why
-from ..tasks import Task, parked
-from .call import Call, Route
+from ..access import Manage, Password, Permission, Verb, hash_password
+from ..api import ENUMS, Answer, Key, Message, parse_request
+from ..errors import EtcdError, GrpcCode, RequestError
+from ..tasks import Task, suspend
+from .call import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
@@ -20,11 +20,11 @@ MOST_HASHING = 64
 Name = Annotated[str, Meta(max_length=256)]
 
 
-class Options(Message, frozen=True):
+class UserOptions(Message, frozen=True):
     no_password: bool = False
 
 
-class Asked(Message, frozen=True):
+class AuthRequest(Message, frozen=True):
     """The fields of all auth requests. The path decides whether ``name`` is a user or a role."""
 
     name: Name = ""
@@ -32,37 +32,41 @@ class Asked(Message, frozen=True):
     role: Name = ""
     password: str = ""
     hashed_password: str = ""
-    options: Options = Options()
+    options: UserOptions = UserOptions()
     perm: Permission | None = None
     key: Key = b""
     range_end: Key = b""
 
 
-async def digest_of(call: Call, password: str, salt: bytes) -> bytes:
+async def hash_in_background(call: RequestContext, password: str, salt: bytes) -> bytes:
     service = call.service
     if service.hashing >= MOST_HASHING:
-        raise Why.BUSY()
+        raise EtcdError.BUSY()
 
-    def done(task: Task, digest: bytes) -> None:
+    def on_hashed(task: Task, digest: bytes) -> None:
         service.hashing -= 1
         task.resume(digest)
 
     service.hashing += 1
-    work = partial(hashed, password, salt)
-    digest: bytes = await parked(lambda task: service.aside(work, partial(done, task)))
+    work = partial(hash_password, password, salt)
+    digest: bytes = await suspend(lambda task: service.aside(work, partial(on_hashed, task)))
     return digest
 
 
-async def manage(verb: Verb, call: Call) -> Answer:
-    x = parsed(call.body, Asked)
-    await call.root()
+async def handle_management(verb: Verb, call: RequestContext) -> Answer:
+    x = parse_request(call.body, AuthRequest)
+    await call.require_root()
     match verb:
         case "user/add" | "user/changepw":
             if x.hashed_password:
-                raise Failure(Code.UNIMPLEMENTED, "hashedPassword is not taken; send the password")
+                raise RequestError(
+                    GrpcCode.UNIMPLEMENTED, "hashedPassword is not taken; send the password"
+                )
             salt, secret = call.node.chance.randbytes(16), call.node.chance.randbytes(32)
-            digest = b"" if x.options.no_password else await digest_of(call, x.password, salt)
-            await call.root()  # check again after the wait
+            digest = (
+                b"" if x.options.no_password else await hash_in_background(call, x.password, salt)
+            )
+            await call.require_root()  # check again after the wait
             command = Manage(verb, x.name, password=Password(salt, digest, secret))
         case "user/delete":
             command = Manage(verb, x.name)
@@ -74,7 +78,7 @@ async def manage(verb: Verb, call: Call) -> Answer:
             command = Manage(verb, role=x.name)
         case "role/grant":
             if x.perm is None:
-                raise Failure(Code.INVALID, "etcdserver: permission not given")
+                raise RequestError(GrpcCode.INVALID, "etcdserver: permission not given")
             command = Manage(verb, role=x.name, permission=x.perm)
         case "role/revoke" | "role/delete":
             command = Manage(verb, role=x.role, permission=Permission(x.key, x.range_end))
@@ -83,64 +87,66 @@ async def manage(verb: Verb, call: Call) -> Answer:
     return await call.write(command)
 
 
-async def authenticate(call: Call) -> Answer:
+async def authenticate(call: RequestContext) -> Answer:
     """Check a password and issue a token. An unknown name takes as long as a wrong password."""
-    asked, node = parsed(call.body, Asked), call.node
-    await call.refresh()
+    asked, node = parse_request(call.body, AuthRequest), call.node
+    await call.catch_up()
     if not node.state.access.enabled:
-        raise Why.AUTH_OFF()
+        raise EtcdError.AUTH_OFF()
     user = node.state.access.users.get(asked.name)
-    digest = await digest_of(call, asked.password, user.password.salt if user else bytes(16))
+    digest = await hash_in_background(
+        call, asked.password, user.password.salt if user else bytes(16)
+    )
     user = node.state.access.users.get(asked.name)  # the password may have changed during the wait
     if user is None or not hmac.compare_digest(digest, user.password.digest):
-        raise Why.BAD_PASSWORD()
+        raise EtcdError.BAD_PASSWORD()
     until = int(call.service.clock()) + node.limits.token_seconds
-    return {"token": node.state.access.token(asked.name, until)}
+    return {"token": node.state.access.issue_token(asked.name, until)}
 
 
-async def status(call: Call) -> Answer:
-    await call.refresh()
+async def handle_status(call: RequestContext) -> Answer:
+    await call.catch_up()
     access = call.node.state.access
     return {"enabled": access.enabled, "authRevision": access.revision}
 
 
-async def user_get(call: Call) -> Answer:
-    name = parsed(call.body, Asked).name
-    if await call.known() != name:
-        await call.root()
-    return {"roles": call.node.state.access.user(name).roles}
+async def user_get(call: RequestContext) -> Answer:
+    name = parse_request(call.body, AuthRequest).name
+    if await call.authenticate() != name:
+        await call.require_root()
+    return {"roles": call.node.state.access.get_user(name).roles}
 
 
-async def role_get(call: Call) -> Answer:
-    role, user = parsed(call.body, Asked).role, await call.known()
+async def role_get(call: RequestContext) -> Answer:
+    role, user = parse_request(call.body, AuthRequest).role, await call.authenticate()
     access = call.node.state.access
-    if not access.is_root(user) and role not in access.user(user).roles:
-        raise Why.DENIED()
+    if not access.is_root(user) and role not in access.get_user(user).roles:
+        raise EtcdError.DENIED()
     kinds = ("", *ENUMS["perm_type"][1:])
     return {
         "perm": [
             {"permType": kinds[p.perm_type], "key": p.key, "range_end": p.range_end}
-            for p in access.role(role)
+            for p in access.get_role(role)
         ]
     }
 
 
-async def users(call: Call) -> Answer:
-    await call.root()
+async def list_users(call: RequestContext) -> Answer:
+    await call.require_root()
     return {"users": sorted(call.node.state.access.users)}
 
 
-async def roles(call: Call) -> Answer:
-    await call.root()
+async def list_roles(call: RequestContext) -> Answer:
+    await call.require_root()
     return {"roles": sorted(call.node.state.access.roles)}
 
 
 ROUTES: dict[str, Route] = {
-    **{f"auth/{verb}": partial(manage, verb) for verb in get_args(Verb)},
+    **{f"auth/{verb}": partial(handle_management, verb) for verb in get_args(Verb)},
     "auth/authenticate": authenticate,
-    "auth/status": status,
+    "auth/status": handle_status,
     "auth/user/get": user_get,
-    "auth/user/list": users,
+    "auth/user/list": list_users,
     "auth/role/get": role_get,
-    "auth/role/list": roles,
+    "auth/role/list": list_roles,
 }

@@ -8,16 +8,16 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from ..api import Answer, rendered
-from ..chores import Chores
+from ..api import Answer, encode_response
 from ..commands import Command
-from ..errors import Code, Failure, Why
+from ..errors import EtcdError, GrpcCode, RequestError
 from ..keys import VERSION_BYTES
+from ..maintenance import Maintenance
 from ..node import Node
 from ..transactions import Request
 from ..watches import Stream
 
-__all__ = ["Call", "Client", "Route", "Service"]
+__all__ = ["Client", "GatewayState", "RequestContext", "Route"]
 
 BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%d","raft_term":"%d"}}'
 
@@ -28,12 +28,12 @@ TURN_BYTES = 4 << 20
 class Client(Stream, Protocol):
     """A waiting client. It gets a whole response, a response in chunks, or a stream."""
 
-    def answer(self, status: int, body: bytes) -> None: ...
-    def pour(self, part: bytes) -> None: ...
+    def respond(self, status: int, body: bytes) -> None: ...
+    def write_chunk(self, part: bytes) -> None: ...
 
 
 @dataclass(slots=True)
-class Service:
+class GatewayState:
     """The state that all requests share.
 
     ``clock`` gives the time of day in seconds, and is used only for tokens. ``aside`` makes the
@@ -43,7 +43,7 @@ class Service:
     """
 
     node: Node
-    chores: Chores
+    chores: Maintenance
     cluster: str
     cluster_id: int
     clock: Callable[[], float]
@@ -56,7 +56,7 @@ class Service:
     spent: int = 0
     spent_at: int = 0
 
-    def rested(self) -> bool:
+    def has_read_budget(self) -> bool:
         """Whether this turn has time for more reads. Scanned keys are counted automatically; a
         route that sends much data adds it to ``spent``."""
         scanned = VERSION_BYTES * sum([r.machine.keys.scanned for r in self.node.replicas.values()])
@@ -65,23 +65,25 @@ class Service:
         return self.spent + scanned < TURN_BYTES
 
     @contextmanager
-    def owing(self, size: int, *, done: bool = False) -> Iterator[None]:
+    def reserve_send_budget(self, size: int, *, done: bool = False) -> Iterator[None]:
         """Reserve room while ``size`` bytes are sent. The limit is doubled for the response to a
         write that is already ``done``.
 
-        **Errors** Failure if too much data is being sent.
+        **Errors** RequestError if too much data is being sent.
         """
         if self.owed >= self.node.limits.answer_bytes * (1 + done):
             if done:
-                raise Failure(Code.UNAVAILABLE, "it is done, and there is no room for the answer")
-            raise Why.BUSY()
+                raise RequestError(
+                    GrpcCode.UNAVAILABLE, "it is done, and there is no room for the answer"
+                )
+            raise EtcdError.BUSY()
         self.owed += size
         try:
             yield
         finally:
             self.owed -= size
 
-    def headed(self, answer: Answer) -> Answer:
+    def with_header(self, answer: Answer) -> Answer:
         first = self.node.first
         said = answer.pop("header", None)
         header = {
@@ -92,22 +94,22 @@ class Service:
         }
         return {"header": header, **answer}
 
-    def body(self, answer: Answer) -> bytes:
+    def encode_body(self, answer: Answer) -> bytes:
         if len(answer) == 1 and "header" in answer:  # true for nearly every put
             revision, term = answer["header"]["revision"], self.node.first.core.term
             return BARE % (self.cluster_id, self.node.me + 1, revision, term)
-        return rendered(self.headed(answer))
+        return encode_response(self.with_header(answer))
 
 
 @dataclass(slots=True)
-class Call:
+class RequestContext:
     """One request in progress.
 
     ``certified`` is the common name in the client's certificate. ``fresh`` is true once the local
     replica of the first group is at least as recent as the request.
     """
 
-    service: Service
+    service: GatewayState
     node: Node
     body: bytes
     token: str
@@ -119,79 +121,80 @@ class Call:
     came: int = 0
     """The tracer's logical time at which the request arrived."""
 
-    async def refresh(self) -> None:
+    async def catch_up(self) -> None:
         if not self.fresh:
-            await self.node.first.current()
+            await self.node.first.read_barrier()
             self.fresh = self.service.informed = True
 
-    def user(self) -> str:
-        """Return the user's name. **Errors** Failure if authentication is on and the user
+    def current_user(self) -> str:
+        """Return the user's name. **Errors** RequestError if authentication is on and the user
         unknown."""
         access = self.node.state.access
         if not access.enabled:
             return ""
         if self.token:
-            return access.bearer(self.token.removeprefix("Bearer "), self.service.clock())
+            return access.verify_token(self.token.removeprefix("Bearer "), self.service.clock())
         if not self.certified:
-            raise Why.EMPTY_USER()
+            raise EtcdError.EMPTY_USER()
         if self.certified not in access.users:
-            raise Why.DENIED()
+            raise EtcdError.DENIED()
         return self.certified
 
-    async def permitted(self, request: Request | None = None) -> None:
+    async def authorise(self, request: Request | None = None) -> None:
         """Authorise a request by the local state. Before refusing, catch up and check again."""
         if not self.service.informed:
-            await self.refresh()
+            await self.catch_up()
         while self.node.state.access.enabled:
             try:
-                user = self.user()
+                user = self.current_user()
                 if request is not None:
-                    self.node.state.access.permit(user, request)
+                    self.node.state.access.check_permission(user, request)
                 return
-            except Failure:
+            except RequestError:
                 if self.fresh:
                     raise
-            await self.refresh()
+            await self.catch_up()
 
-    async def known(self) -> str:
-        await self.refresh()
-        return self.user()
+    async def authenticate(self) -> str:
+        await self.catch_up()
+        return self.current_user()
 
-    async def root(self) -> None:
-        user = await self.known()
+    async def require_root(self) -> None:
+        user = await self.authenticate()
         if not self.node.state.access.is_root(user):
-            raise Why.DENIED()
+            raise EtcdError.DENIED()
 
     def write(self, command: Command) -> Awaitable[Answer]:
         """Write to the first group, provided that users and roles do not change first."""
         return self.node.first.write(command, self.node.state.access.revision)
 
-    def stream(self, answer: Answer) -> None:
-        self.client.send(rendered({"result": self.service.headed(answer)}) + b"\n")
+    def send_to_stream(self, answer: Answer) -> None:
+        self.client.send(encode_response({"result": self.service.with_header(answer)}) + b"\n")
 
-    async def share(self) -> None:
+    async def wait_for_read_budget(self) -> None:
         """Wait, in first-come order, for a turn that has time for a large read."""
         service, me = self.service, object()
         service.readers.append(me)
         try:
-            await self.until(lambda: service.readers[0] is me and service.rested())
+            await self.wait_until(lambda: service.readers[0] is me and service.has_read_budget())
         finally:
             service.readers.remove(me)
 
-    async def paced(self, sent: int) -> bool:
+    async def throttle(self, sent: int) -> bool:
         """Account for ``sent`` bytes and wait until more may be sent. Return whether the client is
         still connected."""
         client = self.client
         self.service.spent += sent
-        if client.full or not self.service.rested():
-            await self.until(lambda: client.closed or not client.full)
-            await self.share()
+        if client.full or not self.service.has_read_budget():
+            await self.wait_until(lambda: client.closed or not client.full)
+            await self.wait_for_read_budget()
         return not client.closed
 
-    async def until(self, condition: Callable[[], bool]) -> None:
+    async def wait_until(self, condition: Callable[[], bool]) -> None:
         while not condition():
             await self.node.pause()
 
 
-Route = Callable[[Call], Awaitable[Answer | None]]
-"""A request handler. It returns None if it streams, and is called again after raising Again."""
+Route = Callable[[RequestContext], Awaitable[Answer | None]]
+"""A request handler. It returns None if it streams, and is called again after raising
+RetryRequest."""

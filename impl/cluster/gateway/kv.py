@@ -18,23 +18,25 @@ from ..api import (
     Put,
     Range,
     Txn,
-    parsed,
-    plain_put,
+    parse_plain_put,
+    parse_request,
 )
-from ..errors import Again, Code, Failure, Why
+from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..spans import END, Span, span_of
-from ..transactions import Request, extent, leaves, selected, validate
-from ..watches import Create, Cursor, Watch
-from .call import Call, Route
+from ..transactions import Request, build_range_response, key_span, leaf_operations, validate
+from ..watches import Cursor, Watch, WatchCreateRequest
+from .call import RequestContext, Route
 
-__all__ = ["ROUTES", "documents", "room", "straight"]
-
-
-def several_ranges(what: str) -> Failure:
-    return Failure(Code.UNIMPLEMENTED, f"{what} must stay within one range; see /v3/ranges/list")
+__all__ = ["ROUTES", "check_quota", "split_json_documents", "try_fast_put"]
 
 
-def routed(call: Call, span: Span) -> list[tuple[Span, int]]:
+def cross_range_error(what: str) -> RequestError:
+    return RequestError(
+        GrpcCode.UNIMPLEMENTED, f"{what} must stay within one range; see /v3/ranges/list"
+    )
+
+
+def route_span(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
     """Route a span by the directory, and count the request as traffic."""
     directory = call.node.directory
     sampled = call.node.tuning.split_requests
@@ -44,106 +46,110 @@ def routed(call: Call, span: Span) -> list[tuple[Span, int]]:
     if not call.counted:
         call.counted = True
         for (start, _), _ in parts:
-            call.node.meter.asked[directory.starts[directory.place(start)]] += 1
+            call.node.meter.asked[directory.starts[directory.range_index(start)]] += 1
         if sampled:
-            call.node.meter.sample(span)
+            call.node.meter.sample_request(span)
     return parts
 
 
-def room(call: Call) -> None:
+def check_quota(call: RequestContext) -> None:
     node = call.node
     size = len(call.body) + 256 * len(node.first.machine.state.leases)
     for replica in node.replicas.values():
         size += replica.machine.keys.size
     if size > node.limits.store_bytes:
-        raise Why.NO_SPACE()
+        raise EtcdError.NO_SPACE()
 
 
-async def written(call: Call, request: Put | Delete | Txn, group: int) -> Answer:
+async def write_to_group(call: RequestContext, request: Put | Delete | Txn, group: int) -> Answer:
     """Write to a group. The first group itself rechecks leases and permissions when it applies the
     command; for any other group they are checked just before."""
     call.wrote = True
     if call.node.directory.move is not None:  # wait here, rather than fill the log with refusals
-        call.node.replicas[group].machine.floor(extent(request))
+        call.node.replicas[group].machine.earliest_revision(key_span(request))
     if group == 0:
-        await call.permitted(request)
+        await call.authorise(request)
         return await call.write(request)
-    await call.refresh()
-    await call.permitted(request)
-    for x in leaves(request):
+    await call.catch_up()
+    await call.authorise(request)
+    for x in leaf_operations(request):
         if isinstance(x, Put) and x.lease and x.lease not in call.node.state.leases:
-            raise Why.NO_LEASE()
+            raise EtcdError.NO_LEASE()
     return await call.node.replicas[group].write(request)
 
 
-async def readable(call: Call, request: Request, *, serializable: bool) -> list[tuple[Span, int]]:
+async def prepare_read(
+    call: RequestContext, request: Request, *, serializable: bool
+) -> list[tuple[Span, int]]:
     if not serializable:
-        await call.refresh()
-    await call.permitted(request)
-    parts = routed(call, extent(request))
+        await call.catch_up()
+    await call.authorise(request)
+    parts = route_span(call, key_span(request))
     if serializable:
         arrivals = call.node.directory.arrivals
         for _, group in parts:  # a lagging replica may still hold a range that has left
             if call.node.replicas[group].machine.state.epoch < arrivals.get(group, 0):
-                raise Again
+                raise RetryRequest
     else:
         for group in sorted({g for _, g in parts if g}):
-            await call.node.replicas[group].current()
+            await call.node.replicas[group].read_barrier()
         if call.node.tracer is not None:
             for _, group in parts:
-                call.node.tracer.served(call.node.replicas[group].machine, call.came)
+                call.node.tracer.record_read(call.node.replicas[group].machine, call.came)
     return parts
 
 
-async def put(call: Call) -> Answer:
-    request = parsed(call.body, Put)
+async def handle_put(call: RequestContext) -> Answer:
+    request = parse_request(call.body, Put)
     validate(request)
-    room(call)
-    return await written(call, request, routed(call, extent(request))[0][1])
+    check_quota(call)
+    return await write_to_group(call, request, route_span(call, key_span(request))[0][1])
 
 
-def straight(call: Call) -> Put | None:
+def try_fast_put(call: RequestContext) -> Put | None:
     """Return the request if :func:`handle_put` would only pass it to the first group."""
-    request, state = plain_put(call.body), call.node.first.machine.state
+    request, state = parse_plain_put(call.body), call.node.first.machine.state
     if request is None or not (key := request.key) or not call.service.informed:
         return None
     try:
-        room(call)
+        check_quota(call)
         if state.access.enabled:
-            state.access.permit(call.user(), request)
-    except Failure:
+            state.access.check_permission(call.current_user(), request)
+    except RequestError:
         return None
-    if state.directory.move is not None or routed(call, (key, key + b"\0"))[0][1]:
+    if state.directory.move is not None or route_span(call, (key, key + b"\0"))[0][1]:
         return None
     return request
 
 
-async def read(call: Call) -> Answer:
-    request, replicas = parsed(call.body, Range), call.node.replicas
+async def handle_range(call: RequestContext) -> Answer:
+    request, replicas = parse_request(call.body, Range), call.node.replicas
     validate(request)
-    parts = await readable(call, request, serializable=request.serializable)
+    parts = await prepare_read(call, request, serializable=request.serializable)
     if request.range_end:
-        await call.share()
+        await call.wait_for_read_budget()
     if len(parts) == 1:
-        return replicas[parts[0][1]].machine.perform(request)
+        return replicas[parts[0][1]].machine.execute_request(request)
     if request.revision > 0:
-        raise several_ranges("a read at a revision")
+        raise cross_range_error("a read at a revision")
     found: list[KeyValue] = []
     for span, group in parts:
-        replicas[group].machine.floor(span)
-        found += replicas[group].machine.keys.within(span)
-    return selected(request, found, max(replicas[g].machine.keys.revision for _, g in parts))
+        replicas[group].machine.earliest_revision(span)
+        found += replicas[group].machine.keys.get_range(span)
+    return build_range_response(
+        request, found, max(replicas[g].machine.keys.revision for _, g in parts)
+    )
 
 
-async def delete(call: Call) -> Answer:
-    request = parsed(call.body, Delete)
+async def handle_delete_range(call: RequestContext) -> Answer:
+    request = parse_request(call.body, Delete)
     validate(request)
-    start, end = extent(request)
-    parts = routed(call, (start, end))
+    start, end = key_span(request)
+    parts = route_span(call, (start, end))
     if len(parts) == 1:
-        return await written(call, request, parts[0][1])
-    await call.refresh()
-    await call.permitted(request)
+        return await write_to_group(call, request, parts[0][1])
+    await call.catch_up()
+    await call.authorise(request)
     call.wrote = True
     answers: list[Answer] = []
     while start < end:  # one range at a time, never repeating a finished one
@@ -152,7 +158,7 @@ async def delete(call: Call) -> Answer:
         try:
             answers.append(await call.node.replicas[group].write(part))
             start = reach
-        except Again:
+        except RetryRequest:
             await call.node.pause()
     return {
         "header": {"revision": max(x["header"]["revision"] for x in answers)},
@@ -161,58 +167,62 @@ async def delete(call: Call) -> Answer:
     }
 
 
-async def txn(call: Call) -> Answer:
-    request = parsed(call.body, Txn)
+async def handle_txn(call: RequestContext) -> Answer:
+    request = parse_request(call.body, Txn)
     validate(request)
-    kinds = set(map(type, leaves(request)))
+    kinds = set(map(type, leaf_operations(request)))
     if Put in kinds:
-        room(call)
+        check_quota(call)
     if writes := bool(kinds & {Put, Delete}):
-        parts = routed(call, extent(request))
+        parts = route_span(call, key_span(request))
     else:
-        reads = {x.serializable for x in leaves(request) if isinstance(x, Range)}
-        parts = await readable(call, request, serializable=reads == {True})
-        await call.share()
+        reads = {x.serializable for x in leaf_operations(request) if isinstance(x, Range)}
+        parts = await prepare_read(call, request, serializable=reads == {True})
+        await call.wait_for_read_budget()
     if len(parts) > 1:
         if call.fresh:
-            await rejoin(call, request, [span[0] for span, _ in parts[1:]])
-        raise Again
+            await merge_ranges_for_txn(call, request, [span[0] for span, _ in parts[1:]])
+        raise RetryRequest
     if writes:
-        return await written(call, request, parts[0][1])
-    return call.node.replicas[parts[0][1]].machine.perform(request)
+        return await write_to_group(call, request, parts[0][1])
+    return call.node.replicas[parts[0][1]].machine.execute_request(request)
 
 
-async def rejoin(call: Call, request: Txn, starts: list[bytes]) -> None:
+async def merge_ranges_for_txn(call: RequestContext, request: Txn, starts: list[bytes]) -> None:
     """Undo an automatic split that a transaction crosses."""
     directory = call.node.directory
     if any(key in directory.starts and key not in directory.automatic for key in starts):
-        raise several_ranges("a transaction")
-    await call.permitted(request)
-    call.node.meter.sample(extent(request))  # prevents further splits while it waits
-    call.service.chores.once("join", partial(call.service.chores.join, starts[0]))
+        raise cross_range_error("a transaction")
+    await call.authorise(request)
+    call.node.meter.sample_request(key_span(request))  # prevents further splits while it waits
+    call.service.chores.start_unless_running(
+        "join", partial(call.service.chores.undo_automatic_split, starts[0])
+    )
 
 
-async def compact(call: Call) -> Answer:
-    request = parsed(call.body, Compaction)
-    await call.root()
+async def handle_compaction(call: RequestContext) -> Answer:
+    request = parse_request(call.body, Compaction)
+    await call.require_root()
     directory = call.node.directory
-    return await call.node.replicas[directory.owners[directory.place(request.key)]].write(request)
+    return await call.node.replicas[directory.owners[directory.range_index(request.key)]].write(
+        request
+    )
 
 
 # -------------------------------------------------------------------------------- watches
-class Cancel(Message, frozen=True):
+class WatchCancelRequest(Message, frozen=True):
     watch_id: Int = 0
 
 
-class Watching(Message, frozen=True):
-    create_request: Create | None = None
-    cancel_request: Cancel | None = None
+class WatchRequest(Message, frozen=True):
+    create_request: WatchCreateRequest | None = None
+    cancel_request: WatchCancelRequest | None = None
 
 
 MOST_DOCUMENTS = 128
 
 
-def documents(body: bytes) -> Iterator[bytes]:
+def split_json_documents(body: bytes) -> Iterator[bytes]:
     """Yield the requests of a stream, which are concatenated in one body."""
     try:
         text = body.decode("utf-8-sig").strip()
@@ -222,28 +232,28 @@ def documents(body: bytes) -> Iterator[bytes]:
             if not (text := text[end:].lstrip()):
                 return
     except (ValueError, RecursionError) as error:
-        raise Failure(Code.INVALID, f"the request cannot be read: {error}") from None
-    raise Failure(Code.INVALID, f"a stream takes {MOST_DOCUMENTS} requests at most")
+        raise RequestError(GrpcCode.INVALID, f"the request cannot be read: {error}") from None
+    raise RequestError(GrpcCode.INVALID, f"a stream takes {MOST_DOCUMENTS} requests at most")
 
 
-async def watch(call: Call) -> None:
+async def handle_watch(call: RequestContext) -> None:
     mine: dict[int, Watch] = {}
-    requests = [parsed(x, Watching) for x in documents(call.body)]
+    requests = [parse_request(x, WatchRequest) for x in split_json_documents(call.body)]
     if requests[0].create_request is None:
-        raise Failure(Code.INVALID, "a watch begins with a create_request")
-    await call.known()
+        raise RequestError(GrpcCode.INVALID, "a watch begins with a create_request")
+    await call.authenticate()
     for request in requests:
         if (asked := request.create_request) is not None:
             name = asked.watch_id or min(set(range(len(mine) + 1)) - mine.keys())
             try:
                 if name in mine:
-                    raise Failure(
-                        Code.INVALID, "mvcc: duplicate watch ID provided on the WatchStream"
+                    raise RequestError(
+                        GrpcCode.INVALID, "mvcc: duplicate watch ID provided on the WatchStream"
                     )
-                mine[name] = await created(call, replace(asked, watch_id=name))
-            except Failure as failure:
+                mine[name] = await create_watch(call, replace(asked, watch_id=name))
+            except RequestError as failure:
                 why = failure.text
-                call.stream(
+                call.send_to_stream(
                     {"watch_id": -1, "created": True, "canceled": True, "cancel_reason": why}
                 )
         elif request.cancel_request is not None and request.cancel_request.watch_id in mine:
@@ -252,44 +262,44 @@ async def watch(call: Call) -> None:
         call.client.finish()
 
 
-async def created(call: Call, asked: Create) -> Watch:
+async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch:
     node, keys = call.node, Range(asked.key or b"\0", asked.range_end)
     start, end = span_of(keys.key, keys.range_end)
     if start == end:
-        raise Failure(Code.INVALID, "mvcc: watcher range is empty")
+        raise RequestError(GrpcCode.INVALID, "mvcc: watcher range is empty")
     while True:
-        parts = await readable(call, keys, serializable=False)
+        parts = await prepare_read(call, keys, serializable=False)
         machines = [(span, node.replicas[group].machine) for span, group in parts]
         try:
             for span, machine in machines:
-                machine.floor(span)
+                machine.earliest_revision(span)
             break
-        except Again:
+        except RetryRequest:
             await node.pause()
     if asked.start_revision and len(parts) > 1:
-        raise several_ranges("a watch from a revision")
+        raise cross_range_error("a watch from a revision")
     if len(node.watches) >= node.limits.watches:
-        raise Why.BUSY()
+        raise EtcdError.BUSY()
     cursors = [
         Cursor(span, m.group, asked.start_revision or m.keys.revision + 1, m.state.epoch)
         for span, m in machines
     ]
 
-    def permit() -> None:
-        node.state.access.permit(call.user(), keys)
+    def check_permission() -> None:
+        node.state.access.check_permission(call.current_user(), keys)
 
-    made = Watch(asked, cursors, call.client, call.stream, permit, node.now)
-    made.tell(max(m.keys.revision for _, m in machines), created=True)
+    made = Watch(asked, cursors, call.client, call.send_to_stream, check_permission, node.now)
+    made.send_response(max(m.keys.revision for _, m in machines), created=True)
     made.catch_up(node.replicas, node.now)
     node.watches.append(made)
     return made
 
 
 ROUTES: dict[str, Route] = {
-    "kv/put": put,
-    "kv/range": read,
-    "kv/deleterange": delete,
-    "kv/txn": txn,
-    "kv/compaction": compact,
-    "watch": watch,
+    "kv/put": handle_put,
+    "kv/range": handle_range,
+    "kv/deleterange": handle_delete_range,
+    "kv/txn": handle_txn,
+    "kv/compaction": handle_compaction,
+    "watch": handle_watch,
 }

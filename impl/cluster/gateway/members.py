@@ -8,14 +8,14 @@ from urllib.parse import urlsplit
 from ...host.transport.address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
-from ..api import Answer, Int, Message, parsed
-from ..backup import backup_of
+from ..api import Answer, Int, Message, parse_request
+from ..backup import encode_backup
 from ..directory import AddMember, Promote, Readdress, RemoveMember
-from ..errors import Again, Why
+from ..errors import EtcdError, RetryRequest
 from ..node import Node
-from .call import Call, Route
+from .call import RequestContext, Route
 
-__all__ = ["API_VERSION", "ROUTES", "members_of"]
+__all__ = ["API_VERSION", "ROUTES", "describe_members"]
 
 API_VERSION = "3.4.0"
 """The etcd version whose API this implements. Clients choose their paths by it."""
@@ -25,14 +25,14 @@ PEER = re.compile(r"([\w.-]+|\[[\w:.%-]+\]):[0-9]+")
 """Stricter than ``urlsplit``, because every server must be able to parse what enters the log."""
 
 
-class Asked(Message, frozen=True):
+class MemberRequest(Message, frozen=True):
     id: Int = 0
     peer_urls: tuple[str, ...] = ()
     is_learner: bool = False
     target_id: Int = 0
     group: Int = 0
 
-    def peer(self) -> str:
+    def peer_address(self) -> str:
         try:
             (url,) = map(urlsplit, self.peer_urls)
             if url.scheme in ("http", "https") and url.hostname and url.port and not url.path:
@@ -40,10 +40,10 @@ class Asked(Message, frozen=True):
                     return str(Address(parse_host("", url.hostname), url.port))
         except ValueError:
             pass
-        raise Why.BAD_URLS()
+        raise EtcdError.BAD_URLS()
 
 
-def members_of(call: Call) -> list[Answer]:
+def describe_members(call: RequestContext) -> list[Answer]:
     node, scheme = call.node, call.service.chores.url.partition(":")[0]
     return [
         {
@@ -51,72 +51,72 @@ def members_of(call: Call) -> list[Answer]:
             "name": format_server_name(n),
             "peerURLs": [f"{scheme}://{member.peer}"],
             "clientURLs": [member.url] if member.url else [],
-            "isLearner": not votes(node, n),
+            "isLearner": not votes_in_all_groups(node, n),
         }
         for n, member in sorted(node.directory.members.items())
     ]
 
 
-def votes(node: Node, n: int) -> bool:
+def votes_in_all_groups(node: Node, n: int) -> bool:
     return all(r.core.configuration.votes(n) for r in node.replicas.values())
 
 
-async def founded(call: Call) -> None:
-    await call.until(lambda: call.node.directory.named > 0)
+async def wait_until_founded(call: RequestContext) -> None:
+    await call.wait_until(lambda: call.node.directory.named > 0)
 
 
-async def listed(call: Call) -> Answer:
-    await founded(call)
-    await call.permitted()
-    return {"members": members_of(call)}
+async def list_members(call: RequestContext) -> Answer:
+    await wait_until_founded(call)
+    await call.authorise()
+    return {"members": describe_members(call)}
 
 
-async def add(call: Call) -> Answer:
+async def add(call: RequestContext) -> Answer:
     """Add a member as a learner. Unless it is to remain one, it is promoted after catching up."""
-    asked = parsed(call.body, Asked)
-    await founded(call)
-    await call.root()
-    n = (await call.write(AddMember(asked.peer(), asked.is_learner)))["node"]
-    members = members_of(call)
+    asked = parse_request(call.body, MemberRequest)
+    await wait_until_founded(call)
+    await call.require_root()
+    n = (await call.write(AddMember(asked.peer_address(), asked.is_learner)))["node"]
+    members = describe_members(call)
     return {"member": next((x for x in members if x["ID"] == n + 1), None), "members": members}
 
 
-async def update(call: Call) -> Answer:
-    asked = parsed(call.body, Asked)
-    await call.root()
-    await call.write(Readdress(named(call), asked.peer()))
-    return {"members": members_of(call)}
+async def update(call: RequestContext) -> Answer:
+    asked = parse_request(call.body, MemberRequest)
+    await call.require_root()
+    await call.write(Readdress(requested_node_id(call), asked.peer_address()))
+    return {"members": describe_members(call)}
 
 
-async def promote(call: Call) -> Answer:
-    n = named(call)
-    await call.root()
+async def promote(call: RequestContext) -> Answer:
+    n = requested_node_id(call)
+    await call.require_root()
     await call.write(Promote(n))
-    await call.until(lambda: votes(call.node, n))
-    return {"members": members_of(call)}
+    await call.wait_until(lambda: votes_in_all_groups(call.node, n))
+    return {"members": describe_members(call)}
 
 
-async def remove(call: Call) -> Answer:
-    n, node = named(call), call.node
-    await call.root()
+async def remove(call: RequestContext) -> Answer:
+    n, node = requested_node_id(call), call.node
+    await call.require_root()
     leaving = {n, *(k for k, m in node.directory.members.items() if m.leaving)}
     rest = set(node.first.core.configuration.voters) - leaving
-    if sum(map(node.alive, rest)) < majority(rest):
-        raise Why.FEW_MEMBERS()
+    if sum(map(node.seems_alive, rest)) < majority(rest):
+        raise EtcdError.FEW_MEMBERS()
     await call.write(RemoveMember(n))
     if n != node.me:  # a removed server never learns the outcome
-        await call.until(lambda: node.directory.removed(n))
-    return {"members": [x for x in members_of(call) if x["ID"] != n + 1]}
+        await call.wait_until(lambda: node.directory.is_removed(n))
+    return {"members": [x for x in describe_members(call) if x["ID"] != n + 1]}
 
 
-def named(call: Call) -> int:
-    number = parsed(call.body, Asked).id
+def requested_node_id(call: RequestContext) -> int:
+    number = parse_request(call.body, MemberRequest).id
     if number < 1:
-        raise Why.NO_MEMBER()
+        raise EtcdError.NO_MEMBER()
     return number - 1
 
 
-async def status(call: Call) -> Answer:
+async def status(call: RequestContext) -> Answer:
     """Report this server's local view. Like ``/metrics``, it needs no user and no leader."""
     node, core = call.node, call.node.first.core
     size = sum(r.machine.keys.size for r in node.replicas.values())
@@ -129,51 +129,51 @@ async def status(call: Call) -> Answer:
         "raftAppliedIndex": node.first.machine.index,
         "errors": ["etcdserver: no leader"] if core.leader is None else [],
         "dbSizeInUse": size,
-        "isLearner": not votes(node, node.me),
+        "isLearner": not votes_in_all_groups(node, node.me),
     }
 
 
-async def transfer(call: Call) -> Answer:
-    asked = parsed(call.body, Asked)
-    await call.root()
+async def transfer_leadership(call: RequestContext) -> Answer:
+    asked = parse_request(call.body, MemberRequest)
+    await call.require_root()
     replica, heir = call.node.replicas.get(asked.group), asked.target_id - 1
-    if replica is None or not replica.leads:
-        raise Why.NOT_LEADER()
+    if replica is None or not replica.is_leader:
+        raise EtcdError.NOT_LEADER()
     if not replica.core.configuration.votes(heir):
-        raise Why.BAD_TRANSFEREE()
-    replica.give(Transfer(heir))
-    await call.until(lambda: replica.core.leader == heir)
+        raise EtcdError.BAD_TRANSFEREE()
+    replica.step_core(Transfer(heir))
+    await call.wait_until(lambda: replica.core.leader == heir)
     return {}
 
 
-async def snapshot(call: Call) -> None:
+async def stream_backup(call: RequestContext) -> None:
     """Stream a backup of all groups. Each includes everything committed before the request, and no
     range is being moved."""
     node = call.node
-    await call.root()
+    await call.require_root()
     epoch, move = node.directory.epoch, node.directory.move
     for replica in list(node.replicas.values()):
-        await replica.current()
+        await replica.read_barrier()
     machines = [r.machine for r in node.replicas.values()]
     if move is not None or max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch:
-        raise Again
-    with call.service.owing(sum(m.keys.size for m in machines)):
-        data = backup_of(call.service.cluster, machines)
+        raise RetryRequest
+    with call.service.reserve_send_budget(sum(m.keys.size for m in machines)):
+        data = encode_backup(call.service.cluster, machines)
         for at in range(0, len(data), BLOB_BYTES):
             blob = data[at : at + BLOB_BYTES]
-            call.stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
-            if not await call.paced(len(blob)):
+            call.send_to_stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
+            if not await call.throttle(len(blob)):
                 return
     call.client.finish()
 
 
 ROUTES: dict[str, Route] = {
-    "cluster/member/list": listed,
+    "cluster/member/list": list_members,
     "cluster/member/add": add,
     "cluster/member/update": update,
     "cluster/member/promote": promote,
     "cluster/member/remove": remove,
     "maintenance/status": status,
-    "maintenance/transfer-leadership": transfer,
-    "maintenance/snapshot": snapshot,
+    "maintenance/transfer-leadership": transfer_leadership,
+    "maintenance/snapshot": stream_backup,
 }

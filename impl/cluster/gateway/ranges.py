@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from ..api import Answer, parsed
+from ..api import Answer, parse_request
 from ..directory import Begin, Merge, Split
 from ..spans import END
-from .call import Call, Route
+from .call import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
 
-async def listed(call: Call) -> Answer:
-    await call.known()
-    return ranges_of(call)
+async def list_ranges(call: RequestContext) -> Answer:
+    await call.authenticate()
+    return describe_ranges(call)
 
 
-def ranges_of(call: Call) -> Answer:
+def describe_ranges(call: RequestContext) -> Answer:
     directory, ranges = call.node.directory, list[Answer]()
     for n, group in enumerate(directory.owners):
-        (start, end), leader = directory.span(n), call.node.replicas[group].core.leader
+        (start, end), leader = directory.range_span(n), call.node.replicas[group].core.leader
         ranges.append(
             {
                 "key": start,
@@ -32,45 +32,47 @@ def ranges_of(call: Call) -> Answer:
     return {"ranges": ranges, "groups": len(directory.groups) + 1}
 
 
-async def at_rest(call: Call) -> None:
-    await call.root()
-    await call.until(lambda: call.node.directory.move is None)
-    await call.root()
+async def wait_until_no_move(call: RequestContext) -> None:
+    await call.require_root()
+    await call.wait_until(lambda: call.node.directory.move is None)
+    await call.require_root()
 
 
-async def split(call: Call) -> Answer:
+async def split(call: RequestContext) -> Answer:
     """Split a range. Both halves stay in their group, so nothing is copied."""
-    asked = parsed(call.body, Split)
-    await at_rest(call)
+    asked = parse_request(call.body, Split)
+    await wait_until_no_move(call)
     await call.write(asked)
-    return ranges_of(call)
+    return describe_ranges(call)
 
 
-async def moved(call: Call, begin: Begin) -> None:
+async def move_and_wait(call: RequestContext, begin: Begin) -> None:
     await call.write(begin)
     mine = call.node.directory.move
-    await call.until(lambda: mine is None or call.node.directory.move != mine)
+    await call.wait_until(lambda: mine is None or call.node.directory.move != mine)
 
 
-async def move(call: Call) -> Answer:
-    asked = parsed(call.body, Begin)
-    await at_rest(call)
-    await moved(call, asked)
-    return ranges_of(call)
+async def move(call: RequestContext) -> Answer:
+    asked = parse_request(call.body, Begin)
+    await wait_until_no_move(call)
+    await move_and_wait(call, asked)
+    return describe_ranges(call)
 
 
-async def merge(call: Call) -> Answer:
+async def merge(call: RequestContext) -> Answer:
     """Merge two ranges, after moving the second to the group of the first."""
-    asked = parsed(call.body, Merge)
-    await at_rest(call)
+    asked = parse_request(call.body, Merge)
+    await wait_until_no_move(call)
     directory = call.node.directory
-    await moved(call, Begin(asked.key, directory.owners[directory.boundary(asked.key) - 1]))
+    await move_and_wait(
+        call, Begin(asked.key, directory.owners[directory.range_starting_at(asked.key) - 1])
+    )
     await call.write(asked)
-    return ranges_of(call)
+    return describe_ranges(call)
 
 
 ROUTES: dict[str, Route] = {
-    "ranges/list": listed,
+    "ranges/list": list_ranges,
     "ranges/split": split,
     "ranges/move": move,
     "ranges/merge": merge,

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ...cluster.backup import read_backup
-from ...cluster.errors import Why
+from ...cluster.errors import EtcdError
 from ..storage.system import explain_unsupported_platform, sync_directory
 from .client import Client, RequestFailed
 from .config import Misconfigured
@@ -69,7 +69,7 @@ def compact(client: Client, keep: int) -> Iterator[str]:
         try:
             client.ask("kv/compaction", key=key, revision=revision)
         except RequestFailed as error:
-            if str(error) != Why.COMPACTED().text:
+            if str(error) != EtcdError.COMPACTED().text:
                 raise
         yield f"group {group}: nothing is kept from before revision {revision}"
 

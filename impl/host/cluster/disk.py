@@ -11,8 +11,8 @@ from typing import BinaryIO
 
 from msgspec.structs import replace
 
-from ...cluster.backup import read_backup, restored
-from ...cluster.stored import Stored, Turn, written
+from ...cluster.backup import read_backup, restore_records
+from ...cluster.durable_state import DurableState, TurnRecord, apply_record
 from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
@@ -36,11 +36,11 @@ __all__ = [
     "validate_trace_path",
 ]
 
-FORM = Format(Stored(), Turn, written)
+FORM = Format(DurableState(), TurnRecord, apply_record)
 IDENTITY = b"cluster 1"
 SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
 
-Disk = Kept[Stored, Turn]
+Disk = Kept[DurableState, TurnRecord]
 
 
 class LegacyStoreFound(Exception):
@@ -69,7 +69,7 @@ def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
     """**Errors** StorageFailure, also if there is a store."""
     with _open_directory(config) as files:
         disk = Kept.create(FORM, files, IDENTITY, owner=Owner(config.name, config.cluster))
-        disk.persist(Turn(records, config.founders, _generate_disk_id()))
+        disk.persist(TurnRecord(records, config.founders, _generate_disk_id()))
         disk.sync()
     disk.close()
 
@@ -89,7 +89,7 @@ def restore_backup(config: Config, file: Path) -> None:
         raise Misconfigured(
             "a server that joins gets its data from the others; start it with --new"
         )
-    create_store(config, restored(backup, config.founders))
+    create_store(config, restore_records(backup, config.founders))
 
 
 def open_store(config: Config) -> Disk:
@@ -99,7 +99,7 @@ def open_store(config: Config) -> Disk:
         if not identity.startswith(f"raft, {config.name} of ".encode()):
             identity = IDENTITY
         store, found = Store.open(files, identity, owner=Owner(config.name, config.cluster))
-        if identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(Stored())[:1]:
+        if identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(DurableState())[:1]:
             disk, store.reserving = Kept(FORM, store, found, SNAPSHOT_BYTES), True
             if not disk.state.disk:
                 raise StorageFailure(
@@ -123,16 +123,16 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
             enough = _strip_snapshots(disk.state, records)
-            disk.rewrite(Turn(records), Turn(enough or []))
+            disk.rewrite(TurnRecord(records), TurnRecord(enough or []))
             if enough is None:
                 disk.wait()
             return
-    disk.persist(Turn(records))
+    disk.persist(TurnRecord(records))
     disk.sync()
 
 
 def _strip_snapshots(
-    state: Stored, records: list[tuple[int, Record]]
+    state: DurableState, records: list[tuple[int, Record]]
 ) -> list[tuple[int, Record]] | None:
     """A snapshot of entries that are in the log promises nothing new, so nobody need wait for it.
     None if one has more, as a leader's may."""
@@ -142,7 +142,7 @@ def _strip_snapshots(
         if x.snapshot is not None and not log.holds(x.snapshot.index, x.snapshot.term):
             return None
         rest.append((group, replace(x, snapshot=None, base=0)))
-        state = written(state, Turn(rest[-1:]))
+        state = apply_record(state, TurnRecord(rest[-1:]))
     return rest
 
 
@@ -152,7 +152,9 @@ def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
     durable = old.state.durable
     try:
         old.persist(earlier.StepRecord(Record(durable.term, durable.voted_for), old.state.stamp))
-        old.store.snapshot(FORM.packed(Stored(config.founders, {0: durable}, _generate_disk_id())))
+        old.store.snapshot(
+            FORM.packed(DurableState(config.founders, {0: durable}, _generate_disk_id()))
+        )
     finally:
         old.close()
 

@@ -82,7 +82,7 @@ class Metrics(Collector):
         replicas = node.replicas.values()
         for name, text, values in (
             ("has_leader", "1 if one is known.", [r.core.leader is not None for r in replicas]),
-            ("is_leader", "1 if this server leads.", [r.leads for r in replicas]),
+            ("is_leader", "1 if this server leads.", [r.is_leader for r in replicas]),
             ("term", "Raft's term.", [r.core.term for r in replicas]),
             ("commit_index", "Entries known to be committed.", [r.core.commit for r in replicas]),
             ("revision", "Changes of keys.", [r.machine.keys.revision for r in replicas]),

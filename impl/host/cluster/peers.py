@@ -14,9 +14,9 @@ from collections.abc import Callable
 import msgspec
 from msgspec import Struct
 
-from ...cluster.machine import disks_in
 from ...cluster.messages import Letter
 from ...cluster.node import Node
+from ...cluster.state_machine import announced_disks
 from ...core import NodeId
 from ..live.wire import Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame, read_frame
 from ..transport.address import Address, format_server_name
@@ -109,7 +109,7 @@ class PeerConnections:
         self.wake, self.dismissed = wake, dismissed
         self.belonging = ClusterIdentity(config.cluster)
         self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
-        self.logged = disks_in(node.first.core.log.entries)
+        self.logged = announced_disks(node.first.core.log.entries)
         """After a restart the directory lacks these until there is a leader, which is too late."""
         self.configured = config.founders
         self.lines: dict[NodeId, PeerLink] = {}
@@ -121,7 +121,7 @@ class PeerConnections:
         most, and then what the configuration says."""
         node = self.node
         known = (node.peers | self.configured | self.said).items()
-        wanted = {n: at for n, at in known if n != node.me and not node.directory.removed(n)}
+        wanted = {n: at for n, at in known if n != node.me and not node.directory.is_removed(n)}
         for n in [n for n in self.lines if wanted.get(n) != self._wanted[n]]:
             self.lines.pop(n).task.cancel()
         for n in wanted.keys() - self.lines.keys():
@@ -236,7 +236,7 @@ class PeerReceiver(asyncio.Protocol):
         if self.here is None:
             raise MalformedFrame("it does not say where it is")
         member = node.directory.members.get(sender)
-        if member is None and node.directory.removed(sender):
+        if member is None and node.directory.is_removed(sender):
             raise MalformedFrame(REMOVED)
         disk = 0 if member is None else member.disk
         if (disk or peers.logged.get(sender, 0)) not in (0, self.here.disk):

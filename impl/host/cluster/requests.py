@@ -11,7 +11,7 @@ from collections.abc import Callable
 import httptools
 from msgspec import Struct
 
-from ...cluster.errors import Code, Failure, Why
+from ...cluster.errors import EtcdError, GrpcCode, RequestError
 
 __all__ = ["RequestHead", "RequestParser"]
 
@@ -49,7 +49,7 @@ class RequestParser:
         self.head_bytes = self.unparsed = 0
 
     def feed(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
-        """Those that are whole now. **Errors** Failure; no further request can be read."""
+        """Those that are whole now. **Errors** RequestError; no further request can be read."""
         if not self.between:
             return self._parse(data)
         text, _, body = data.partition(b"\r\n\r\n")
@@ -72,11 +72,13 @@ class RequestParser:
         try:
             self.parser.feed_data(data)
         except httptools.HttpParserUpgrade:
-            raise Failure(Code.UNIMPLEMENTED, "only HTTP/1.1 is spoken here") from None
+            raise RequestError(GrpcCode.UNIMPLEMENTED, "only HTTP/1.1 is spoken here") from None
         except httptools.HttpParserError as error:
-            if isinstance(error.__context__, Failure):
+            if isinstance(error.__context__, RequestError):
                 raise error.__context__ from None
-            raise Failure(Code.INVALID, f"this is no request of HTTP/1.1: {error}") from None
+            raise RequestError(
+                GrpcCode.INVALID, f"this is no request of HTTP/1.1: {error}"
+            ) from None
         if self.unparsed > HEAD_BYTES:
             self._count_header_bytes(self.unparsed)
         whole, self.whole = self.whole, []
@@ -85,7 +87,7 @@ class RequestParser:
     def _count_header_bytes(self, size: int) -> None:
         self.head_bytes += size
         if self.head_bytes > HEAD_BYTES:
-            raise Failure(Code.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
+            raise RequestError(GrpcCode.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
 
     def on_message_begin(self) -> None:
         self.between, self.url, self.headers = False, b"", {}
@@ -100,7 +102,7 @@ class RequestParser:
 
     def on_headers_complete(self) -> None:
         if int(self.headers.get(b"content-length", 0)) > self.body_bytes:
-            raise Why.TOO_LARGE()
+            raise EtcdError.TOO_LARGE()
         if b"expect" in self.headers:
             self.expected()
 
@@ -108,7 +110,7 @@ class RequestParser:
         self.unparsed = 0
         self.body += part
         if len(self.body) > self.body_bytes:
-            raise Why.TOO_LARGE()
+            raise EtcdError.TOO_LARGE()
 
     def on_message_complete(self) -> None:
         parser, headers = self.parser, self.headers

@@ -19,10 +19,10 @@ from typing import BinaryIO
 
 import msgspec
 
-from ...cluster.errors import Code, Failure, Why
+from ...cluster.errors import EtcdError, GrpcCode, RequestError
 from ...cluster.gateway.members import API_VERSION
-from ...cluster.gateway.routes import PATHS, Gateway, refuse
-from ...cluster.node import Node, Output
+from ...cluster.gateway.routes import PATHS, Gateway, send_error
+from ...cluster.node import Node, TurnOutput
 from ...cluster.trace import Tracer
 from ..storage.failures import StorageFailure
 from ..transport.address import format_server_name
@@ -134,9 +134,11 @@ class Server:
         node, crowded = self.node, self.gateway.waiting >= CROWD
         self.web.deferred = [] if crowded else None  # entries leave before answers do
         try:
-            output = node.turn(now_ms())
+            output = node.run_turn(now_ms())
             if self.trace is not None and node.tracer is not None:
-                said = node.tracer.page(node.me, self.disk.store.last, stores=bool(output.records))
+                said = node.tracer.take_page(
+                    node.me, self.disk.store.last, stores=bool(output.records)
+                )
                 if said is not None:
                     self.trace.write(msgspec.json.encode(said) + b"\n")
                     self.trace.flush()
@@ -154,19 +156,21 @@ class Server:
             self.web.flush()
         self._on_persisted(output)
 
-    def _persist(self, output: Output) -> None:
+    def _persist(self, output: TurnOutput) -> None:
         began = time.monotonic()
         persist_records(self.disk, output.records)
         self.counts.syncs.add(time.monotonic() - began)
 
-    def _on_persisted(self, output: Output, syncing: asyncio.Future[None] | None = None) -> None:
+    def _on_persisted(
+        self, output: TurnOutput, syncing: asyncio.Future[None] | None = None
+    ) -> None:
         try:
             if syncing is not None:
                 syncing.result()
             if self.ended.done():
                 return
             self.peers.send(output.late)
-            self.node.stored()
+            self.node.on_records_synced()
         except Exception as error:
             self._finish(error)
             return
@@ -219,7 +223,7 @@ class Server:
         if node.directory.named:
             self._log_if_changed("authentication", 0, enabled=node.state.access.enabled)
         if self._stop_by is not None:
-            handing = [r for r in node.replicas.values() if node.abdicate(r)]
+            handing = [r for r in node.replicas.values() if node.transfer_leadership(r)]
             if now_ms() > self._stop_by or (self._draining and not self.gateway.waiting):
                 self._finish()
             self._draining = not handing
@@ -237,21 +241,21 @@ class Server:
     def _route_request(self, x: HttpExchange, body: bytes) -> None:
         head, who = x.head, x.connection
         if self._draining or self.ended.done():
-            refuse(x, Why.STOPPED())
+            send_error(x, EtcdError.STOPPED())
         elif head.origin:  # or any page could use a browser's certificate and network
-            refuse(x, Failure(Code.DENIED, "requests of web pages are refused"))
+            send_error(x, RequestError(GrpcCode.DENIED, "requests of web pages are refused"))
         elif head.method == b"POST" or head.path == "/health":
-            self.gateway.ask(head.path, body, x, head.token, who.certified, who.address)
+            self.gateway.handle_request(head.path, body, x, head.token, who.certified, who.address)
             self.wake()
         elif head.path == "/":
-            x.answer(200, render_status_page(self.node, self.config.cluster), HEADERS)
+            x.respond(200, render_status_page(self.node, self.config.cluster), HEADERS)
         elif head.path == "/metrics":
-            x.answer(200, self.metrics.render(), b"Content-Type: text/plain; version=0.0.4\r\n")
+            x.respond(200, self.metrics.render(), b"Content-Type: text/plain; version=0.0.4\r\n")
         elif head.path == "/version":
-            x.answer(
+            x.respond(
                 200, msgspec.json.encode(dict.fromkeys(("etcdserver", "etcdcluster"), API_VERSION))
             )
         elif head.path in PATHS:
-            x.answer(405, b"Method Not Allowed\n", b"Allow: POST\r\nContent-Type: text/plain\r\n")
+            x.respond(405, b"Method Not Allowed\n", b"Allow: POST\r\nContent-Type: text/plain\r\n")
         else:
-            refuse(x, Failure(Code.NOT_FOUND, "Not Found"))
+            send_error(x, RequestError(GrpcCode.NOT_FOUND, "Not Found"))

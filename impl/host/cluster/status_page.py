@@ -42,7 +42,12 @@ def render_status_page(node: Node, cluster: str) -> bytes:
         escape(f"Cluster {cluster}, seen from {format_server_name(node.me)}"),
     )
     members = [
-        (format_server_name(n), m.url or "not started", m.peer, "yes" if node.alive(n) else "no")
+        (
+            format_server_name(n),
+            m.url or "not started",
+            m.peer,
+            "yes" if node.seems_alive(n) else "no",
+        )
         for n, m in sorted(directory.members.items())
     ]
     ranges = [
@@ -79,11 +84,11 @@ def _render_group(node: Node, replica: Replica) -> str:
     lines, servers, said = "", "", list[str]()
     for n, (x, y) in at.items():
         role = "follower" if core.configuration.votes(n) else "learner"
-        if not node.alive(n):
+        if not node.seems_alive(n):
             role = "silent"
         elif n == core.leader:
             role = "leader"
-        elif core.leader is not None and core.leader in at and node.alive(core.leader):
+        elif core.leader is not None and core.leader in at and node.seems_alive(core.leader):
             lines += '<line x1="{}" y1="{}" x2="{}" y2="{}"/>'.format(x, y, *at[core.leader])
         said.append(f"{format_server_name(n)} {role}")
         servers += (

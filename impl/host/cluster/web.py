@@ -19,7 +19,7 @@ from http import HTTPStatus
 
 import msgspec
 
-from ...cluster.errors import Failure, Why
+from ...cluster.errors import EtcdError, RequestError
 from ...cluster.settings import Limits
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.rate_limited_log import RateLimitedLog
@@ -69,7 +69,7 @@ class HttpExchange:
     def full(self) -> bool:
         return self.closed or self.connection.full
 
-    def answer(self, status: int, body: bytes, headers: bytes = JSON) -> None:
+    def respond(self, status: int, body: bytes, headers: bytes = JSON) -> None:
         if (deferred := self.connection.web.deferred) is not None:
             deferred.append((self, status, body, headers))
             return
@@ -100,7 +100,7 @@ class HttpExchange:
                 b"%b%x\r\n%b\r\n" % (start, len(part), part) if head.chunks else start + part
             )
 
-    def pour(self, part: bytes) -> None:
+    def write_chunk(self, part: bytes) -> None:
         self.pours = True
         self.send(part)
 
@@ -157,7 +157,7 @@ class Connection(asyncio.Protocol):
         begins = requests.between
         try:
             whole = requests.feed(data)
-        except Failure as failure:
+        except RequestError as failure:
             self._refuse(failure)
             return
         if len(whole) == 1 and requests.between and not (self.busy or self.held or self.waiting):
@@ -168,7 +168,7 @@ class Connection(asyncio.Protocol):
             self.until = time.monotonic() + REQUEST_S
         self.waiting += whole
         if len(self.waiting) > MOST_PIPELINED:
-            self._refuse(Why.BUSY())
+            self._refuse(EtcdError.BUSY())
         self.handle_next_request()
         self.web.enforce_buffer_limit(self)
 
@@ -176,12 +176,12 @@ class Connection(asyncio.Protocol):
         if not self.busy:
             self.write(STATUS[100] + b"\r\n")
 
-    def _refuse(self, failure: Failure) -> None:
+    def _refuse(self, failure: RequestError) -> None:
         if self.busy:  # the refusal would pass for the answer to a request that may be done
             self.abort()
             return
-        body = msgspec.json.encode(failure.document)
-        HttpExchange(self, RequestHead()).answer(failure.status, body, JSON + CLOSE)
+        body = msgspec.json.encode(failure.json_body)
+        HttpExchange(self, RequestHead()).respond(failure.status, body, JSON + CLOSE)
         # Not closed at once: who is still sending would miss the answer.
         self.gone, self.until = True, time.monotonic() + LINGER_S
 
@@ -236,7 +236,7 @@ class HttpServer:
     def flush(self) -> None:
         deferred, self.deferred = self.deferred, None
         for exchange, status, body, headers in deferred or ():
-            exchange.answer(status, body, headers)
+            exchange.respond(status, body, headers)
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """**Errors** Malformed if the client's certificate is for another cluster."""

@@ -14,7 +14,7 @@ from pathlib import Path
 import click
 
 from ...core import NodeId, ProtocolError
-from ...refine.raft.live import Beyond, LiveLog
+from ...refine.raft.live import LiveLog, TooManyTerms
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.owner import Owner
 from ..transport.address import Address, format_server_name
@@ -56,7 +56,7 @@ def run(
         finally:
             for sock in sockets:
                 sock.close()
-    except (StorageFailure, Damaged, IncompleteLog, Beyond, OSError) as error:
+    except (StorageFailure, Damaged, IncompleteLog, TooManyTerms, OSError) as error:
         raise CommandFailed(f"{name} stops: {error}") from None
     except ProtocolError as error:
         raise CommandFailed(f"{name} stops, for a peer broke the protocol: {error}") from None

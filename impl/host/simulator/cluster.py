@@ -21,12 +21,12 @@ from typing import Any
 
 import msgspec
 
+from ...cluster.durable_state import DurableState, TurnRecord, apply_record
 from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
-from ...cluster.node import Node, Output
+from ...cluster.node import Node, TurnOutput
 from ...cluster.settings import Limits, Tuning
-from ...cluster.stored import Stored, Turn, written
-from ...cluster.trace import Page, Tracer
+from ...cluster.trace import TracePage, Tracer
 from ...core import NodeId
 
 __all__ = ["Reply", "SimulatedCluster", "WaitTimedOut"]
@@ -47,7 +47,7 @@ class Reply:
     full: bool = False
     poured: bytes = b""
 
-    def answer(self, status: int, body: bytes) -> None:
+    def respond(self, status: int, body: bytes) -> None:
         self.poured = b""
         self.send(body)
         self.status = status
@@ -57,7 +57,7 @@ class Reply:
         self.status = 200
         self.parts.append(msgspec.json.decode(part))
 
-    def pour(self, part: bytes) -> None:
+    def write_chunk(self, part: bytes) -> None:
         self.poured += part
 
     def finish(self) -> None:
@@ -78,7 +78,7 @@ class SimulatedServer:
     ahead: int = 0
     resumes: int = 0
     wakes: int | None = None
-    storing: Output | None = None
+    storing: TurnOutput | None = None
 
 
 class SimulatedCluster:
@@ -101,9 +101,9 @@ class SimulatedCluster:
         self.cuts: set[tuple[NodeId, NodeId]] = set()
         self.tap: Callable[[NodeId, NodeId, list[Letter]], None] | None = None
         founders = {n: f"s{n + 1}.invalid:2380" for n in range(servers)}
-        self.disks = {n: Stored(founders, {}, n + 1) for n in founders}
+        self.disks = {n: DurableState(founders, {}, n + 1) for n in founders}
         self.syncs: dict[NodeId, int] = {}
-        self.pages: dict[NodeId, list[Page]] = {}
+        self.pages: dict[NodeId, list[TracePage]] = {}
         self.up: dict[NodeId, SimulatedServer] = {}
         self._events: list[tuple[int, int, Callable[[], object]]] = []
         self._order = itertools.count()
@@ -131,7 +131,10 @@ class SimulatedCluster:
     # ------------------------------------------------------------------------------ servers
     def start(self, n: NodeId, rate: float = 1.0) -> None:
         """From its disk; without one it is a server that joins."""
-        disk, chance = self.disks.setdefault(n, Stored(disk=n + 1)), Random(self.chance.random())
+        disk, chance = (
+            self.disks.setdefault(n, DurableState(disk=n + 1)),
+            Random(self.chance.random()),
+        )
         tracer = Tracer() if self.traced else None
         node = Node(n, disk, self.tuning, self.limits, chance, int(self.now * rate), tracer)
 
@@ -154,7 +157,7 @@ class SimulatedCluster:
 
         def leaders() -> list[tuple[int, NodeId]]:
             found = ((p.node.replicas.get(group), n) for n, p in self.up.items())
-            return [(r.core.term, n) for r, n in found if r is not None and r.leads]
+            return [(r.core.term, n) for r, n in found if r is not None and r.is_leader]
 
         self.run_until(leaders)
         return max(leaders())[1]
@@ -165,7 +168,7 @@ class SimulatedCluster:
         reply = Reply()
         body = request if isinstance(request, bytes) else msgspec.json.encode(request)
         if n in self.up:
-            asking = partial(self.up[n].gateway.ask, f"/v3/{path}", body, reply, token)
+            asking = partial(self.up[n].gateway.handle_request, f"/v3/{path}", body, reply, token)
             self.schedule_after(0, partial(self._run_on_server, self.up[n], asking))
         return reply
 
@@ -208,9 +211,9 @@ class SimulatedCluster:
         if process.wakes != at:
             return
         node, process.wakes = process.node, None
-        output = process.storing = node.turn(int(self.now * process.rate) + process.ahead)
+        output = process.storing = node.run_turn(int(self.now * process.rate) + process.ahead)
         if node.tracer is not None:
-            page = node.tracer.page(
+            page = node.tracer.take_page(
                 node.me, self.syncs.get(node.me, 0), stores=bool(output.records)
             )
             if page is not None:
@@ -227,17 +230,17 @@ class SimulatedCluster:
         else:
             self._on_persisted(process, output)
 
-    def _on_persisted(self, process: SimulatedServer, output: Output) -> None:
+    def _on_persisted(self, process: SimulatedServer, output: TurnOutput) -> None:
         node, process.storing = process.node, None
         self._write(node.me, output)
         self._send(node.me, output.late)
-        node.stored()
+        node.on_records_synced()
         due = int((node.due - process.ahead) / process.rate)
         self._wake(process, 0 if node.busy else max(due - self.now, 1))
 
-    def _write(self, n: NodeId, output: Output) -> None:
+    def _write(self, n: NodeId, output: TurnOutput) -> None:
         if output.records:
-            self.disks[n] = written(self.disks[n], Turn(output.records))
+            self.disks[n] = apply_record(self.disks[n], TurnRecord(output.records))
             self.syncs[n] = self.syncs.get(n, 0) + 1
 
     def _send(self, sender: NodeId, frames: dict[NodeId, list[Letter]]) -> None:

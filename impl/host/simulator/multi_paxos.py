@@ -19,9 +19,9 @@ from ...paxos.multi.server import (
     Record,
     Rejected,
     Server,
-    blank,
-    recovered,
-    written,
+    apply_record,
+    empty_disk,
+    recover,
 )
 from ...paxos.multi.step import step
 from ..storage.kept import Format
@@ -51,7 +51,7 @@ class MultiPaxosProgram:
     ) -> None:
         self.nodes: tuple[NodeId, ...] = tuple(range(servers + spares))
         self.founders = self.nodes[:servers]
-        self.form = Format(blank(self.founders), Record, written) if stored else None
+        self.form = Format(empty_disk(self.founders), Record, apply_record) if stored else None
         self.options = options or Options()
         self.compact_every = compact_every
         self.executed: dict[Slot, Entry] = {}
@@ -59,15 +59,15 @@ class MultiPaxosProgram:
 
     # ------------------------------------------------------------------------------- program
     def blank(self) -> Durable:
-        return blank(self.founders)
+        return empty_disk(self.founders)
 
     def written(self, disk: Durable, record: Record) -> Durable:
-        return written(disk, record)
+        return apply_record(disk, record)
 
     def recovered(self, node: NodeId, disk: Durable, lost: bool) -> tuple[Server, Effects]:
         if lost:
             raise ValueError("an acceptor that has lost its disk must not come back")
-        return recovered(node, disk, self.options)
+        return recover(node, disk, self.options)
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
         return step(core, given)
@@ -82,7 +82,7 @@ class MultiPaxosProgram:
         """Operators talk to the leader. A group keeps one member at least."""
         if not core.is_leader:
             return None
-        members = core.group(core.executed + 1)
+        members = core.group_for_slot(core.last_executed + 1)
         if word == "join" and node not in members:
             return Change((*members, node))
         if word == "leave" and len(members) > 1 and node in members:
@@ -132,7 +132,7 @@ class MultiPaxosProgram:
         old, new = before.durable, after.durable
         if old.promised is not None and (new.promised is None or new.promised < old.promised):
             raise Violation(f"server {node} takes back a promise")
-        if after.executed < before.executed:
+        if after.last_executed < before.last_executed:
             raise Violation(f"server {node} forgets what was chosen")
 
     def check_state_agreement(self, node: NodeId, slot: Slot, state: bytes) -> None:

@@ -12,7 +12,7 @@ from ...paxos.single_decree import (
     Input,
     Propose,
     Server,
-    recovered,
+    recover,
     step,
 )
 from ..storage.kept import Format
@@ -42,7 +42,7 @@ class PaxosProgram:
     def recovered(self, node: NodeId, disk: Durable, lost: bool) -> tuple[Server, Effects]:
         if lost:
             raise ValueError("an acceptor that has lost its disk must not come back")
-        return recovered(node, self.nodes, disk), ()
+        return recover(node, self.nodes, disk), ()
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
         return step(core, given)

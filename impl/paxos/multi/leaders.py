@@ -9,7 +9,7 @@ from ..ballot import Ballot
 from .messages import Accept, Entry, Heartbeat, Missing, Noop, Prepare, Refused, Slot, Vote
 from .server import (
     Effects,
-    Leading,
+    LeaderState,
     Proposal,
     Rejected,
     Server,
@@ -18,14 +18,14 @@ from .server import (
 )
 
 __all__ = [
-    "abdicate",
-    "advance",
     "election_timeout",
     "heartbeat_timeout",
     "heartbeats",
     "on_refused",
+    "prepare_new_members",
     "propose",
-    "welcome",
+    "propose_in_free_slots",
+    "step_down",
 ]
 
 
@@ -35,9 +35,9 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
     current group only asks what was decided."""
     if s.is_leader:
         return s, (election_timer(s),)
-    s, effects = abdicate(s)
-    if s.me not in s.group(s.executed + 1):
-        ask = tuple(Send(to, Missing(s.executed + 1)) for to in s.others)
+    s, effects = step_down(s)
+    if s.me not in s.group_for_slot(s.last_executed + 1):
+        ask = tuple(Send(to, Missing(s.last_executed + 1)) for to in s.other_members)
         return s, (*effects, election_timer(s), *ask)
     promised = s.durable.promised
     above = max(s.durable.round, s.seen, 0 if promised is None else promised.round)
@@ -46,28 +46,28 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
         s,
         durable=replace(s.durable, round=ballot.round),
         leader=None,
-        leading=Leading(ballot),
+        leading=LeaderState(ballot),
     )
-    asked = tuple(Send(to, Prepare(ballot, s.executed + 1)) for to in s.everybody)
+    asked = tuple(Send(to, Prepare(ballot, s.last_executed + 1)) for to in s.all_members)
     return s, (*effects, election_timer(s), heartbeat_timer(s), *asked)
 
 
-def welcome(before: Server, s: Server) -> Effects:
+def prepare_new_members(before: Server, s: Server) -> Effects:
     """Ask the members that are new in a group for their promise."""
     if s.leading is None:
         return ()
-    new = [n for n in s.everybody if n not in before.everybody]
-    return tuple(Send(to, Prepare(s.leading.ballot, s.executed + 1)) for to in new)
+    new = [n for n in s.all_members if n not in before.all_members]
+    return tuple(Send(to, Prepare(s.leading.ballot, s.last_executed + 1)) for to in new)
 
 
 def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
     """Give up a refused ballot. The next one must be above the ballot that blocked it."""
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
-    return abdicate(replace(s, seen=max(s.seen, m.promised.round)))
+    return step_down(replace(s, seen=max(s.seen, m.promised.round)))
 
 
-def abdicate(s: Server) -> tuple[Server, Effects]:
+def step_down(s: Server) -> tuple[Server, Effects]:
     """Stop leading. Waiting entries are rejected; those already proposed may still be chosen."""
     if s.leading is None:
         return s, ()
@@ -85,27 +85,27 @@ def propose(s: Server, entry: Entry) -> tuple[Server, Effects]:
     return replace(s, leading=replace(leading, waiting=(*leading.waiting, entry))), ()
 
 
-def advance(s: Server) -> tuple[Server, Effects]:
+def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     """Phase 2a: propose in each free slot whose group is known, while there is anything to
     propose."""
     leading = s.leading
     if leading is None:
         return s, ()
-    if leading.overtaken or s.me not in s.group(s.executed + 1):
-        return abdicate(s)
+    if leading.overtaken or s.me not in s.group_for_slot(s.last_executed + 1):
+        return step_down(s)
     effects: list[Send[Accept]] = []
     reported = dict(leading.reported)
     last = max(reported, default=0)
     proposals, waiting = list(leading.proposals), list(leading.waiting)
-    for slot in range(s.executed + len(proposals) + 1, s.executed + s.options.window + 1):
-        if not s.decides(slot, leading.promised_by):
+    for slot in range(s.last_executed + len(proposals) + 1, s.last_executed + s.options.window + 1):
+        if not s.is_quorum(slot, leading.promised_by):
             break
         entry = next_entry(reported, last, slot, waiting)
         if entry is None:
             break
         proposals.append(Proposal(entry))
-        accept = Accept(leading.ballot, slot, entry, s.executed)
-        effects += [Send(to, accept) for to in s.group(slot)]
+        accept = Accept(leading.ballot, slot, entry, s.last_executed)
+        effects += [Send(to, accept) for to in s.group_for_slot(slot)]
     if not effects:
         return s, ()
     leading = replace(leading, proposals=tuple(proposals), waiting=tuple(waiting))
@@ -133,18 +133,18 @@ def heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
     leading = s.leading
     if leading is None:
         return s, ()
-    prepare = Prepare(leading.ballot, s.executed + 1)
+    prepare = Prepare(leading.ballot, s.last_executed + 1)
     again: list[Send[Prepare | Heartbeat | Accept]] = [
-        Send(to, prepare) for to in s.everybody if to not in leading.promised_by
+        Send(to, prepare) for to in s.all_members if to not in leading.promised_by
     ]
     if s.is_leader:
         again += heartbeats(s, leading.ballot)
-    for slot, proposal in enumerate(leading.proposals, s.executed + 1):
-        accept = Accept(leading.ballot, slot, proposal.entry, s.executed)
-        again += [Send(to, accept) for to in s.group(slot) if to not in proposal.votes]
+    for slot, proposal in enumerate(leading.proposals, s.last_executed + 1):
+        accept = Accept(leading.ballot, slot, proposal.entry, s.last_executed)
+        again += [Send(to, accept) for to in s.group_for_slot(slot) if to not in proposal.votes]
     return s, (heartbeat_timer(s), *again)
 
 
 def heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:
     """Build heartbeats, which show that the leader is alive and how far the log is decided."""
-    return tuple(Send(to, Heartbeat(ballot, s.executed)) for to in s.others)
+    return tuple(Send(to, Heartbeat(ballot, s.last_executed)) for to in s.other_members)

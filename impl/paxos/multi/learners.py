@@ -8,10 +8,10 @@ from msgspec.structs import replace
 
 from ...core import NodeId, Send
 from ..ballot import Ballot
-from .leaders import abdicate
+from .leaders import step_down
 from .messages import Chosen, Entry, Heartbeat, Install, Missing, Slot
-from .promises import refusal, yielding
-from .server import Effects, Server, election_timer, executing
+from .promises import refuse_lower_ballot, yield_to_ballot
+from .server import Effects, Server, append_chosen, election_timer
 
 __all__ = ["learn", "learn_from_leader", "on_chosen", "on_heartbeat", "on_install", "on_missing"]
 
@@ -23,9 +23,9 @@ def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
     its proposals up to a slot would no longer be the chosen ones.
     """
     for slot, entry in enumerate(entries, start):
-        if slot > s.executed + 1:
+        if slot > s.last_executed + 1:
             break  # there is a gap
-        if slot == s.executed + 1:
+        if slot == s.last_executed + 1:
             s = execute(s, entry)
     return s
 
@@ -38,18 +38,18 @@ def execute(s: Server, entry: Entry) -> Server:
         leading = replace(
             leading,
             proposals=leading.proposals[1:],
-            reported=tuple((at, vote) for at, vote in leading.reported if at > s.executed + 1),
+            reported=tuple((at, vote) for at, vote in leading.reported if at > s.last_executed + 1),
             overtaken=leading.overtaken or any(p.entry != entry for p in mine),
         )
-    return executing(replace(s, leading=leading), entry)
+    return append_chosen(replace(s, leading=leading), entry)
 
 
 def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
     """Learn from a leader's report that its proposals up to slot ``through`` are chosen. A server
     that voted for them in that ballot knows the entries."""
     votes = dict(s.durable.votes)
-    while s.executed < through:
-        vote = votes.get(s.executed + 1)
+    while s.last_executed < through:
+        vote = votes.get(s.last_executed + 1)
         if vote is None or vote.ballot != ballot:
             break
         s = execute(s, vote.entry)
@@ -58,11 +58,11 @@ def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
 
 def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effects]:
     """Handle a heartbeat, and ask for any missed entries."""
-    if refused := refusal(s, sender, m.ballot):
+    if refused := refuse_lower_ballot(s, sender, m.ballot):
         return s, refused
-    s, effects = yielding(s, m.ballot)
+    s, effects = yield_to_ballot(s, m.ballot)
     s = learn_from_leader(replace(s, leader=m.ballot.leader), m.ballot, m.through)
-    ask = (Send(sender, Missing(s.executed + 1)),) if s.executed < m.through else ()
+    ask = (Send(sender, Missing(s.last_executed + 1)),) if s.last_executed < m.through else ()
     return s, (*effects, election_timer(s), *ask)
 
 
@@ -74,23 +74,23 @@ def on_missing(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
     entries = s.durable.chosen[behind : behind + s.options.most_entries]
     if not entries:
         return s, ()
-    return s, (Send(sender, Chosen(m.start, entries, s.executed)),)
+    return s, (Send(sender, Chosen(m.start, entries, s.last_executed)),)
 
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
     """Learn the chosen entries, and ask for more if there are more."""
     after = learn(s, m.start, m.entries)
-    if s.executed < after.executed < m.through:
-        return after, (Send(sender, Missing(after.executed + 1)),)
+    if s.last_executed < after.last_executed < m.through:
+        return after, (Send(sender, Missing(after.last_executed + 1)),)
     return after, ()
 
 
 def on_install(s: Server, m: Install) -> tuple[Server, Effects]:
     """Install a snapshot, and continue after its last slot."""
     snapshot = m.snapshot
-    if snapshot.through <= s.executed:
+    if snapshot.through <= s.last_executed:
         return s, ()
-    s, effects = abdicate(s)
+    s, effects = step_down(s)
     votes = tuple((at, vote) for at, vote in s.durable.votes if at > snapshot.through)
     durable = replace(s.durable, snapshot=snapshot, chosen=(), votes=votes)
     return replace(s, durable=durable, groups=snapshot.groups), effects

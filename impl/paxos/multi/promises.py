@@ -6,14 +6,14 @@ from msgspec.structs import replace
 
 from ...core import NodeId, Send
 from ..ballot import Ballot
-from .leaders import abdicate
+from .leaders import step_down
 from .messages import Refused
 from .server import Effects, Server
 
-__all__ = ["refusal", "yielding"]
+__all__ = ["refuse_lower_ballot", "yield_to_ballot"]
 
 
-def refusal(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
+def refuse_lower_ballot(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
     """Return the refusal for a ballot below the promise, and no effects for any other."""
     promised = s.durable.promised
     if promised is None or ballot >= promised:
@@ -21,8 +21,8 @@ def refusal(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
     return (Send(sender, Refused(ballot, promised)),)
 
 
-def yielding(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
+def yield_to_ballot(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
     """Give up this server's own ballot if it is lower than the given one."""
     if s.leading is None or s.leading.ballot >= ballot:
         return s, ()
-    return abdicate(replace(s, seen=max(s.seen, ballot.round)))
+    return step_down(replace(s, seen=max(s.seen, ballot.round)))

@@ -20,7 +20,7 @@ __all__ = [
     "Executed",
     "Input",
     "Installed",
-    "Leading",
+    "LeaderState",
     "Options",
     "Proposal",
     "Propose",
@@ -28,13 +28,13 @@ __all__ = [
     "Rejected",
     "Server",
     "Timer",
-    "blank",
+    "append_chosen",
+    "apply_record",
     "election_timer",
-    "executing",
+    "empty_disk",
     "groups_after",
     "heartbeat_timer",
-    "recovered",
-    "written",
+    "recover",
 ]
 
 
@@ -95,13 +95,13 @@ class Record(Struct, frozen=True):
     votes: tuple[tuple[Slot, Vote], ...] = ()
 
 
-def blank(members: tuple[NodeId, ...]) -> Durable:
+def empty_disk(members: tuple[NodeId, ...]) -> Durable:
     """Return the disk of a server that has never run. ``members`` are the group's founders, even
     for a server that joins later."""
     return Durable(Snapshot(0, ((1, members),)))
 
 
-def written(disk: Durable, record: Record) -> Durable:
+def apply_record(disk: Durable, record: Record) -> Durable:
     """Return the state of the disk after a record is written."""
     snapshot, chosen = disk.snapshot, disk.chosen
     if record.snapshot is not None:
@@ -121,7 +121,7 @@ class Proposal(Struct, frozen=True):
     votes: frozenset[NodeId] = frozenset()
 
 
-class Leading(Struct, frozen=True):
+class LeaderState(Struct, frozen=True):
     """The state of a ballot that this server leads.
 
     ``promised_by`` holds the servers that promised, and ``reported`` the highest vote that they
@@ -151,37 +151,37 @@ class Server(Struct, frozen=True):
     durable: Durable
     groups: Groups
     leader: NodeId | None = None
-    leading: Leading | None = None
+    leading: LeaderState | None = None
     seen: int = 0
 
     @property
-    def executed(self) -> Slot:
+    def last_executed(self) -> Slot:
         """The last slot up to which all entries are known to be chosen."""
         return self.durable.snapshot.through + len(self.durable.chosen)
 
-    def group(self, slot: Slot) -> tuple[NodeId, ...]:
+    def group_for_slot(self, slot: Slot) -> tuple[NodeId, ...]:
         """Return the group that decides a slot, at most ``window`` above the last executed one."""
         return next(members for start, members in reversed(self.groups) if start <= slot)
 
-    def decides(self, slot: Slot, servers: frozenset[NodeId]) -> bool:
+    def is_quorum(self, slot: Slot, servers: frozenset[NodeId]) -> bool:
         """Whether these servers are a quorum for the slot: a majority of its group."""
-        group = self.group(slot)
+        group = self.group_for_slot(slot)
         return 2 * sum(n in servers for n in group) > len(group)
 
     @property
-    def everybody(self) -> tuple[NodeId, ...]:
+    def all_members(self) -> tuple[NodeId, ...]:
         """The members of the current group and of all known future groups."""
         return tuple(dict.fromkeys(n for _, members in self.groups for n in members))
 
     @property
-    def others(self) -> tuple[NodeId, ...]:
-        return tuple(n for n in self.everybody if n != self.me)
+    def other_members(self) -> tuple[NodeId, ...]:
+        return tuple(n for n in self.all_members if n != self.me)
 
     @property
     def is_leader(self) -> bool:
         """Whether a quorum for the next slot has promised its ballot."""
-        return self.leading is not None and self.decides(
-            self.executed + 1, self.leading.promised_by
+        return self.leading is not None and self.is_quorum(
+            self.last_executed + 1, self.leading.promised_by
         )
 
 
@@ -237,7 +237,7 @@ Effect = (
 Effects = tuple[Effect, ...]
 
 
-def recovered(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effects]:
+def recover(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effects]:
     """Start or restart a server from its disk. The executed entries are delivered again, starting
     with the snapshot."""
     snapshot = disk.snapshot
@@ -246,14 +246,14 @@ def recovered(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effe
     if snapshot.through:
         effects.append(Deliver(Installed(snapshot)))
     for entry in disk.chosen:
-        s = executing(s, entry)
-        effects.append(Deliver(Executed(s.executed, entry)))
+        s = append_chosen(s, entry)
+        effects.append(Deliver(Executed(s.last_executed, entry)))
     return replace(s, durable=disk), (*effects, election_timer(s))
 
 
-def executing(s: Server, entry: Entry) -> Server:
+def append_chosen(s: Server, entry: Entry) -> Server:
     """Record the next slot as executed: forget its vote, and apply any change of the group."""
-    slot = s.executed + 1
+    slot = s.last_executed + 1
     durable = replace(
         s.durable,
         chosen=(*s.durable.chosen, entry),

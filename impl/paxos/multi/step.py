@@ -13,15 +13,14 @@ from msgspec.structs import replace
 
 from ...core import Deliver, NodeId, Persist, Receive, TimerExpired
 from .acceptors import on_accept, on_prepare
-from .answers import on_accepted, on_promise
 from .leaders import (
-    advance,
     election_timeout,
     heartbeat_timeout,
     heartbeats,
     on_refused,
+    prepare_new_members,
     propose,
-    welcome,
+    propose_in_free_slots,
 )
 from .learners import on_chosen, on_heartbeat, on_install, on_missing
 from .messages import (
@@ -39,6 +38,7 @@ from .messages import (
     Refused,
     Snapshot,
 )
+from .replies import on_accepted, on_promise
 from .server import (
     Change,
     Compact,
@@ -59,16 +59,16 @@ __all__ = ["step"]
 
 def step(s: Server, given: Input) -> tuple[Server, Effects]:
     """Handle one input. The effects are ordered: persist, then send, then execute."""
-    after, effects = handled(s, given)
-    after, proposed = advance(after)
-    news = announced(s, after) if not proposed else ()
-    effects = (*effects, *welcome(s, after), *proposed, *news)
+    after, effects = handle_input(s, given)
+    after, proposed = propose_in_free_slots(after)
+    news = announce_decisions(s, after) if not proposed else ()
+    effects = (*effects, *prepare_new_members(s, after), *proposed, *news)
     if s.leading is not None and after.leading is None:
         effects = (election_timer(after), *effects)  # it waits for another leader now
-    return after, (*changes(s, after), *effects, *delivered(s, after))
+    return after, (*persist_changes(s, after), *effects, *deliver_decisions(s, after))
 
 
-def handled(s: Server, given: Input) -> tuple[Server, Effects]:
+def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
     match given:
         case Propose(command):
             return propose(s, Execute(command))
@@ -81,12 +81,12 @@ def handled(s: Server, given: Input) -> tuple[Server, Effects]:
         case TimerExpired():
             return heartbeat_timeout(s)
         case Receive(sender, message):
-            return received(s, sender, message)
+            return handle_message(s, sender, message)
         case _:
             assert_never(given)
 
 
-def received(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
+def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
     match m:
         case Prepare():
             return on_prepare(s, sender, m)
@@ -114,7 +114,7 @@ def compact(s: Server, given: Compact) -> Server:
     """Replace the entries up to a slot with a snapshot, but never beyond the executed ones."""
     old = s.durable.snapshot
     entries = s.durable.chosen[: given.through - old.through]
-    if not old.through < given.through <= s.executed:
+    if not old.through < given.through <= s.last_executed:
         return s
     groups = old.groups
     for slot, entry in enumerate(entries, old.through + 1):
@@ -124,32 +124,34 @@ def compact(s: Server, given: Compact) -> Server:
     return replace(s, durable=replace(s.durable, snapshot=snapshot, chosen=chosen))
 
 
-def announced(before: Server, s: Server) -> Effects:
+def announce_decisions(before: Server, s: Server) -> Effects:
     """Send heartbeats when more slots have been decided, unless a proposal already says so."""
-    if s.leading is None or s.executed == before.executed or not s.is_leader:
+    if s.leading is None or s.last_executed == before.last_executed or not s.is_leader:
         return ()
     return heartbeats(s, s.leading.ballot)
 
 
-def changes(before: Server, after: Server) -> Effects:
+def persist_changes(before: Server, after: Server) -> Effects:
     """Return one record with the step's changes to the state that must survive a crash."""
     old, new = before.durable, after.durable
     if old == new:
         return ()
     snapshot = None if old.snapshot == new.snapshot else new.snapshot
-    behind = max(before.executed, new.snapshot.through) - new.snapshot.through
+    behind = max(before.last_executed, new.snapshot.through) - new.snapshot.through
     votes = tuple(x for x in new.votes if x not in old.votes)
     return (
         Persist(
-            Record(new.round, new.promised, after.executed, snapshot, new.chosen[behind:], votes)
+            Record(
+                new.round, new.promised, after.last_executed, snapshot, new.chosen[behind:], votes
+            )
         ),
     )
 
 
-def delivered(before: Server, after: Server) -> Effects:
+def deliver_decisions(before: Server, after: Server) -> Effects:
     """Deliver the newly decided entries in order, after a snapshot if one was installed."""
     snapshot = after.durable.snapshot
-    base = before.executed
+    base = before.last_executed
     installed: Effects = ()
     if snapshot.through > base:
         base = snapshot.through

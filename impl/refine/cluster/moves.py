@@ -9,17 +9,17 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable, Iterator
 
-from ...cluster.trace import Deed
-from .lines import COMMANDS, Line, line
+from ...cluster.trace import CommandEffect
+from .lines import COMMANDS, Line, make_line
 
 __all__ = ["move_logs"]
 
 KEYS = 32
 
 
-def move_logs(deeds: Iterable[Deed]) -> Iterator[list[Line]]:
+def move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
     """Yield the logs for the changes that all servers report alike; none if no range moved."""
-    order = list(causal(deeds))
+    order = list(causal_order(deeds))
     moves = [m for x in order for m in (x.frozen, x.adopted) if m is not None]
     keys = sorted({key for x in order for key, _ in x.values}) if moves else []
     for at in range(0, len(keys), KEYS):
@@ -32,11 +32,11 @@ def move_logs(deeds: Iterable[Deed]) -> Iterator[list[Line]]:
         }
         head = {"spec": "sharding.handover", "sizes": sizes, "unseen": []}
         first = {"state": {"serves": {"g1, k1": True}}}
-        yield [head, first, *(y for x in order for y in lines(x, names))]
+        yield [head, first, *(y for x in order for y in effect_lines(x, names))]
 
 
-def causal(deeds: Iterable[Deed]) -> Iterator[Deed]:
-    left: dict[int, deque[Deed]] = {}
+def causal_order(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
+    left: dict[int, deque[CommandEffect]] = {}
     for deed in sorted(dict.fromkeys(deeds), key=lambda x: (x.index, x.number)):
         left.setdefault(deed.group, deque()).append(deed)
     frozen, adopted = set[object]([None]), set[object]([None])
@@ -51,11 +51,11 @@ def causal(deeds: Iterable[Deed]) -> Iterator[Deed]:
                 del left[group]
 
 
-def lines(x: Deed, names: dict[bytes, str]) -> Iterator[Line]:
+def effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iterator[Line]:
     g, move = f"g{x.group + 1}", x.frozen or x.adopted or x.dropped
     values = {k: None if v is None else f"v{v % COMMANDS + 1}" for k, v in x.values if k in names}
     if move is None:
-        yield from (line("write", g=g, k=names[key], v=v) for key, v in values.items())
+        yield from (make_line("write", g=g, k=names[key], v=v) for key, v in values.items())
         return
     source, heir, e = f"g{move.source + 1}", f"g{move.target + 1}", f"e{move.epoch}"
     for key, k in names.items():
@@ -63,11 +63,11 @@ def lines(x: Deed, names: dict[bytes, str]) -> Iterator[Line]:
             continue
         about = {"dest": g, "key": k, "epoch": e}
         if x.frozen is not None:
-            yield line("freeze", g=g, k=k, heir=heir, e=e)
-            yield line("offer", g=g, k=k, heir=heir)
+            yield make_line("freeze", g=g, k=k, heir=heir, e=e)
+            yield make_line("offer", g=g, k=k, heir=heir)
         elif x.adopted is not None:
             offer = {"is": "Offer", "source": source, "value": values.get(key), **about}
             held = {"serves": {f"{g}, {k}": True}, "value": {f"{g}, {k}": values.get(key)}}
-            yield line("adopt", m=offer) | {"state": held}
+            yield make_line("adopt", m=offer) | {"state": held}
         else:
-            yield line("drop", m={"is": "Receipt", "source": heir, **about})
+            yield make_line("drop", m={"is": "Receipt", "source": heir, **about})

@@ -21,16 +21,16 @@ import click
 
 from ...cluster.settings import Limits, Tuning
 from ...host.simulator.cluster import Reply, SimulatedCluster, WaitTimedOut
-from .nearby import Nearby
-from .traces import Nonconforming, explained, logs_of
-from .workload import EVERYTHING, REGISTERS, Asked, Workload, Wrong
+from .local_reads import LocalReadWorkload
+from .traces import Nonconforming, traces_to_logs, validate_logs
+from .workload import EVERYTHING, REGISTERS, ClientRequest, ConsistencyViolation, Workload
 
-__all__ = ["Run", "main"]
+__all__ = ["SoakRun", "main"]
 
 DURATION_MS, PATIENCE_MS, CLIENTS = 4000, 800, 4
 
 
-class Run:
+class SoakRun:
     """One run, determined by its seed. ``counts`` records what happened in it."""
 
     def __init__(self, seed: int, *, traced: bool) -> None:
@@ -51,37 +51,39 @@ class Run:
         )
         world.delay, world.sync = (1, chance.choice((1, 8))), (1, chance.choice((3, 15)))
         world.loss = chance.choice((0.0, 0.0, 0.03))
-        self.workload, self.nearby = Workload(chance), Nearby(chance)
+        self.workload, self.nearby = Workload(chance), LocalReadWorkload(chance)
         self.counts: Counter[str] = Counter()
         self.watches: list[tuple[object, Reply]] = []
         self.most = min(len(world.disks) + 2, 6)
 
-    def judged(self) -> Counter[str]:
-        """Run and check it. **Errors** Wrong, Nonconforming; Stuck if the cluster does not
-        recover."""
+    def run_and_check(self) -> Counter[str]:
+        """Run and check it. **Errors** ConsistencyViolation, Nonconforming; Stuck if the cluster
+        does not recover."""
         world = self.world
-        for event in (*[self.client] * CLIENTS, self.fault, self.operate):
+        for event in (*[self.run_client] * CLIENTS, self.inject_fault, self.run_admin_operation):
             world.schedule_after(200, event)
         for n in range(3):
-            world.schedule_after(200, partial(self.visitor, n))
+            world.schedule_after(200, partial(self.run_local_client, n))
         world.run(DURATION_MS)
         self.counts["splits by traffic"] = len(world.up[world.leader()].node.directory.automatic)
         world.loss = 0.0
         world.run(PATIENCE_MS)
-        everything = self.settled()
-        self.workload.judge(everything)
+        everything = self.wait_for_convergence()
+        self.workload.check(everything)
         for process, reply in self.watches:
-            self.workload.watched(reply.parts, everything if process in world.up.values() else None)
+            self.workload.check_watch(
+                reply.parts, everything if process in world.up.values() else None
+            )
         members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
         twice = [*members] * 2  # a write without a response ends only once it has been read
         copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in twice]
-        self.counts += self.nearby.judge(copies, moved=self.counts["moves"] > 0)
+        self.counts += self.nearby.check(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
         if world.traced:
-            self.counts += explained(logs_of(list(world.pages.values())))
+            self.counts += validate_logs(traces_to_logs(list(world.pages.values())))
         return self.counts
 
-    def settled(self) -> object:
+    def wait_for_convergence(self) -> object:
         """Wait until all operations have finished and all replicas agree, then read all keys."""
         world = self.world
         for _ in range(100):
@@ -89,7 +91,7 @@ class Run:
             everything = world.call(leader, "kv/range", "", **EVERYTHING)
             world.run(100)
             directory = world.up[leader].node.directory
-            for n in [n for n in world.up if directory.removed(n)]:
+            for n in [n for n in world.up if directory.is_removed(n)]:
                 world.crash(n)
             copies = {
                 tuple(
@@ -106,40 +108,46 @@ class Run:
                     return everything
         raise WaitTimedOut("the servers do not converge to one state")
 
-    def anybody(self) -> int:
+    def random_server(self) -> int:
         return self.chance.choice(list(self.world.up) or [0])
 
-    def client(self) -> None:
+    def run_client(self) -> None:
         if self.world.now < DURATION_MS:
-            self.send(self.anybody(), self.workload, self.workload.invoke(), self.client)
+            self.send(self.random_server(), self.workload, self.workload.invoke(), self.run_client)
 
-    def visitor(self, number: int) -> None:
+    def run_local_client(self, number: int) -> None:
         """Run a client that stays with one server."""
         if self.world.now < DURATION_MS:
             n = number % len(self.world.disks)
             asked = self.nearby.invoke((number, self.world.up.get(n)))
-            self.send(n, self.nearby, asked, partial(self.visitor, number))
+            self.send(n, self.nearby, asked, partial(self.run_local_client, number))
 
-    def send(self, n: int, of: Workload | Nearby, asked: Asked, then: Callable[[], None]) -> None:
+    def send(
+        self,
+        n: int,
+        of: Workload | LocalReadWorkload,
+        asked: ClientRequest,
+        then: Callable[[], None],
+    ) -> None:
         world = self.world
         reply = world.ask(n, asked.path, asked.request)
 
-        def over(_: Reply | None = None) -> None:
+        def on_finished(_: Reply | None = None) -> None:
             if reply.then is not None:
                 reply.then = None
-                of.answered(asked, reply.status, reply.parts and reply.parts[0])
+                of.record_response(asked, reply.status, reply.parts and reply.parts[0])
                 world.schedule_after(self.chance.randint(0, 40), then)
 
-        reply.then = over
-        world.schedule_after(self.chance.choice((100, 100, PATIENCE_MS)), over)
+        reply.then = on_finished
+        world.schedule_after(self.chance.choice((100, 100, PATIENCE_MS)), on_finished)
 
-    def fault(self) -> None:
+    def inject_fault(self) -> None:
         world, chance = self.world, self.chance
         if world.now >= DURATION_MS:
             return
-        world.schedule_after(chance.randint(50, 700), self.fault)
-        leaders = [n for n, p in world.up.items() for r in p.node.replicas.values() if r.leads]
-        n, lasts = chance.choice([*leaders, self.anybody()]), chance.randint(10, 600)
+        world.schedule_after(chance.randint(50, 700), self.inject_fault)
+        leaders = [n for n, p in world.up.items() for r in p.node.replicas.values() if r.is_leader]
+        n, lasts = chance.choice([*leaders, self.random_server()]), chance.randint(10, 600)
         kind = chance.choices(("crashes", "outages", "pauses", "cuts", "jumps"), (6, 1, 3, 6, 2))[0]
         if n not in world.up or (kind == "jumps" and world.tuning.lease_reads):
             return  # only leases depend on clocks
@@ -158,11 +166,11 @@ class Run:
             world.cuts |= cuts
             world.schedule_after(lasts, partial(world.cuts.difference_update, cuts))
 
-    def operate(self) -> None:
-        world, chance, n = self.world, self.chance, self.anybody()
+    def run_admin_operation(self) -> None:
+        world, chance, n = self.world, self.chance, self.random_server()
         if world.now >= DURATION_MS:
             return
-        world.schedule_after(chance.randint(20, 300), self.operate)
+        world.schedule_after(chance.randint(20, 300), self.run_admin_operation)
         key, new = chance.choice(REGISTERS).encode(), len(world.disks)
         if any(new in p.node.directory.members for p in world.up.values()):
             self.counts["joins"] += 1
@@ -173,7 +181,7 @@ class Run:
                 *[("ranges/move", {"key": key, "group": chance.randrange(3)})] * 4,
                 ("ranges/merge", {"key": key}),
                 ("watch", {"create_request": EVERYTHING}),
-                ("maintenance/transfer-leadership", {"targetID": self.anybody() + 1}),
+                ("maintenance/transfer-leadership", {"targetID": self.random_server() + 1}),
                 ("cluster/member/add", {"peerURLs": [f"https://s{new + 1}.invalid:2380"]}),
                 ("cluster/member/remove", {"ID": chance.randint(1, 2 * new)}),
             ]
@@ -201,9 +209,9 @@ def main(runs: int, first: int, conform: int) -> None:
     for seed in range(first, first + runs):
         traced = conform > 0 and seed % conform == 0
         try:
-            counts += Run(seed, traced=traced).judged()
+            counts += SoakRun(seed, traced=traced).run_and_check()
             counts["runs that conform"] += traced
-        except (Wrong, Nonconforming, WaitTimedOut) as error:
+        except (ConsistencyViolation, Nonconforming, WaitTimedOut) as error:
             wrong += 1
             click.echo(f"run {seed}: {error}")
     click.echo(", ".join(f"{n:,} {name}" for name, n in sorted(counts.items())))

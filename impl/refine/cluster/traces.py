@@ -15,7 +15,7 @@ from ....model_check.files import lines_of
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ....spec.lang.errors import UsageError
-from ...cluster.trace import Asked, Event, Page, Step
+from ...cluster.trace import Asked, Event, Step, TracePage
 from ...core import NodeId
 from ...host.transport.address import format_server_name
 from .groups import group_log
@@ -23,16 +23,16 @@ from .lines import Line
 from .moves import move_logs
 from .sessions import session_log
 
-__all__ = ["Nonconforming", "explained", "logs_of", "pages_of", "write_logs"]
+__all__ = ["Nonconforming", "read_trace", "traces_to_logs", "validate_logs", "write_logs"]
 
-_page = msgspec.json.Decoder(Page).decode
+_page = msgspec.json.Decoder(TracePage).decode
 
 
 class Nonconforming(Exception):
     """No behaviour of the specification explains a log."""
 
 
-def pages_of(path: Path) -> list[Page]:
+def read_trace(path: Path) -> list[TracePage]:
     """Read a trace file. A line truncated by a crash is skipped, because its turn had no effect.
 
     **Errors** UsageError.
@@ -51,7 +51,7 @@ def pages_of(path: Path) -> list[Page]:
     return pages
 
 
-def happened(pages: Sequence[Page]) -> Iterator[Page]:
+def drop_unsynced_steps(pages: Sequence[TracePage]) -> Iterator[TracePage]:
     """Trim the turns that a crash kept from the disk to what other servers could observe: a
     leader's steps up to the last that sent something early, and requests for a read index."""
     for page, following in zip_longest(pages, pages[1:]):
@@ -63,19 +63,19 @@ def happened(pages: Sequence[Page]) -> Iterator[Page]:
                 f"the trace of {format_server_name(page.node)} has a gap, or its disk was changed"
             )
         steps = list(enumerate(page.steps))
-        last = {x.group: n for n, x in steps if starts(x) or (isinstance(x, Step) and x.early)}
+        last = {x.group: n for n, x in steps if is_start(x) or (isinstance(x, Step) and x.early)}
         kept = [x for n, x in steps if n <= last.get(x.group, -1) or isinstance(x, Asked)]
         yield replace(page, steps=kept)
 
 
-def starts(x: Event) -> bool:
+def is_start(x: Event) -> bool:
     return isinstance(x, Step) and x.founders is not None
 
 
-def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
+def traces_to_logs(traces: Sequence[Sequence[TracePage]]) -> dict[str, list[Line]]:
     """Build the logs by name, each with its header. **Errors** UsageError unless these are the
     traces of all servers of a cluster, since its creation."""
-    pages = [page for trace in traces for page in happened(trace)]
+    pages = [page for trace in traces for page in drop_unsynced_steps(trace)]
     groups: dict[int, dict[NodeId, list[Event]]] = {}
     traced = {trace[0].node for trace in traces}
     if len(traced) < len(traces):
@@ -83,7 +83,7 @@ def logs_of(traces: Sequence[Sequence[Page]]) -> dict[str, list[Line]]:
     for page in pages:
         for step in page.steps:
             steps = groups.setdefault(step.group, {}).setdefault(page.node, [])
-            if not steps and (not isinstance(step, Step) or not starts(step) or step.after.term):
+            if not steps and (not isinstance(step, Step) or not is_start(step) or step.after.term):
                 raise UsageError(
                     f"the trace of {format_server_name(page.node)} does not begin with a new store"
                 )
@@ -110,7 +110,7 @@ def write_logs(logs: Mapping[str, list[Line]], folder: Path) -> list[Path]:
     return files
 
 
-def explained(logs: Mapping[str, list[Line]]) -> Counter[str]:
+def validate_logs(logs: Mapping[str, list[Line]]) -> Counter[str]:
     """Validate logs, and count how often each action was taken. **Errors** Nonconforming."""
     taken: Counter[str] = Counter()
     for name, (head, *lines) in logs.items():

@@ -16,28 +16,28 @@ from typing import Any
 
 from ....asking import check_history
 
-__all__ = ["EVERYTHING", "REGISTERS", "Asked", "Workload", "Wrong"]
+__all__ = ["EVERYTHING", "REGISTERS", "ClientRequest", "ConsistencyViolation", "Workload"]
 
 REGISTERS = "adgkpt"
 EVERYTHING = {"key": b"\0", "range_end": b"\0"}
 
 
-class Wrong(Exception):
+class ConsistencyViolation(Exception):
     """The clients observed something that must not happen."""
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ClientRequest:
     path: str
     request: dict[str, Any]
     event: dict[str, Any]
 
-    def ended(self, status: int, answer: Any) -> dict[str, Any]:
+    def completion_event(self, status: int, answer: Any) -> dict[str, Any]:
         """Return the completion event. With ``status`` 0 or 503 the outcome is unknown. **Errors**
-        Wrong."""
+        ConsistencyViolation."""
         event, kind = self.event | {"type": "ok"}, self.event["f"]
         if status not in (0, 200, 429, 503):
-            raise Wrong(f"{self.path} {self.request} is answered with {answer}")
+            raise ConsistencyViolation(f"{self.path} {self.request} is answered with {answer}")
         if status != 200:
             event["type"] = "fail" if status == 429 or kind == "read" else "info"
         elif kind == "read":
@@ -57,7 +57,7 @@ class Workload:
         self.acknowledged: set[str] = set()
         self.asked = self.done = 0
 
-    def invoke(self) -> Asked:
+    def invoke(self) -> ClientRequest:
         """Generate the next request. Call this before sending it."""
         self.asked = number = self.asked + 1
         key, kind = (
@@ -68,22 +68,22 @@ class Workload:
         put = {"key": key.encode(), "value": b"%d" % number}
         if kind == "once":
             key = f"{key}/{number}"
-            return Asked("kv/put", put | {"key": key.encode()}, event | {"key": key})
+            return ClientRequest("kv/put", put | {"key": key.encode()}, event | {"key": key})
         if kind == "read":
-            asked = Asked("kv/range", {"key": key.encode()}, event)
+            asked = ClientRequest("kv/range", {"key": key.encode()}, event)
         elif kind == "write":
-            asked = Asked("kv/put", put, event | {"value": number})
+            asked = ClientRequest("kv/put", put, event | {"value": number})
         else:
             old = self.seen.get(key, 0)
             compare = {"key": key.encode(), "target": "VALUE", "value": b"%d" % old}
             txn = {"compare": [compare], "success": [{"request_put": put}]}
-            asked = Asked("kv/txn", txn, event | {"value": [old, number]})
+            asked = ClientRequest("kv/txn", txn, event | {"value": [old, number]})
         self.events.append(asked.event | {"type": "invoke"})
         return asked
 
-    def answered(self, asked: Asked, status: int, answer: Any) -> None:
-        """Record a response. **Errors** Wrong."""
-        event, kind = asked.ended(status, answer), asked.event["f"]
+    def record_response(self, asked: ClientRequest, status: int, answer: Any) -> None:
+        """Record a response. **Errors** ConsistencyViolation."""
+        event, kind = asked.completion_event(status, answer), asked.event["f"]
         self.done += status == 200
         if kind == "once":
             self.acknowledged |= {event["key"]} if status == 200 else set()
@@ -92,23 +92,24 @@ class Workload:
             self.seen[event["key"]] = event["value"] or 0
         self.events.append(event)
 
-    def judge(self, everything: Any) -> None:
-        """Check the history, given a read of all keys after the last response. **Errors** Wrong."""
+    def check(self, everything: Any) -> None:
+        """Check the history, given a read of all keys after the last response. **Errors**
+        ConsistencyViolation."""
         found = {b64decode(kv["key"]).decode(): kv for kv in everything.get("kvs", ())}
         if lost := self.acknowledged - found.keys():
-            raise Wrong(f"writes are lost: {sorted(lost)}")
+            raise ConsistencyViolation(f"writes are lost: {sorted(lost)}")
         if twice := [key for key, kv in found.items() if "/" in key and kv["version"] != "1"]:
-            raise Wrong(f"writes were done twice: {twice}")
+            raise ConsistencyViolation(f"writes were done twice: {twice}")
         for key in REGISTERS:
-            last = Asked("kv/range", {}, {"process": 0, "f": "read", "key": key})
+            last = ClientRequest("kv/range", {}, {"process": 0, "f": "read", "key": key})
             self.events.append(last.event | {"type": "invoke"})
-            self.answered(last, 200, {"kvs": [found[key]]} if key in found else {})
+            self.record_response(last, 200, {"kvs": [found[key]]} if key in found else {})
         if not (result := check_history(self.events)):
-            raise Wrong(str(result))
+            raise ConsistencyViolation(str(result))
 
-    def watched(self, parts: Iterable[Any], everything: Any | None) -> None:
+    def check_watch(self, parts: Iterable[Any], everything: Any | None) -> None:
         """Check what a watch of all keys received. If ``everything`` is given, the watch lasted to
-        the end, unless it reports being cancelled. **Errors** Wrong."""
+        the end, unless it reports being cancelled. **Errors** ConsistencyViolation."""
         last: dict[str, tuple[int, int]] = {}
         for part in parts:
             if part.get("result", {"canceled": True}).get("canceled"):
@@ -118,8 +119,10 @@ class Workload:
                 new = int(kv["version"]), int(kv["mod_revision"])
                 old = last.get(kv["key"], (new[0] - 1, 0))
                 if new[0] != old[0] + 1 or new[1] <= old[1]:
-                    raise Wrong(f"a watch was told {kv} after version and revision {old}")
+                    raise ConsistencyViolation(
+                        f"a watch was told {kv} after version and revision {old}"
+                    )
                 last[kv["key"]] = new
         for kv in (everything or {}).get("kvs", ()):
             if kv["key"] in last and last[kv["key"]][0] < int(kv["version"]):
-                raise Wrong(f"a watch was not told {kv}")
+                raise ConsistencyViolation(f"a watch was not told {kv}")

@@ -24,12 +24,12 @@ from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
 from ..specification import Action, Specification
 from ..world import Event, Packet
-from .named import Named
+from .element_assignment import ElementAssignment
 
-__all__ = ["MultiCluster", "SimulatedMulti"]
+__all__ = ["MultiPaxosCluster", "SimulatedMultiPaxos"]
 
 
-class MultiCluster:
+class MultiPaxosCluster:
     """Servers 0, 1, ..., of which the ``founders`` form the first group, and any of ``groups`` a
     later one.
 
@@ -98,13 +98,13 @@ class MultiCluster:
 
     # ----------------------------------------------------------------------------- cluster
     def blank(self) -> server.Durable:
-        return server.blank(self.founders)
+        return server.empty_disk(self.founders)
 
     def written(self, disk: server.Durable, record: server.Record) -> server.Durable:
-        return server.written(disk, record)
+        return server.apply_record(disk, record)
 
     def recovered(self, node: NodeId, disk: server.Durable) -> server.Server:
-        s, _ = server.recovered(node, disk, self.options)
+        s, _ = server.recover(node, disk, self.options)
         return s
 
     def step(
@@ -115,7 +115,7 @@ class MultiCluster:
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         """Yield timeouts while a slot is undecided and a higher round is available, and client
         requests while a slot is free and the leader is below its limit."""
-        if core.executed >= self.slots or core.me not in self.leaders:
+        if core.last_executed >= self.slots or core.me not in self.leaders:
             return
         leading = core.leading
         if leading is not None:
@@ -127,7 +127,7 @@ class MultiCluster:
         if leading is None or not core.is_leader:
             return
         mine = [p.entry for p in leading.proposals] + list(leading.waiting)
-        if core.executed + len(mine) >= self.slots:
+        if core.last_executed + len(mine) >= self.slots:
             return
         command = self.commands_of[core.me]
         if mine.count(messages.Execute(command)) < self.commands:
@@ -137,7 +137,7 @@ class MultiCluster:
                 yield server.Change(group)
 
     # -------------------------------------------------------------------------- refinement
-    def entry(self, entry: messages.Entry) -> text.Entry:
+    def abstract_entry(self, entry: messages.Entry) -> text.Entry:
         match entry:
             case messages.Execute(command):
                 return text.Execute(self.command[command])
@@ -146,8 +146,12 @@ class MultiCluster:
             case messages.Reconfigure(members):
                 return text.Reconfigure(self.group[tuple(sorted(members))])
 
-    def vote(self, vote: messages.Vote | None) -> text.Vote | None:
-        return None if vote is None else text.Vote(self.ballot[vote.ballot], self.entry(vote.entry))
+    def abstract_vote(self, vote: messages.Vote | None) -> text.Vote | None:
+        return (
+            None
+            if vote is None
+            else text.Vote(self.ballot[vote.ballot], self.abstract_entry(vote.entry))
+        )
 
     def message(self, packet: Packet) -> tuple[Any, ...] | None:
         """Map a packet to messages. The entry of a vote is left open: it is the leader's
@@ -159,12 +163,16 @@ class MultiCluster:
             case messages.Promise(ballot, through, _, votes):
                 known = dict(votes)
                 return tuple(
-                    text.Promise(sender, self.ballot[ballot], slot, self.vote(known.get(n)))
+                    text.Promise(
+                        sender, self.ballot[ballot], slot, self.abstract_vote(known.get(n))
+                    )
                     for n, slot in self.slot.items()
                     if n > through and (n not in known or known[n].ballot < ballot)
                 )
             case messages.Accept(ballot, slot, entry):
-                return (text.Accept(self.ballot[ballot], self.slot[slot], self.entry(entry)),)
+                return (
+                    text.Accept(self.ballot[ballot], self.slot[slot], self.abstract_entry(entry)),
+                )
             case messages.Accepted(ballot, slot):
                 return ((sender, self.ballot[ballot], self.slot[slot]),)
             case _:
@@ -176,8 +184,8 @@ class MultiCluster:
     def local(self, core: server.Server) -> tuple[Any, ...]:
         durable = core.durable
         promised = None if durable.promised is None else self.ballot[durable.promised]
-        votes = tuple((self.slot[n], self.vote(vote)) for n, vote in durable.votes)
-        return promised, votes, tuple(self.entry(e) for e in durable.chosen)
+        votes = tuple((self.slot[n], self.abstract_vote(vote)) for n, vote in durable.votes)
+        return promised, votes, tuple(self.abstract_entry(e) for e in durable.chosen)
 
     def abstract(
         self, servers: Sequence[tuple[Any, ...]], messages: Iterable[Any]
@@ -242,12 +250,12 @@ class MultiCluster:
         for slot in self.slot.values():
             executed = after.executed[n, slot]
             if executed is not None and before.executed[n, slot] is None:
-                executions.append(("execute", (n, self.chosen(after, slot, executed))))
+                executions.append(("execute", (n, self.chosen_proposal(after, slot, executed))))
         proposals.sort(key=lambda m: [*self.slot.values()].index(m.slot))
-        for claimed in product(*(self.proposal(m, after) for m in proposals)):
+        for claimed in product(*(self.proposal_actions(m, after) for m in proposals)):
             yield [*votes, *executions, *starts, *joins, *claimed]
 
-    def proposal(self, m: text.Accept, after: text.Reconfigurable) -> Iterable[Action]:
+    def proposal_actions(self, m: text.Accept, after: text.Reconfigurable) -> Iterable[Action]:
         """Yield the actions that a proposal may be, which depends on the reported votes."""
         everybody = max(text.Heard, key=len)
         if any(m.entry == w.entry for w in after.reported(everybody, m.ballot, m.slot)):
@@ -260,7 +268,7 @@ class MultiCluster:
             case text.Reconfigure(group):
                 yield "reconfigure", (m.ballot, m.slot, group)
 
-    def chosen(
+    def chosen_proposal(
         self, after: text.Reconfigurable, slot: multi.Slot, entry: text.Entry
     ) -> text.Accept:
         """Return the proposal by which an entry was chosen, or else any proposal of that entry."""
@@ -269,7 +277,7 @@ class MultiCluster:
         return (found or proposals)[0]
 
 
-class SimulatedMulti(MultiCluster):
+class SimulatedMultiPaxos(MultiPaxosCluster):
     """The servers of a simulated run without compaction. All may lead and propose up to
     ``commands`` arbitrary commands, and any subset may be a group. Check it with all messages."""
 
@@ -295,7 +303,7 @@ class SimulatedMulti(MultiCluster):
             slots=slots,
             window=window,
         )
-        self.command = Named(Specification(self.model).elements(multi.Command))
+        self.command = ElementAssignment(Specification(self.model).elements(multi.Command))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), multi.Command: self.most}

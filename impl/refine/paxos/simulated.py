@@ -15,27 +15,27 @@ from ...host.simulator.multi_paxos import MultiPaxosProgram
 from ...host.simulator.paxos import PaxosProgram
 from ...host.simulator.runs import KINDS, TIGHT, Kind, run_of
 from ..stepwise import Stepwise
-from .multi import SimulatedMulti
-from .single_decree import SimulatedDecree
+from .multi import SimulatedMultiPaxos
+from .single_decree import SimulatedSingleDecree
 
-__all__ = ["Judged", "judged_kinds"]
+__all__ = ["CheckedKind", "checked_kinds"]
 
 
 @dataclass(frozen=True)
-class Judged:
+class CheckedKind:
     """One kind of run, with the specification against which it is checked."""
 
     specification: str
     kind: Kind
 
-    def judge(self) -> Stepwise:
+    def make_checker(self) -> Stepwise:
         """Create the checker for one run."""
         program = self.kind.program()
         match program:
             case PaxosProgram():
-                return Stepwise(SimulatedDecree(len(program.nodes)), whole=True)
+                return Stepwise(SimulatedSingleDecree(len(program.nodes)), whole=True)
             case MultiPaxosProgram():
-                cluster = SimulatedMulti(
+                cluster = SimulatedMultiPaxos(
                     len(program.nodes), founders=program.founders, window=program.options.window
                 )
                 return Stepwise(cluster, whole=True)
@@ -44,20 +44,20 @@ class Judged:
 
     def run(self, seed: int) -> Stepwise:
         """Simulate and check one run. **Errors** Deviates."""
-        judge = self.judge()
+        judge = self.make_checker()
         run_of(seed, self.kind).run(judge)
         return judge
 
 
-def judged_kinds() -> Iterator[Judged]:
+def checked_kinds() -> Iterator[CheckedKind]:
     for kind in KINDS:
         if isinstance(kind.program(), PaxosProgram):
-            yield Judged("paxos.single_decree", kind)
+            yield CheckedKind("paxos.single_decree", kind)
     first, groups, *_ = (k for k in KINDS if isinstance(k.program(), MultiPaxosProgram))
-    yield Judged("paxos.reconfiguration", first)
-    changing = replace(groups, name="multi-paxos, groups change", program=_changing)
-    yield Judged("paxos.reconfiguration", changing)
+    yield CheckedKind("paxos.reconfiguration", first)
+    changing = replace(groups, name="multi-paxos, groups change", program=_reconfiguring_program)
+    yield CheckedKind("paxos.reconfiguration", changing)
 
 
-def _changing() -> MultiPaxosProgram:
+def _reconfiguring_program() -> MultiPaxosProgram:
     return MultiPaxosProgram(3, TIGHT, spares=2, stored=True)

@@ -22,12 +22,17 @@ from ...core import Deliver, NodeId, Receive, Send, TimerExpired
 from ...paxos import single_decree as program
 from ..specification import Action, Specification
 from ..world import CLIENTS, Event, Packet
-from .named import Named
+from .element_assignment import ElementAssignment
 
-__all__ = ["OverheardCluster", "SimulatedDecree", "SingleDecreeCluster", "divided"]
+__all__ = [
+    "ClusterWithOutsider",
+    "SimulatedSingleDecree",
+    "SingleDecreeCluster",
+    "split_vote_scenario",
+]
 
 
-class Learners(text.SingleDecree):
+class SpecWithLearners(text.SingleDecree):
     """The specification, extended with the set of learned values."""
 
     learned: Set[Value]
@@ -64,7 +69,7 @@ class SingleDecreeCluster:
         )
         self.model = Model(
             name=f"{servers} servers, {proposers} proposers, {rounds} rounds each",
-            protocol=Learners,
+            protocol=SpecWithLearners,
             sizes=self.sizes(),
         )
         spec = Specification(self.model)
@@ -87,7 +92,7 @@ class SingleDecreeCluster:
         return record
 
     def recovered(self, node: NodeId, disk: program.Durable) -> program.Server:
-        return program.recovered(node, self.nodes, disk)
+        return program.recover(node, self.nodes, disk)
 
     def step(
         self, core: program.Server, given: program.Input
@@ -111,7 +116,7 @@ class SingleDecreeCluster:
             yield TimerExpired(program.Retry())
 
     # -------------------------------------------------------------------------- refinement
-    def vote(self, vote: program.Vote | None) -> Vote | None:
+    def abstract_vote(self, vote: program.Vote | None) -> Vote | None:
         return None if vote is None else Vote(self.ballot[vote.ballot], self.value[vote.value])
 
     def message(self, packet: Packet) -> text.Message | None:
@@ -122,7 +127,7 @@ class SingleDecreeCluster:
             case program.Prepare(ballot):
                 return text.Prepare(self.ballot[ballot])
             case program.Promise(ballot, vote):
-                return text.Promise(acceptor, self.ballot[ballot], self.vote(vote))
+                return text.Promise(acceptor, self.ballot[ballot], self.abstract_vote(vote))
             case program.Accept(ballot, value):
                 return text.Accept(self.ballot[ballot], self.value[value])
             case program.Accepted(ballot, value):
@@ -137,7 +142,7 @@ class SingleDecreeCluster:
     def local(self, core: program.Server) -> tuple[Ballot | None, Vote | None]:
         promised = core.durable.promised
         joined = None if promised is None else self.ballot[promised]
-        return joined, self.vote(core.durable.vote)
+        return joined, self.abstract_vote(core.durable.vote)
 
     def abstract(
         self,
@@ -157,8 +162,8 @@ class SingleDecreeCluster:
     def explanations(
         self,
         event: Event,
-        before: Learners,
-        after: Learners,
+        before: SpecWithLearners,
+        after: SpecWithLearners,
         sent: frozenset[Any],
     ) -> Iterable[Sequence[Action]]:
         """Derive the steps from the new messages, which are kept in a set rather than a network."""
@@ -180,7 +185,7 @@ class SingleDecreeCluster:
             yield [*found, *(("learn", (b, v)) for v in new)]
 
 
-class OverheardCluster(SingleDecreeCluster):
+class ClusterWithOutsider(SingleDecreeCluster):
     """A cluster plus a non-member that also receives the leaders' requests, and answers them. The
     specification ignores its promises and votes."""
 
@@ -192,7 +197,7 @@ class OverheardCluster(SingleDecreeCluster):
         self.nodes = (*self.members, servers)
 
     def recovered(self, node: NodeId, disk: program.Durable) -> program.Server:
-        return program.recovered(node, self.members, disk)
+        return program.recover(node, self.members, disk)
 
     def step(
         self, core: program.Server, given: program.Input
@@ -221,44 +226,44 @@ class OverheardCluster(SingleDecreeCluster):
         return super().abstract(servers[: len(self.members)], messages)
 
 
-class SimulatedDecree(SingleDecreeCluster):
+class SimulatedSingleDecree(SingleDecreeCluster):
     """The servers of a simulated run, which may all propose up to ``values`` arbitrary values.
     Check it with all messages."""
 
     def __init__(self, servers: int = 3, rounds: int = 40, values: int = 60) -> None:
         self.most = values
         super().__init__(servers, servers, rounds)
-        self.value = Named(Specification(self.model).elements(Value))
+        self.value = ElementAssignment(Specification(self.model).elements(Value))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), Value: self.most}
 
 
-def divided() -> tuple[SingleDecreeCluster, list[Event]]:
+def split_vote_scenario() -> tuple[SingleDecreeCluster, list[Event]]:
     """Build a scenario in which two of three servers voted for different values in two ballots, and
     a third ballot hears of both. It must propose the value of the higher ballot (2.2, P2c)."""
     cluster = SingleDecreeCluster(3, 2, 2)
     a, b = cluster.values
     first, second, third = (program.Ballot(*x) for x in ((1, 0), (1, 1), (2, 0)))
 
-    def hears(node: NodeId, sender: NodeId, message: program.Message) -> Event:
+    def receive(node: NodeId, sender: NodeId, message: program.Message) -> Event:
         return Event(node, Receive(sender, message))
 
-    def leads(node: NodeId, ballot: program.Ballot, value: program.Value) -> list[Event]:
+    def run_ballot(node: NodeId, ballot: program.Ballot, value: program.Value) -> list[Event]:
         """Let this server and server 2 promise, and this server vote for the value."""
         return [
             Event(node, program.Propose(value)),
-            hears(node, node, program.Prepare(ballot)),
-            hears(2, node, program.Prepare(ballot)),
-            hears(node, node, program.Promise(ballot, None)),
-            hears(node, 2, program.Promise(ballot, None)),
-            hears(node, node, program.Accept(ballot, value)),
+            receive(node, node, program.Prepare(ballot)),
+            receive(2, node, program.Prepare(ballot)),
+            receive(node, node, program.Promise(ballot, None)),
+            receive(node, 2, program.Promise(ballot, None)),
+            receive(node, node, program.Accept(ballot, value)),
         ]
 
     return cluster, [
-        *leads(0, first, a),
-        *leads(1, second, b),
+        *run_ballot(0, first, a),
+        *run_ballot(1, second, b),
         Event(0, TimerExpired(program.Retry())),
-        hears(0, 0, program.Prepare(third)),
-        hears(1, 0, program.Prepare(third)),
+        receive(0, 0, program.Prepare(third)),
+        receive(1, 0, program.Prepare(third)),
     ]

@@ -2,9 +2,9 @@
 :class:`spec.raft.snapshots.SnapshotsInParts`.
 
 In the specification a snapshot is one message, and its earlier parts only show that there is a
-leader. Here each chunk is both. It is annotated with its whole snapshot (:class:`Chunk`), which no
-core reads. The first chunk sent counts as sending the message, and the chunk that completes the
-snapshot as receiving it; the others change nothing.
+leader. Here each chunk is both. It is annotated with its whole snapshot (:class:`AnnotatedChunk`),
+which no core reads. The first chunk sent counts as sending the message, and the chunk that
+completes the snapshot as receiving it; the others change nothing.
 
 Every byte of a snapshot is marked with its host and index, so a mixture of two snapshots is never a
 valid one. The first byte holds no entry, so there are at least two chunks of one byte each.
@@ -37,7 +37,7 @@ ENTRIES = 16
 """The number of different entries that can be encoded, and also of marks."""
 
 
-class Chunk(messages.InstallSnapshot, frozen=True):
+class AnnotatedChunk(messages.InstallSnapshot, frozen=True):
     """A chunk, annotated with all bytes of its snapshot."""
 
     whole: bytes = b""
@@ -65,26 +65,26 @@ class ChunkCluster(SnapshotCluster):
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         return super().inputs(core) if core.me in self.candidates else ()
 
-    def stored(self, node: NodeId, entries: Entries) -> bytes:
+    def encode_snapshot(self, node: NodeId, entries: Entries) -> bytes:
         mark = 4 * node + len(entries)
-        return bytes([mark * ENTRIES, *(mark * ENTRIES + code(e) for e in entries)])
+        return bytes([mark * ENTRIES, *(mark * ENTRIES + encode_entry(e) for e in entries)])
 
-    def entries_in(self, data: bytes) -> Entries:
+    def decode_snapshot(self, data: bytes) -> Entries:
         mark = data[0] // ENTRIES
-        return tuple(entry(x % ENTRIES) if x // ENTRIES == mark else TORN for x in data[1:])
+        return tuple(decode_entry(x % ENTRIES) if x // ENTRIES == mark else TORN for x in data[1:])
 
     def step(
         self, core: server.Server, given: server.Input
     ) -> tuple[server.Server, Sequence[server.Effect]]:
         after, effects = program.step(core, given)
-        return after, [noted(after, effect) for effect in effects]
+        return after, [annotate_chunk(after, effect) for effect in effects]
 
     # -------------------------------------------------------------------------- refinement
     def message(self, packet: Packet) -> Any:
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
-            case Chunk(term, last_index, last_term, whole=whole):
-                entries = tuple(map(self.entry, self.entries_in(whole)))
+            case AnnotatedChunk(term, last_index, last_term, whole=whole):
+                entries = tuple(map(self.entry, self.decode_snapshot(whole)))
                 at, last = self.term[term], self.term[last_term]
                 return text.InstallSnapshot(source, dest, at, last_index, last, entries)
             case messages.SnapshotReply(term):
@@ -94,7 +94,7 @@ class ChunkCluster(SnapshotCluster):
 
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         match packet.message:
-            case Chunk(term):
+            case AnnotatedChunk(term):
                 source, dest = self.server[packet.sender], self.server[packet.to]
                 yield text.Part(source, dest, self.term[term])
             case _:
@@ -119,7 +119,7 @@ class ChunkCluster(SnapshotCluster):
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps, *parts]
             match event.given:
-                case Receive(sender, Chunk() as m):
+                case Receive(sender, AnnotatedChunk() as m):
                     (part,) = self.signs(Packet(sender, event.node, m))
                     yield [("handle_part", (part,)), *steps[1:], *parts]
                 case _:
@@ -133,20 +133,20 @@ class ChunkCluster(SnapshotCluster):
                 return super().first(event, s, before)
 
 
-def noted(s: server.Server, effect: server.Effect) -> server.Effect:
+def annotate_chunk(s: server.Server, effect: server.Effect) -> server.Effect:
     """Annotate an effect that sends a chunk with its whole snapshot."""
     match effect:
         case Send(to, messages.InstallSnapshot() as m):
             sending = s.progress_of(to).sending
             assert sending is not None
-            return Send(to, Chunk(**asdict(m), whole=sending.snapshot.data))
+            return Send(to, AnnotatedChunk(**asdict(m), whole=sending.snapshot.data))
         case _:
             return effect
 
 
-def code(e: log.Entry) -> int:
+def encode_entry(e: log.Entry) -> int:
     return 2 * e.term + (e.payload is not None)
 
 
-def entry(code: int) -> log.Entry:
+def decode_entry(code: int) -> log.Entry:
     return log.Entry(code // 2, b"command" if code % 2 else None)

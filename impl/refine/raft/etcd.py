@@ -12,7 +12,7 @@ model them. Snapshots, leadership transfers and membership changes have no messa
 Reads are fine, since they are appends without entries. The network must not duplicate messages.
 
 **Requirements on the host** In that specification the commit index survives a crash, but here it is
-volatile (Figure 2). :class:`StoresCommit` is a host that persists it with each record.
+volatile (Figure 2). :class:`CommitStoringProgram` is a host that persists it with each record.
 
 **Differences in the trace** Servers count from 1, because "0" means nobody. A candidate votes for
 itself, and a leader acknowledges its own entries, by messages to themselves, which follow the lines
@@ -43,9 +43,9 @@ from ...raft.records import Durable, Record, written
 from ...raft.requests import Applied, Propose, Read
 from ...raft.server import Effect, Effects, Input, Role, Server
 from ...raft.step import step
-from ..stepwise import messages_of
+from ..stepwise import sent_messages
 
-__all__ = ["ETCD", "EtcdTrace", "StoresCommit", "traced"]
+__all__ = ["ETCD", "CommitStoringProgram", "EtcdTrace", "simulate_trace"]
 
 ROLES = {
     Role.FOLLOWER: "StateFollower",
@@ -74,7 +74,7 @@ class StoredDurable(Durable, frozen=True):
     commit: Index = 0
 
 
-class StoresCommit(RaftProgram):
+class CommitStoringProgram(RaftProgram):
     """A cluster whose hosts persist the commit index with every record, and restore it on a
     restart. The state machine is then given all entries up to that index."""
 
@@ -96,7 +96,7 @@ class StoresCommit(RaftProgram):
         return replace(s, commit=commit), (*effects, *told)
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
-        after, effects = step(core, trimmed(core, given))
+        after, effects = step(core, trim_committed_append(core, given))
         if effects and isinstance(effects[0], Persist):
             known, rest = asdict(effects[0].record), effects[1:]
         elif after.commit != core.commit:
@@ -106,7 +106,7 @@ class StoresCommit(RaftProgram):
         return after, (Persist(StoredRecord(**known, commit=after.commit)), *rest)
 
 
-def trimmed(s: Server, given: Input) -> Input:
+def trim_committed_append(s: Server, given: Input) -> Input:
     """Like etcd, treat an append that starts before the commit index as an empty one at that index.
     This is safe because a leader has all committed entries (5.4.3)."""
     match given:
@@ -127,13 +127,13 @@ class EtcdTrace:
     **Errors** ValueError for an event that the format cannot express.
     """
 
-    def __init__(self, program: StoresCommit) -> None:
+    def __init__(self, program: CommitStoringProgram) -> None:
         config, servers = program.config, len(program.nodes)
         if config.pre_vote or config.check_quorum:
             raise ValueError("the etcd format has no PreVote and no CheckQuorum: turn them off")
         if servers < 2 or servers > program.first or program.compact_every:
             raise ValueError("traces are of two servers or more, the same all along, that keep all")
-        self.conf = [[name(n) for n in program.nodes], []]
+        self.conf = [[etcd_id(n) for n in program.nodes], []]
         self.lines: list[dict[str, Any]] = []
         self.network: Counter[tuple[Any, ...]] = Counter()
         for node in program.nodes:
@@ -144,10 +144,10 @@ class EtcdTrace:
         return "".join(msgspec.json.encode(line).decode() + "\n" for line in self.lines)
 
     def write(self, event: str, s: Server, msg: dict[str, Any] | None = None) -> None:
-        vote = "0" if s.voted_for is None else name(s.voted_for)
+        vote = "0" if s.voted_for is None else etcd_id(s.voted_for)
         told: dict[str, Any] = {
             "name": event,
-            "nid": name(s.me),
+            "nid": etcd_id(s.me),
             "state": {"term": s.term, "vote": vote, "commit": s.commit},
             "role": ROLES[s.role],
             "log": s.log.last_index,
@@ -161,30 +161,30 @@ class EtcdTrace:
     def __call__(self, x: Observed) -> None:
         stored = x.crashed is None or x.crashed > 0
         if x.given is not None and stored:
-            self.told(x)
+            self.write_step(x)
         if x.crashed is not None:
             self.write("InitState", x.after)
 
-    def told(self, x: Observed) -> None:
+    def write_step(self, x: Observed) -> None:
         """Write a step whose record, if it has one, is on disk."""
         before: Server = x.before
-        after, _ = step(before, trimmed(before, x.given))
+        after, _ = step(before, trim_committed_append(before, x.given))
         begun = len(self.lines)
         stands = after.term > before.term and after.role is Role.CANDIDATE
         match x.given:
             case Receive(sender, message):
-                self.receive(before, after, sender, message)
+                self.write_receive(before, after, sender, message)
             case TimerExpired():
                 if stands:
                     self.write("BecomeCandidate", after)
-                    self.write("SendRequestVoteResponse", after, own_vote(after))
+                    self.write("SendRequestVoteResponse", after, self_vote_message(after))
             case Propose() | Read():
                 pass
             case _:
                 raise ValueError(f"the etcd format cannot tell of {x.given!r}")
-        appended = list(self.appended(before, after))
-        for e in messages_of(x.effects, x.crashed):
-            self.send(after, e)
+        appended = list(self.write_appended(before, after))
+        for e in sent_messages(x.effects, x.crashed):
+            self.write_send(after, e)
         if len(self.lines) == begun:
             if after.commit != before.commit or after.log is not before.log:
                 raise ValueError(f"the etcd format cannot tell what {x.given!r} has changed")
@@ -193,13 +193,15 @@ class EtcdTrace:
         if x.crashed is not None:
             return
         if stands:
-            self.write("ReceiveRequestVoteResponse", after, own_vote(after))
+            self.write("ReceiveRequestVoteResponse", after, self_vote_message(after))
         for n in appended:
-            self.write("ReceiveAppendEntriesResponse", after, own_entry(after, n))
+            self.write("ReceiveAppendEntriesResponse", after, self_ack_message(after, n))
             self.write("Commit", after)
 
-    def receive(self, before: Server, after: Server, sender: NodeId, message: Message) -> None:
-        msg = projected(sender, before.me, message)
+    def write_receive(
+        self, before: Server, after: Server, sender: NodeId, message: Message
+    ) -> None:
+        msg = to_etcd_message(sender, before.me, message)
         key = tuple(msg.values())
         if not self.network[key]:
             raise ValueError(
@@ -224,40 +226,40 @@ class EtcdTrace:
         ):
             self.write("Commit", after)
 
-    def appended(self, before: Server, after: Server) -> Iterator[Index]:
+    def write_appended(self, before: Server, after: Server) -> Iterator[Index]:
         """Write each entry that a leader appended with its own acknowledgement; yield its index."""
         if after.role is not Role.LEADER:
             return
         for n in range(before.log.last_index, after.log.last_index):
             self.write("Replicate", replace(after, log=before.log))
-            self.write("SendAppendEntriesResponse", after, own_entry(after, n + 1))
+            self.write("SendAppendEntriesResponse", after, self_ack_message(after, n + 1))
             yield n + 1
 
-    def send(self, s: Server, e: Send[Message]) -> None:
-        msg = projected(s.me, e.to, e.message)
+    def write_send(self, s: Server, e: Send[Message]) -> None:
+        msg = to_etcd_message(s.me, e.to, e.message)
         self.network[tuple(msg.values())] += 1
         self.write("Send" + KINDS[msg["type"]], s, msg)
 
 
-def name(node: NodeId) -> str:
+def etcd_id(node: NodeId) -> str:
     return str(node + 1)
 
 
-def own_vote(s: Server) -> dict[str, Any]:
-    return projected(s.me, s.me, VoteReply(s.term, granted=True))
+def self_vote_message(s: Server) -> dict[str, Any]:
+    return to_etcd_message(s.me, s.me, VoteReply(s.term, granted=True))
 
 
-def own_entry(s: Server, n: Index) -> dict[str, Any]:
-    return projected(s.me, s.me, AppendReply(s.term, success=True, match=n))
+def self_ack_message(s: Server, n: Index) -> dict[str, Any]:
+    return to_etcd_message(s.me, s.me, AppendReply(s.term, success=True, match=n))
 
 
-def projected(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
+def to_etcd_message(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
     """Convert a message to the fields of the format."""
     told: dict[str, Any] = {
         "type": "",
         "term": m.term,
-        "from": name(sender),
-        "to": name(to),
+        "from": etcd_id(sender),
+        "to": etcd_id(to),
         "entries": 0,
         "logTerm": 0,
         "index": 0,
@@ -284,16 +286,16 @@ def projected(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
 # --------------------------------------------------------------------------------- command
 ETCD = Kind(
     "raft that a specification of etcd's can judge",
-    lambda: StoresCommit(3, Config(pre_vote=False, check_quorum=False)),
+    lambda: CommitStoringProgram(3, Config(pre_vote=False, check_quorum=False)),
     FaultProfile(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
 )
 """Elections, lost messages and crashes, but no duplicates, which the format cannot express."""
 
 
-def traced(seed: int, kind: Kind = ETCD) -> EtcdTrace:
+def simulate_trace(seed: int, kind: Kind = ETCD) -> EtcdTrace:
     """Trace one simulated run. **Errors** ValueError, also if the run violates a property."""
     program = kind.program()
-    if not isinstance(program, StoresCommit):
+    if not isinstance(program, CommitStoringProgram):
         raise ValueError(f"the hosts of {kind.name!r} do not store the commit index")
     trace = EtcdTrace(program)
     result = run_of(seed, kind).run(trace)
@@ -307,7 +309,7 @@ def traced(seed: int, kind: Kind = ETCD) -> EtcdTrace:
 def main(seed: int) -> None:
     """Simulate a Raft cluster of three servers, with elections, lost messages and crashes, and
     write its trace in the format of etcd's trace specification."""
-    click.echo(traced(seed).text(), nl=False)
+    click.echo(simulate_trace(seed).text(), nl=False)
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ import click
 import msgspec
 from msgspec import Struct, field
 
-__all__ = ["Broken", "check"]
+__all__ = ["InvalidTrace", "check"]
 
 BOOTSTRAP = ("InitState", "BecomeFollower", "ApplyConfChange")
 ROLES = ("StateFollower", "StateCandidate", "StateLeader")
@@ -40,7 +40,7 @@ EVENTS += ("ChangeConf", "Ready")
 UNJUDGED = ("ChangeConf", "ApplyConfChange", "MsgSnap")
 
 
-class Broken(Exception):
+class InvalidTrace(Exception):
     """A line breaks a rule. ``line`` counts from 1 in the file."""
 
     def __init__(self, line: int, why: str) -> None:
@@ -48,11 +48,11 @@ class Broken(Exception):
         self.line, self.why = line, why
 
 
-class Rule(Exception):
+class RuleViolation(Exception):
     """A rule is broken by the current line."""
 
 
-class State(Struct, forbid_unknown_fields=True):
+class HardState(Struct, forbid_unknown_fields=True):
     term: int
     vote: str
     commit: int
@@ -87,7 +87,7 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
 class Event(Struct):
     name: str
     nid: str
-    state: State
+    state: HardState
     role: str
     log: int
     conf: tuple[list[str], list[str]]
@@ -95,7 +95,7 @@ class Event(Struct):
     prop: dict[str, Any] | None = None
 
 
-class Node(Struct):
+class ServerState(Struct):
     """A server's state after the lines so far. ``durable`` is (term, vote, log, commit)."""
 
     term: int
@@ -111,18 +111,18 @@ class Node(Struct):
     owed: Counter[tuple[Any, ...]] = field(default_factory=Counter)
     """The replies that it still owes for received messages."""
 
-    def all_six(self) -> tuple[Any, ...]:
+    def compared_fields(self) -> tuple[Any, ...]:
         return self.term, self.role, self.vote, len(self.log), self.commit, self.conf
 
 
 SIX = ("term", "role", "vote", "log", "commit", "conf")
 
 
-def six(e: Event) -> tuple[Any, ...]:
+def reported_fields(e: Event) -> tuple[Any, ...]:
     return e.state.term, e.role, e.state.vote, e.log, e.state.commit, frozenset(e.conf[0])
 
 
-def read(text: str) -> Iterator[tuple[int, float, Event]]:
+def parse_trace(text: str) -> Iterator[tuple[int, float, Event]]:
     """Yield the trace lines with their numbers. As in the original, other lines are skipped."""
     for number, line in enumerate(text.splitlines(), 1):
         if not line.strip():
@@ -130,77 +130,77 @@ def read(text: str) -> Iterator[tuple[int, float, Event]]:
         try:
             raw = msgspec.json.decode(line)
         except msgspec.DecodeError as error:
-            raise Broken(number, f"this is not JSON: {error}") from error
+            raise InvalidTrace(number, f"this is not JSON: {error}") from error
         if not isinstance(raw, Mapping):
-            raise Broken(number, "this is not a JSON object")
+            raise InvalidTrace(number, "this is not a JSON object")
         if raw.get("tag") != "trace":
             continue
         try:
-            yield number, *times_and_event(raw)
-        except (msgspec.ValidationError, Rule) as error:
-            raise Broken(number, str(error)) from error
+            yield number, *parse_line(raw)
+        except (msgspec.ValidationError, RuleViolation) as error:
+            raise InvalidTrace(number, str(error)) from error
 
 
-def times_and_event(raw: Mapping[Any, Any]) -> tuple[float, Event]:
+def parse_line(raw: Mapping[Any, Any]) -> tuple[float, Event]:
     ts = msgspec.convert(raw.get("ts"), float)
     e = msgspec.convert(raw.get("event"), Event)
-    need(e.name in EVENTS, f"there is no event {e.name!r}")
-    need(e.role in ROLES, f"there is no role {e.role!r}")
+    require(e.name in EVENTS, f"there is no event {e.name!r}")
+    require(e.role in ROLES, f"there is no role {e.role!r}")
     for n in (e.nid, e.state.vote, *e.conf[0], *e.conf[1]):
-        need(n.isdecimal(), f"a server is a decimal number in quotes, not {n!r}")
+        require(n.isdecimal(), f"a server is a decimal number in quotes, not {n!r}")
     if e.name in MESSAGES:
         m = e.msg
         if m is None:
-            raise Rule(f"{e.name} needs a msg")
-        need(m.type in MESSAGES[e.name], f"{m.type!r} is not a message of {e.name}")
+            raise RuleViolation(f"{e.name} needs a msg")
+        require(m.type in MESSAGES[e.name], f"{m.type!r} is not a message of {e.name}")
         here = m.sender if e.name.startswith("Send") else m.to
-        need(here == e.nid, f"{e.name} is written by {here}, not by {e.nid}")
+        require(here == e.nid, f"{e.name} is written by {here}, not by {e.nid}")
     return ts, e
 
 
-def need(holds: bool, why: str) -> None:
+def require(holds: bool, why: str) -> None:
     if not holds:
-        raise Rule(why)
+        raise RuleViolation(why)
 
 
 def check(text: str) -> Counter[str]:
     """Check a trace, and count the lines of each event.
 
-    **Errors** Broken, at the first line that breaks a rule.
+    **Errors** InvalidTrace, at the first line that breaks a rule.
     """
-    lines = list(read(text))
+    lines = list(parse_trace(text))
     if not lines:
-        raise Broken(1, 'there is no line with "tag":"trace"')
-    judge = Judge([e for _, _, e in lines])
+        raise InvalidTrace(1, 'there is no line with "tag":"trace"')
+    judge = TraceChecker([e for _, _, e in lines])
     last = float("-inf")
     for number, ts, e in lines:
         try:
-            need(ts > last, f"times must increase: {ts:g} does not come after {last:g}")
-            judge.line(e)
-        except Rule as broken:
-            raise Broken(number, f"{e.name} of {e.nid}: {broken}") from broken
+            require(ts > last, f"times must increase: {ts:g} does not come after {last:g}")
+            judge.check_line(e)
+        except RuleViolation as broken:
+            raise InvalidTrace(number, f"{e.name} of {e.nid}: {broken}") from broken
         last = ts
     return Counter(e.name for _, _, e in lines)
 
 
-class Judge:
+class TraceChecker:
     def __init__(self, events: Iterable[Event]) -> None:
-        self.nodes: dict[str, Node] = {}
+        self.nodes: dict[str, ServerState] = {}
         self.started: set[str] = set()
         self.previous: dict[str, Event] = {}
         self.known = {e.nid for e in events}
         self.network: Counter[tuple[Any, ...]] = Counter()
         self.sent: dict[tuple[Any, ...], list[tuple[int, ...]]] = {}
 
-    def line(self, e: Event) -> None:
+    def check_line(self, e: Event) -> None:
         named = {e.nid, *e.conf[0], *e.conf[1]} | ({e.msg.sender, e.msg.to} if e.msg else set())
-        need(named <= self.known, f"no line is of {', '.join(sorted(named - self.known))}")
+        require(named <= self.known, f"no line is of {', '.join(sorted(named - self.known))}")
         if e.nid not in self.started and e.name in BOOTSTRAP:
             if e.nid not in self.nodes:
-                need(e.name == "InitState", "a server begins with InitState")
+                require(e.name == "InitState", "a server begins with InitState")
             self.bootstrap(e)
         else:
-            need(e.nid in self.nodes, "a server begins with InitState")
+            require(e.nid in self.nodes, "a server begins with InitState")
             self.started.add(e.nid)
             self.step(self.nodes[e.nid], e)
         self.previous[e.nid] = e
@@ -210,36 +210,41 @@ class Judge:
         conf = frozenset(e.conf[0])
         if e.name == "ApplyConfChange":
             told: list[str] = ((e.prop or {}).get("cc") or {}).get("newconf") or []
-            need(told != [], "at the beginning it needs prop.cc.newconf")
+            require(told != [], "at the beginning it needs prop.cc.newconf")
             conf = frozenset(map(str, told))
         log = (1,) * e.log
         state = e.state
         durable = (state.term, state.vote, log, state.commit)
-        need(state.commit <= e.log, "more is committed than there is")
-        self.nodes[e.nid] = Node(state.term, state.vote, state.commit, e.role, log, conf, durable)
+        require(state.commit <= e.log, "more is committed than there is")
+        self.nodes[e.nid] = ServerState(
+            state.term, state.vote, state.commit, e.role, log, conf, durable
+        )
 
-    def step(self, n: Node, e: Event) -> None:
-        need(e.name not in UNJUDGED, "not supported: the membership must stay")
-        need(not e.conf[1], "not supported: a joint configuration")
+    def step(self, n: ServerState, e: Event) -> None:
+        require(e.name not in UNJUDGED, "not supported: the membership must stay")
+        require(not e.conf[1], "not supported: a joint configuration")
         if e.name.startswith("Receive"):
             assert e.msg is not None
-            self.same(n, e)
+            self.check_state_matches(n, e)
             self.receive(n, e, e.msg)
             return
         getattr(self, WHAT[e.name])(n, e)
 
-    def same(self, n: Node, e: Event) -> None:
-        for name, has, shows in zip(SIX, n.all_six(), six(e), strict=True):
-            need(has == shows, f"{name} is {shown(has)}, and the line shows {shown(shows)}")
+    def check_state_matches(self, n: ServerState, e: Event) -> None:
+        for name, has, shows in zip(SIX, n.compared_fields(), reported_fields(e), strict=True):
+            require(
+                has == shows,
+                f"{name} is {format_field(has)}, and the line shows {format_field(shows)}",
+            )
 
     # -------------------------------------------------------------------------- local steps
-    def init(self, n: Node, e: Event) -> None:
+    def init(self, n: ServerState, e: Event) -> None:
         n.term, n.vote, n.log, n.commit = n.durable
         n.role, n.votes = FOLLOWER, frozenset()
         n.match, n.unsent, n.owed = {}, [], Counter()
-        self.same(n, e)
+        self.check_state_matches(n, e)
 
-    def follower(self, n: Node, e: Event) -> None:
+    def follower(self, n: ServerState, e: Event) -> None:
         """Handle BecomeFollower. If the previous receive explains it, that already made the
         change."""
         before = self.previous[e.nid]
@@ -250,37 +255,41 @@ class Judge:
             asked = before.name == "ReceiveAppendEntriesRequest"
             if asked and before.state.term == m.term and before.role == CANDIDATE:
                 return
-        need(n.role != FOLLOWER, "it is a follower, and its previous line changed nothing of that")
+        require(
+            n.role != FOLLOWER, "it is a follower, and its previous line changed nothing of that"
+        )
         n.role = FOLLOWER
-        self.same(n, e)
+        self.check_state_matches(n, e)
 
-    def candidate(self, n: Node, e: Event) -> None:
-        need(n.role != LEADER, "a leader does not stand for election")
-        need(e.nid in n.conf, "it has no vote")
+    def candidate(self, n: ServerState, e: Event) -> None:
+        require(n.role != LEADER, "a leader does not stand for election")
+        require(e.nid in n.conf, "it has no vote")
         n.role, n.term, n.vote, n.votes = CANDIDATE, n.term + 1, e.nid, frozenset()
-        self.same(n, e)
+        self.check_state_matches(n, e)
 
-    def leader(self, n: Node, e: Event) -> None:
-        need(n.role == CANDIDATE, f"it is {n.role}")
+    def leader(self, n: ServerState, e: Event) -> None:
+        require(n.role == CANDIDATE, f"it is {n.role}")
         votes = len(n.votes & n.conf)
-        need(2 * votes > len(n.conf), f"{votes} of {len(n.conf)} votes are no majority")
+        require(2 * votes > len(n.conf), f"{votes} of {len(n.conf)} votes are no majority")
         n.role, n.match = LEADER, {e.nid: len(n.log)}
-        self.same(n, e)
+        self.check_state_matches(n, e)
 
-    def replicate(self, n: Node, e: Event) -> None:
-        need(n.role == LEADER, f"it is {n.role}")
-        need(e.log == len(n.log), f"the line must show the log before: {len(n.log)}, not {e.log}")
+    def replicate(self, n: ServerState, e: Event) -> None:
+        require(n.role == LEADER, f"it is {n.role}")
+        require(
+            e.log == len(n.log), f"the line must show the log before: {len(n.log)}, not {e.log}"
+        )
         n.log += (n.term,)
 
-    def commit(self, n: Node, e: Event) -> None:
-        need(n.role == LEADER, f"it is {n.role}")
+    def commit(self, n: ServerState, e: Event) -> None:
+        require(n.role == LEADER, f"it is {n.role}")
         stored = sorted(n.match.get(k, 0) for k in n.conf)
         reached = stored[(len(stored) - 1) // 2]
         if reached and n.log[reached - 1] == n.term:
             n.commit = max(n.commit, reached)
-        self.same(n, e)
+        self.check_state_matches(n, e)
 
-    def ready(self, n: Node, _: Event) -> None:
+    def ready(self, n: ServerState, _: Event) -> None:
         n.durable = (n.term, n.vote, n.log, n.commit)
         for key, entries in n.unsent:
             self.network[key] += 1
@@ -288,56 +297,56 @@ class Judge:
         n.unsent = []
 
     # -------------------------------------------------------------------------------- sends
-    def send(self, n: Node, e: Event) -> None:
+    def send(self, n: ServerState, e: Event) -> None:
         m = e.msg
         assert m is not None
-        need(m.type not in UNJUDGED, "not supported: snapshots")
+        require(m.type not in UNJUDGED, "not supported: snapshots")
         answers = m.type.endswith("Resp")
         entries: tuple[int, ...] = ()
         if answers and m.to != e.nid:
-            need(n.owed[m.key] > 0, "nothing that it received is answered so")
+            require(n.owed[m.key] > 0, "nothing that it received is answered so")
             n.owed[m.key] -= 1
             n.unsent.append((m.key, ()))
             return
-        self.same(n, e)
-        need(m.term == n.term, f"its term is {n.term}, and the message says {m.term}")
-        need((m.to == e.nid) == answers, "only answers are sent to oneself")
+        self.check_state_matches(n, e)
+        require(m.term == n.term, f"its term is {n.term}, and the message says {m.term}")
+        require((m.to == e.nid) == answers, "only answers are sent to oneself")
         match m.type:
             case "MsgVote" | "MsgVoteResp":
-                need(n.role == CANDIDATE, f"it is {n.role}")
+                require(n.role == CANDIDATE, f"it is {n.role}")
                 last = (len(n.log), n.log[-1] if n.log else 0)
                 if not answers:
-                    need((m.index, m.log_term) == last, f"its log ends at {last}")
+                    require((m.index, m.log_term) == last, f"its log ends at {last}")
             case "MsgAppResp":
-                need(n.role == LEADER, f"it is {n.role}")
-                need(m.index == len(n.log), f"its log ends at {len(n.log)}")
+                require(n.role == LEADER, f"it is {n.role}")
+                require(m.index == len(n.log), f"its log ends at {len(n.log)}")
             case "MsgApp":
-                need(n.role == LEADER, f"it is {n.role}")
-                entries = self.append(n, m)
+                require(n.role == LEADER, f"it is {n.role}")
+                entries = self.check_append_request(n, m)
             case "MsgHeartbeat":
-                need(n.role == LEADER, f"it is {n.role}")
+                require(n.role == LEADER, f"it is {n.role}")
                 told = (m.index, m.log_term, m.entries, m.commit)
                 right = (0, 0, 0, min(n.commit, n.match.get(m.to, 0)))
-                need(told == right, f"(index, logTerm, entries, commit) must be {right}")
+                require(told == right, f"(index, logTerm, entries, commit) must be {right}")
             case _:
-                raise Rule(f"{m.type} is not sent to oneself")
-        need(not (answers and m.reject), "it refuses itself")
+                raise RuleViolation(f"{m.type} is not sent to oneself")
+        require(not (answers and m.reject), "it refuses itself")
         n.unsent.append((m.key, entries))
 
-    def append(self, n: Node, m: Msg) -> tuple[int, ...]:
+    def check_append_request(self, n: ServerState, m: Msg) -> tuple[int, ...]:
         matched, last = n.match.get(m.to, 0), m.index + m.entries
-        need(m.index >= matched, f"index {m.index} is below {matched}, which is known to match")
-        need(m.entries >= 0 and last <= len(n.log), f"its log ends at {len(n.log)}")
+        require(m.index >= matched, f"index {m.index} is below {matched}, which is known to match")
+        require(m.entries >= 0 and last <= len(n.log), f"its log ends at {len(n.log)}")
         term = n.log[m.index - 1] if m.index else 0
-        need(m.log_term == term, f"entry {m.index} is of term {term}")
+        require(m.log_term == term, f"entry {m.index} is of term {term}")
         commit = min(n.commit, last)
-        need(m.commit == commit, f"commit must be {commit}, not {m.commit}")
+        require(m.commit == commit, f"commit must be {commit}, not {m.commit}")
         return n.log[m.index : last]
 
     # ----------------------------------------------------------------------------- receives
-    def receive(self, n: Node, e: Event, m: Msg) -> None:
-        need(m.type not in UNJUDGED, "not supported: snapshots")
-        need(
+    def receive(self, n: ServerState, e: Event, m: Msg) -> None:
+        require(m.type not in UNJUDGED, "not supported: snapshots")
+        require(
             self.network[m.key] > 0,
             "no such message is under way: each one needs a send, and a Ready of the sender after",
         )
@@ -352,28 +361,30 @@ class Judge:
                 granted = not stale and (m.log_term, m.index) >= last and n.vote in ("0", m.sender)
                 if granted:
                     n.vote = m.sender
-                self.owe(n, e, m, "MsgVoteResp", not granted)
+                self.expect_reply(n, e, m, "MsgVoteResp", not granted)
             case "MsgVoteResp":
                 if not stale and not m.reject:
                     n.votes |= {m.sender}
             case "MsgApp" | "MsgHeartbeat":
-                self.appended(n, e, m, entries, stale)
+                self.handle_append(n, e, m, entries, stale)
             case "MsgAppResp":
                 if not stale and not m.reject:
                     n.match[m.sender] = max(n.match.get(m.sender, 0), m.index)
             case _:
                 pass
 
-    def appended(self, n: Node, e: Event, m: Msg, entries: tuple[int, ...], stale: bool) -> None:
+    def handle_append(
+        self, n: ServerState, e: Event, m: Msg, entries: tuple[int, ...], stale: bool
+    ) -> None:
         if not stale and n.role == CANDIDATE:
             n.role = FOLLOWER
-        need(stale or n.role == FOLLOWER, "two lead in one term")
+        require(stale or n.role == FOLLOWER, "two lead in one term")
         fits = not m.index or (m.index <= len(n.log) and n.log[m.index - 1] == m.log_term)
         if stale or not fits:
-            self.owe(n, e, m, "MsgAppResp", True)
+            self.expect_reply(n, e, m, "MsgAppResp", True)
             return
         if m.index < n.commit and m.type == "MsgApp":  # nothing new, whatever it holds
-            self.owe(n, e, m, "MsgAppResp", False, n.commit)
+            self.expect_reply(n, e, m, "MsgAppResp", False, n.commit)
             return
         last = m.index + len(entries)
         if n.log[m.index : last] != entries:
@@ -381,13 +392,15 @@ class Judge:
             same = 0
             while same < len(known) and known[same] == entries[same]:
                 same += 1
-            need(m.index + same >= n.commit, "it replaces what is committed")
+            require(m.index + same >= n.commit, "it replaces what is committed")
             n.log = n.log[: m.index] + entries
         n.commit = max(n.commit, m.commit)
         answer = "MsgAppResp" if m.type == "MsgApp" else "MsgHeartbeatResp"
-        self.owe(n, e, m, answer, False, last)
+        self.expect_reply(n, e, m, answer, False, last)
 
-    def owe(self, n: Node, e: Event, m: Msg, kind: str, reject: bool, index: int = 0) -> None:
+    def expect_reply(
+        self, n: ServerState, e: Event, m: Msg, kind: str, reject: bool, index: int = 0
+    ) -> None:
         answer = Msg(kind, n.term, e.nid, m.sender, 0, 0, index, 0, reject)
         n.owed[answer.key] += 1
 
@@ -403,7 +416,7 @@ WHAT = {
 } | {event: "send" for event in MESSAGES if event.startswith("Send")}
 
 
-def shown(value: Any) -> str:
+def format_field(value: Any) -> str:
     return ",".join(sorted(value)) if isinstance(value, frozenset) else str(value)
 
 
@@ -416,7 +429,7 @@ def main(trace: Path) -> None:
         counts = check(trace.read_text(encoding="utf-8"))
     except (OSError, UnicodeDecodeError) as error:
         raise click.UsageError(f"{trace}: {error}") from error
-    except Broken as broken:
+    except InvalidTrace as broken:
         click.echo(f"{trace}:{broken.line}: {broken.why}", err=True)
         raise SystemExit(12) from None
     for event, count in sorted(counts.items()):

@@ -5,9 +5,9 @@ whenever the core relies on it, which is while a leader is recent. Clocks advanc
 differ by no more than the specification allows. In a new cluster the first wait is already over.
 
 Only the leader knows when a round began; its messages do not say. So requests are annotated with
-that time, and replies with their request's annotation (:class:`Asks` and :class:`Says`), which no
-core reads. The annotation determines the messages of the specification: a heartbeat that asks for a
-promise, and one on behalf of a read.
+that time, and replies with their request's annotation (:class:`AnnotatedAppend` and
+:class:`AnnotatedReply`), which no core reads. The annotation determines the messages of the
+specification: a heartbeat that asks for a promise, and one on behalf of a read.
 
 Rounds that began at the same tick are one round in the specification. A message asks for nothing if
 its receiver has already answered that round.
@@ -32,16 +32,16 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ..specification import Action
 from ..world import Event, Packet
-from .reads import Copy, Disk, ReadCluster, answering
+from .reads import DiskWithHistory, ReadCluster, ServerWithResponses, record_responses
 
-__all__ = ["Hosted", "LeaseCluster", "LoyalLeaseCluster", "Tick"]
+__all__ = ["CheckQuorumLeaseCluster", "HostedServer", "LeaseCluster", "Tick"]
 
 
 class Tick(Struct, frozen=True):
     """The host's clock advances by one tick."""
 
 
-class Asks(messages.AppendEntries, frozen=True):
+class AnnotatedAppend(messages.AppendEntries, frozen=True):
     """A message of a round. ``sent`` is the round's start time, if the message is to bind its
     receiver. ``reads`` is true if it is on behalf of the term's read."""
 
@@ -49,14 +49,14 @@ class Asks(messages.AppendEntries, frozen=True):
     reads: bool = False
 
 
-class Says(messages.AppendReply, frozen=True):
+class AnnotatedReply(messages.AppendReply, frozen=True):
     """A reply, with the annotation of its request."""
 
     sent: int | None = None
     reads: bool = False
 
 
-class Hosted(Copy, frozen=True):
+class HostedServer(ServerWithResponses, frozen=True):
     """A server and its host. ``clock`` counts ticks, and the election timer cannot fire before
     ``waits``.
 
@@ -73,7 +73,7 @@ class Hosted(Copy, frozen=True):
     asked: int = 0
 
 
-class Leases(text.EarlyLeaseReads):
+class LeaseSpec(text.EarlyLeaseReads):
     """The specification without the history variables that only its properties use."""
 
     @action
@@ -87,7 +87,7 @@ class Leases(text.EarlyLeaseReads):
         self.read_after[x] = 0
 
 
-class LoyalLeases(Leases, text.LoyalLeaseReads):
+class CheckQuorumLeaseSpec(LeaseSpec, text.LoyalLeaseReads):
     """The lease specification with CheckQuorum."""
 
 
@@ -95,7 +95,7 @@ class LeaseCluster(ReadCluster):
     """Servers with clocks up to ``horizon``, and one read per leader at any time. A leader runs
     ``rounds`` heartbeat rounds, plus those that the read needs."""
 
-    protocol: ClassVar[type[Raft]] = Leases
+    protocol: ClassVar[type[Raft]] = LeaseSpec
     clocks = "clock"
 
     def __init__(
@@ -138,26 +138,26 @@ class LeaseCluster(ReadCluster):
         )
 
     # ----------------------------------------------------------------------------- cluster
-    def clock(self, core: Hosted) -> int:
+    def clock(self, core: HostedServer) -> int:
         return core.clock
 
-    def beside(self, core: server.Server) -> tuple[Any, ...]:
-        assert isinstance(core, Hosted)
+    def history_state(self, core: server.Server) -> tuple[Any, ...]:
+        assert isinstance(core, HostedServer)
         return core.told, core.clock, core.promised
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
         """Restart a server. The host honours its first timer, which in a new cluster has
         expired."""
-        assert isinstance(disk, Disk)
+        assert isinstance(disk, DiskWithHistory)
         core, effects = restart.recovered(node, self.initial, disk, self.config)
         if disk == self.blank():
-            return Hosted(**{**asdict(core), "recent": False})
+            return HostedServer(**{**asdict(core), "recent": False})
         told, clock, promised = disk.beside
-        s = Hosted(**asdict(core), told=told, clock=clock, promised=promised)
-        return waiting(s, effects)
+        s = HostedServer(**asdict(core), told=told, clock=clock, promised=promised)
+        return honour_election_timer(s, effects)
 
     def inputs(self, core: server.Server) -> Iterable[Any]:
-        assert isinstance(core, Hosted)
+        assert isinstance(core, HostedServer)
         if core.clock < self.horizon:
             yield Tick()
         leads = core.role is server.Role.LEADER
@@ -177,20 +177,20 @@ class LeaseCluster(ReadCluster):
             yield requests.Read(core.term, core.clock)
 
     def step(self, core: server.Server, given: Any) -> tuple[server.Server, Sequence[Any]]:
-        assert isinstance(core, Hosted)
+        assert isinstance(core, HostedServer)
         if isinstance(given, Tick):
             after = replace(core, clock=core.clock + 1)
-            return after, self.recorded(core, after, ())
+            return after, self.persist_history(core, after, ())
         if isinstance(given, Receive):
             given = replace(given, now=core.clock)
         s, effects = program.step(core, given)
-        assert isinstance(s, Hosted)
-        after = self.noted(core, waiting(s, effects), given)
-        after = answering(after, effects, after.asked)
-        written = [self.written_on(after, given, effect) for effect in effects]
-        return after, self.recorded(core, after, written)
+        assert isinstance(s, HostedServer)
+        after = self.update_history(core, honour_election_timer(s, effects), given)
+        after = record_responses(after, effects, after.asked)
+        written = [self.annotate_effect(after, given, effect) for effect in effects]
+        return after, self.persist_history(core, after, written)
 
-    def noted(self, before: Hosted, after: Hosted, given: Any) -> Hosted:
+    def update_history(self, before: HostedServer, after: HostedServer, given: Any) -> HostedServer:
         """Update the history variables after a step."""
         leads = server.Role.LEADER
         if after.role is leads and (before.role is not leads or before.term != after.term):
@@ -202,27 +202,27 @@ class LeaseCluster(ReadCluster):
         if after.reads.pending:
             after = replace(after, asked=after.reads.pending[0].round)
         match given:
-            case Receive(_, Asks(term=term, sent=int())) if term == after.term:
+            case Receive(_, AnnotatedAppend(term=term, sent=int())) if term == after.term:
                 promised = max(after.promised, after.clock + self.wait)
                 after = replace(after, promised=promised)
             case _:
                 pass
         return after
 
-    def written_on(self, s: Hosted, given: Any, effect: server.Effect) -> server.Effect:
+    def annotate_effect(self, s: HostedServer, given: Any, effect: server.Effect) -> server.Effect:
         """Annotate an effect that sends a message of a round."""
         match effect:
             case Send(to, messages.AppendEntries(round=round_) as m) if round_ > 0:
                 answered = s.progress_of(to).round
-                new = self.bound(s, to) != s.latest
+                new = self.acknowledged_round_start(s, to) != s.latest
                 asks = 0 < s.asked <= round_ and answered < s.asked
                 if new or asks:
                     sent = s.began[round_ - 1] if new else None
-                    return Send(to, Asks(**asdict(m), sent=sent, reads=asks))
+                    return Send(to, AnnotatedAppend(**asdict(m), sent=sent, reads=asks))
             case Send(to, messages.AppendReply(round=round_) as m) if round_ > 0:
-                if isinstance(given, Receive) and isinstance(given.message, Asks):
+                if isinstance(given, Receive) and isinstance(given.message, AnnotatedAppend):
                     asked = given.message
-                    return Send(to, Says(**asdict(m), sent=asked.sent, reads=asked.reads))
+                    return Send(to, AnnotatedReply(**asdict(m), sent=asked.sent, reads=asked.reads))
             case _:
                 pass
         return effect
@@ -231,13 +231,13 @@ class LeaseCluster(ReadCluster):
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
-            case Asks(term=term, sent=sent, reads=on_behalf):
+            case AnnotatedAppend(term=term, sent=sent, reads=on_behalf):
                 if sent is not None:
                     yield text.LeaseHeartbeat(source, dest, self.term[term], sent)
                 if on_behalf:
                     x = self.reads_of(packet.sender)[term - 1]
                     yield reads.Heartbeat(source, dest, self.term[term], x)
-            case Says(term=term, sent=sent, reads=on_behalf):
+            case AnnotatedReply(term=term, sent=sent, reads=on_behalf):
                 if sent is not None:
                     yield text.LeaseHeartbeatReply(source, dest, self.term[term], sent)
                 if on_behalf:
@@ -246,14 +246,14 @@ class LeaseCluster(ReadCluster):
             case _:
                 pass
 
-    def bound(self, core: Hosted, node: NodeId) -> int | None:
+    def acknowledged_round_start(self, core: HostedServer, node: NodeId) -> int | None:
         """Return the start time of the latest round that this server has acknowledged."""
         round_ = min(core.progress_of(node).round, len(core.began))
         return core.began[round_ - 1] if round_ else None
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
-        assert isinstance(core, Hosted)
-        since = [self.bound(core, n) for n in self.nodes]
+        assert isinstance(core, HostedServer)
+        since = [self.acknowledged_round_start(core, n) for n in self.nodes]
         answers = [
             n
             for n, t in zip(self.nodes, since, strict=True)
@@ -261,11 +261,11 @@ class LeaseCluster(ReadCluster):
         ]
         return (
             *super(ReadCluster, self).local(core),
-            self.known(core, core.asked),
+            self.read_states(core, core.asked),
             core.clock,
             core.promised,
             core.latest,
-            self.named(answers),
+            self.abstract_servers(answers),
             tuple(since),
         )
 
@@ -298,7 +298,7 @@ class LeaseCluster(ReadCluster):
             if asks:
                 yield [*steps, ("begin_round", (s,)), *asks]
 
-    def heard(self, event: Event) -> list[Action]:
+    def heartbeat_steps(self, event: Event) -> list[Action]:
         if not isinstance(event.given, Receive):
             return []
         packet = Packet(event.given.sender, event.node, event.given.message)
@@ -308,10 +308,10 @@ class LeaseCluster(ReadCluster):
         return [("tick", (s,))] if event.given == Tick() else super().first(event, s, before)
 
 
-class LoyalLeaseCluster(LeaseCluster):
+class CheckQuorumLeaseCluster(LeaseCluster):
     """A lease cluster whose leaders may check their quorum at any time."""
 
-    protocol: ClassVar[type[Raft]] = LoyalLeases
+    protocol: ClassVar[type[Raft]] = CheckQuorumLeaseSpec
 
     def inputs(self, core: server.Server) -> Iterable[Any]:
         yield from super().inputs(core)
@@ -320,7 +320,7 @@ class LoyalLeaseCluster(LeaseCluster):
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
         leads = core.role is server.Role.LEADER
-        active = self.named(n for n, p in core.progress if p.active and leads)
+        active = self.abstract_servers(n for n, p in core.progress if p.active and leads)
         return (*super().local(core), core.recent and core.leader is not None, active)
 
     def abstract(
@@ -350,7 +350,7 @@ HANDLERS: Mapping[type[Any], str] = {
 }
 
 
-def waiting(s: Hosted, effects: Iterable[server.Effect]) -> Hosted:
+def honour_election_timer(s: HostedServer, effects: Iterable[server.Effect]) -> HostedServer:
     """Record the election timer's deadline, so that it cannot fire early while the core relies on
     it."""
     for effect in effects:

@@ -19,13 +19,13 @@ from ...raft import log
 from .log import RaftLog
 from .replication import ROLES, ReplicationCluster
 
-__all__ = ["Beyond", "LiveCluster", "LiveLog"]
+__all__ = ["LiveCluster", "LiveLog", "TooManyTerms"]
 
 TERMS, VALUES, RESTARTS = 1_000, 16, 1_000
 """The limits of such a log."""
 
 
-class Beyond(Exception):
+class TooManyTerms(Exception):
     """The run has more terms than its log can express."""
 
 
@@ -57,9 +57,9 @@ class LiveLog(RaftLog):
         super().__init__(LiveCluster(servers))
 
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
-        """Return the lines for one step. **Errors** Beyond."""
+        """Return the lines for one step. **Errors** TooManyTerms."""
         if x.after.term > TERMS:
-            raise Beyond(f"term {x.after.term}; a log has {TERMS} at most")
+            raise TooManyTerms(f"term {x.after.term}; a log has {TERMS} at most")
         return super().lines_of(x)
 
     def state_of(self, x: Observed) -> dict[str, Any]:

@@ -19,7 +19,7 @@ from ...core import Receive, TimerExpired
 from ...host.simulator.simulator import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
-from ..stepwise import messages_of
+from ..stepwise import sent_messages
 from ..world import Packet
 from .replication import ReplicationCluster
 
@@ -67,7 +67,7 @@ class RaftLog:
         s = cluster.server[x.node]
         if x.given is not None and (x.crashed is None or x.crashed > 0):
             yield from self.given(x)
-            for e in messages_of(x.effects, x.crashed):
+            for e in sent_messages(x.effects, x.crashed):
                 m = cluster.message(Packet(x.node, e.to, e.message))
                 if isinstance(m, text.RequestVote | text.AppendEntries):
                     asks = isinstance(m, text.RequestVote)

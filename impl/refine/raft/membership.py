@@ -35,7 +35,7 @@ __all__ = ["JointCluster", "SingleChangeCluster"]
 Group = tuple[NodeId, ...]
 
 
-class Forgetting(text.Reconfigurable, Pipelining):
+class SpecForgettingNonMembers(text.Reconfigurable, Pipelining):
     """The specification with leaders that forget the progress of non-members."""
 
     @action
@@ -54,11 +54,11 @@ class Forgetting(text.Reconfigurable, Pipelining):
                 self.match_index[s, r] = 0
 
 
-class SingleChanges(SingleServerChange, Forgetting):
+class SingleChangeSpec(SingleServerChange, SpecForgettingNonMembers):
     """One server at a time."""
 
 
-class JointChanges(JointConsensus, Forgetting):
+class JointChangeSpec(JointConsensus, SpecForgettingNonMembers):
     """From any configuration to any other."""
 
 
@@ -115,18 +115,20 @@ class MembershipCluster(PipeliningCluster, ABC):
         if core.role is not server.Role.LEADER:
             return
         mine = [e.payload for e in core.log.entries if e.term == core.term]
-        asked = sum(isinstance(p, Configuration) and self.was_asked(p) for p in mine)
+        asked = sum(isinstance(p, Configuration) and self.was_requested(p) for p in mine)
         if asked < self.changes:
             for group in self.groups:
-                yield from self.asked(core.configuration, group)
+                yield from self.change_requests(core.configuration, group)
         if core.configuration.joint:
             yield requests.ChangeMembership(())
 
     @abstractmethod
-    def asked(self, here: Configuration, group: Group) -> Iterator[requests.ChangeMembership]:
+    def change_requests(
+        self, here: Configuration, group: Group
+    ) -> Iterator[requests.ChangeMembership]:
         """Yield the requests that change the configuration to a group."""
 
-    def was_asked(self, c: Configuration) -> bool:
+    def was_requested(self, c: Configuration) -> bool:
         """Whether a configuration is in the log because a change was requested."""
         return True
 
@@ -160,29 +162,33 @@ class MembershipCluster(PipeliningCluster, ABC):
 class SingleChangeCluster(MembershipCluster):
     """A cluster in which one server joins or leaves at a time."""
 
-    protocol: ClassVar[type[Raft]] = SingleChanges
+    protocol: ClassVar[type[Raft]] = SingleChangeSpec
 
-    def asked(self, here: Configuration, group: Group) -> Iterator[requests.ChangeMembership]:
+    def change_requests(
+        self, here: Configuration, group: Group
+    ) -> Iterator[requests.ChangeMembership]:
         old, new = set(here.voters), set(group)
         if len(old ^ new) == 1:
-            yield requests.ChangeMembership(changes(old, new))
+            yield requests.ChangeMembership(membership_diff(old, new))
 
 
 class JointCluster(MembershipCluster):
     """A cluster that uses joint consensus, and leaves it automatically or on request."""
 
-    protocol: ClassVar[type[Raft]] = JointChanges
+    protocol: ClassVar[type[Raft]] = JointChangeSpec
 
-    def asked(self, here: Configuration, group: Group) -> Iterator[requests.ChangeMembership]:
+    def change_requests(
+        self, here: Configuration, group: Group
+    ) -> Iterator[requests.ChangeMembership]:
         old, new = set(here.voters), set(group)
         if old != new:
             for transition in (requests.Transition.JOINT, requests.Transition.EXPLICIT):
-                yield requests.ChangeMembership(changes(old, new), transition)
+                yield requests.ChangeMembership(membership_diff(old, new), transition)
 
-    def was_asked(self, c: Configuration) -> bool:
+    def was_requested(self, c: Configuration) -> bool:
         return c.joint
 
 
-def changes(old: set[NodeId], new: set[NodeId]) -> tuple[requests.Change, ...]:
+def membership_diff(old: set[NodeId], new: set[NodeId]) -> tuple[requests.Change, ...]:
     come: list[requests.Change] = [requests.AddVoter(n) for n in sorted(new - old)]
     return (*come, *(requests.Remove(n) for n in sorted(old - new)))

@@ -30,13 +30,13 @@ from ..specification import Action, Specification
 from ..world import Event, Packet
 from .replication import ReplicationCluster
 
-__all__ = ["Answer", "Copy", "ReadCluster"]
+__all__ = ["ReadCluster", "ReadResponse", "ServerWithResponses"]
 
 ROUND = 1
 """The round of a term's only read."""
 
 
-class Answer(Struct, frozen=True):
+class ReadResponse(Struct, frozen=True):
     """A leader's response to a read that had to reflect the log up to ``index``. The state machine
     was read at ``commit``, and the servers in ``by`` had confirmed the leadership."""
 
@@ -46,28 +46,28 @@ class Answer(Struct, frozen=True):
     by: tuple[NodeId, ...]
 
 
-class Copy(server.Server, frozen=True):
+class ServerWithResponses(server.Server, frozen=True):
     """A server with the history of its responses to clients."""
 
-    told: tuple[Answer, ...] = ()
+    told: tuple[ReadResponse, ...] = ()
 
 
-C = TypeVar("C", bound=Copy)
+C = TypeVar("C", bound=ServerWithResponses)
 
 
-class Disk(records.Durable, frozen=True):
+class DiskWithHistory(records.Durable, frozen=True):
     """A disk with the history variables that survive a crash."""
 
     beside: tuple[Any, ...] = ()
 
 
-class Record(records.Record, frozen=True):
+class RecordWithHistory(records.Record, frozen=True):
     """A step's changes to the disk and to the history variables."""
 
     beside: tuple[Any, ...] = ()
 
 
-class Reads(text.EarlyReads):
+class ReadSpec(text.EarlyReads):
     """The specification without the history variables that only its properties use."""
 
     @action
@@ -84,7 +84,7 @@ class Reads(text.EarlyReads):
 class ReadCluster(ReplicationCluster):
     """Figure 2 with one read per leader, at any time."""
 
-    protocol: ClassVar[type[Raft]] = Reads
+    protocol: ClassVar[type[Raft]] = ReadSpec
     constants: ClassVar[Mapping[str, Any]] = {"acknowledged": 0}
 
     def __init__(
@@ -111,15 +111,15 @@ class ReadCluster(ReplicationCluster):
 
     # ----------------------------------------------------------------------------- cluster
     def blank(self) -> records.Durable:
-        return Disk()
+        return DiskWithHistory()
 
     def written(self, disk: records.Durable, record: records.Record) -> records.Durable:
-        assert isinstance(record, Record)
-        return Disk(**asdict(records.written(disk, record)), beside=record.beside)
+        assert isinstance(record, RecordWithHistory)
+        return DiskWithHistory(**asdict(records.written(disk, record)), beside=record.beside)
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
-        assert isinstance(disk, Disk)
-        return Copy(**asdict(super().recovered(node, disk)), told=disk.beside)
+        assert isinstance(disk, DiskWithHistory)
+        return ServerWithResponses(**asdict(super().recovered(node, disk)), told=disk.beside)
 
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         yield from super().inputs(core)
@@ -131,29 +131,29 @@ class ReadCluster(ReplicationCluster):
     ) -> tuple[server.Server, Sequence[server.Effect]]:
         """Run a step, and record at which entry the state machine was read."""
         after, effects = program.step(core, given)
-        assert isinstance(after, Copy)
-        after = answering(after, effects, ROUND)
-        return after, self.recorded(core, after, effects)
+        assert isinstance(after, ServerWithResponses)
+        after = record_responses(after, effects, ROUND)
+        return after, self.persist_history(core, after, effects)
 
-    def beside(self, core: server.Server) -> tuple[Any, ...]:
+    def history_state(self, core: server.Server) -> tuple[Any, ...]:
         """Return a server's history variables, which survive a crash without being on its disk."""
-        assert isinstance(core, Copy)
+        assert isinstance(core, ServerWithResponses)
         return core.told
 
-    def recorded(
+    def persist_history(
         self, before: server.Server, after: server.Server, effects: Iterable[server.Effect]
     ) -> list[server.Effect]:
         """Add the history variables to the step's record, or to a new one if they changed."""
-        kept = self.beside(after)
+        kept = self.history_state(after)
         found: list[server.Effect] = []
         for effect in effects:
             match effect:
                 case Persist(record):
-                    found.append(Persist(Record(**asdict(record), beside=kept)))
+                    found.append(Persist(RecordWithHistory(**asdict(record), beside=kept)))
                 case _:
                     found.append(effect)
-        if kept != self.beside(before) and not any(isinstance(x, Persist) for x in found):
-            alone = Record(after.term, after.voted_for, counts=after.counts, beside=kept)
+        if kept != self.history_state(before) and not any(isinstance(x, Persist) for x in found):
+            alone = RecordWithHistory(after.term, after.voted_for, counts=after.counts, beside=kept)
             found.insert(0, Persist(alone))
         return found
 
@@ -184,18 +184,22 @@ class ReadCluster(ReplicationCluster):
     def local(self, core: server.Server) -> tuple[Any, ...]:
         """Add the state of each read: its read index, who confirmed it, and where it was
         answered."""
-        return (*super().local(core), self.known(core, ROUND))
+        return (*super().local(core), self.read_states(core, ROUND))
 
-    def known(self, core: server.Server, asked: int) -> tuple[Any, ...]:
-        assert isinstance(core, Copy)
+    def read_states(self, core: server.Server, asked: int) -> tuple[Any, ...]:
+        assert isinstance(core, ServerWithResponses)
         found: list[Any] = [None] * self.terms
         for x in core.told:
-            found[x.term - 1] = (x.index, self.named(x.by), x.commit)
+            found[x.term - 1] = (x.index, self.abstract_servers(x.by), x.commit)
         for p in core.reads.pending:
-            found[core.term - 1] = (p.index, self.named(confirmed(core, asked)), None)
+            found[core.term - 1] = (
+                p.index,
+                self.abstract_servers(confirming_servers(core, asked)),
+                None,
+            )
         return tuple(found)
 
-    def named(self, nodes: Iterable[NodeId]) -> frozenset[Server]:
+    def abstract_servers(self, nodes: Iterable[NodeId]) -> frozenset[Server]:
         return frozenset(self.server[n] for n in nodes)
 
     def abstract(
@@ -232,7 +236,7 @@ class ReadCluster(ReplicationCluster):
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the steps. A server that loses its leadership abandons its term's read."""
-        read = self.read(event.node, before.term[self.server[event.node]])
+        read = self.read_in_term(event.node, before.term[self.server[event.node]])
         for steps in super().explanations(event, before, after, sent):
             yield steps
             if read is not None:
@@ -244,20 +248,20 @@ class ReadCluster(ReplicationCluster):
         """Yield the steps. A message of a round is two messages, and finally the read may
         complete."""
         ends: list[list[Action]] = [[]]
-        read = self.read(event.node, before.term[s])
+        read = self.read_in_term(event.node, before.term[s])
         if read is not None:
             asks: list[Action] = [
                 ("heartbeat", (s, m.dest, read)) for m in sent if isinstance(m, text.Heartbeat)
             ]
             ends = [asks, [*asks, ("answer", (read,))]]
-        heard = self.heard(event)
+        heard = self.heartbeat_steps(event)
         for steps in super().undisturbed(event, s, before, after, sent):
             for end in ends:
                 yield [*steps[:1], *heard, *steps[1:], *end]
                 if heard:
                     yield [*steps, *end]
 
-    def heard(self, event: Event) -> list[Action]:
+    def heartbeat_steps(self, event: Event) -> list[Action]:
         """Return the additional steps for receiving a message that belongs to a round."""
         if not isinstance(event.given, Receive):
             return []
@@ -267,7 +271,7 @@ class ReadCluster(ReplicationCluster):
             found.append(("handle_heartbeat" if asked else "handle_heartbeat_reply", (m,)))
         return found
 
-    def read(self, node: NodeId, term: Term) -> text.Read | None:
+    def read_in_term(self, node: NodeId, term: Term) -> text.Read | None:
         """Return a server's read in a term. The first term has none, because nobody leads in it."""
         n = self.term.index(term)
         return self.reads_of(node)[n - 1] if n > 0 else None
@@ -280,19 +284,21 @@ class ReadCluster(ReplicationCluster):
                 return super().first(event, s, before)
 
 
-def answering(after: C, effects: Iterable[server.Effect], asked: int) -> C:
+def record_responses(after: C, effects: Iterable[server.Effect], asked: int) -> C:
     """Record the response to the read for which the round ``asked`` was begun."""
     for effect in effects:
         match effect:
             case Deliver(requests.ReadReady(term, index)):
-                answer = Answer(term, index, after.commit, tuple(confirmed(after, asked)))
+                answer = ReadResponse(
+                    term, index, after.commit, tuple(confirming_servers(after, asked))
+                )
                 after = replace(after, told=(*after.told, answer))
             case _:
                 pass
     return after
 
 
-def confirmed(core: server.Server, asked: int) -> Iterator[NodeId]:
+def confirming_servers(core: server.Server, asked: int) -> Iterator[NodeId]:
     """Yield the leader, and the servers that acknowledged this round or a later one, if any
     began."""
     for node, p in core.progress:

@@ -33,7 +33,7 @@ COMMANDS = (b"1", b"2")
 OPEN = sessions.Sessions(open=(Session(SESSION, 0),))
 
 
-class Copy(server.Server, frozen=True):
+class ServerWithStateMachine(server.Server, frozen=True):
     """A server with its state machine: the executed commands and the session table."""
 
     table: sessions.Sessions = OPEN
@@ -41,7 +41,7 @@ class Copy(server.Server, frozen=True):
     applied: log.Index = 0
 
 
-def machine(state: tuple[bytes, ...], command: bytes) -> tuple[tuple[bytes, ...], bytes]:
+def count_commands(state: tuple[bytes, ...], command: bytes) -> tuple[tuple[bytes, ...], bytes]:
     """The state machine: append a command, and respond with the number of commands."""
     state = (*state, command)
     return state, bytes([len(state)])
@@ -82,9 +82,9 @@ class SessionCluster(ReplicationCluster):
         )
 
     # ----------------------------------------------------------------------------- cluster
-    def recovered(self, node: NodeId, disk: records.Durable) -> Copy:
+    def recovered(self, node: NodeId, disk: records.Durable) -> ServerWithStateMachine:
         """Restart a server with an empty state machine, which executes the entries again."""
-        return Copy(**asdict(super().recovered(node, disk)))
+        return ServerWithStateMachine(**asdict(super().recovered(node, disk)))
 
     def step(
         self, core: server.Server, given: server.Input
@@ -104,14 +104,16 @@ class SessionCluster(ReplicationCluster):
 
     def execute(
         self, core: server.Server, index: log.Index, entry: log.Entry
-    ) -> tuple[Copy, tuple[bytes, int] | None]:
+    ) -> tuple[ServerWithStateMachine, tuple[bytes, int] | None]:
         """Execute one entry. Return the server, and the response together with its command."""
-        assert isinstance(core, Copy)
+        assert isinstance(core, ServerWithStateMachine)
         core = replace(core, applied=index)
         if not isinstance(entry.payload, bytes):
             return core, None
         operation = sessions.decode(entry.payload)
-        table, state, outcome = sessions.apply(core.table, core.executed, index, operation, machine)
+        table, state, outcome = sessions.apply(
+            core.table, core.executed, index, operation, count_commands
+        )
         core = replace(core, table=table, executed=state)
         match outcome:
             case Answered(response):
@@ -149,7 +151,7 @@ class SessionCluster(ReplicationCluster):
     def local(self, core: server.Server) -> tuple[Any, ...]:
         """Add the state machine's fields. Of a closed session, only its commands are still
         known."""
-        assert isinstance(core, Copy)
+        assert isinstance(core, ServerWithStateMachine)
         session = core.table.find(SESSION)
         executed = tuple(self.values[1 + COMMANDS.index(x)] for x in core.executed)
         if session is None:
@@ -190,12 +192,12 @@ class SessionCluster(ReplicationCluster):
         done = before.executed_to[s]
         for steps in super().undisturbed(event, s, before, after, sent):
             if event.crash is None:
-                yield [*steps, *self.executions(s, after.log[s][done : after.executed_to[s]])]
+                yield [*steps, *self.execute_steps(s, after.log[s][done : after.executed_to[s]])]
             else:
                 for n in range(done, len(before.log[s]) + 1):
-                    yield [*steps, *self.executions(s, before.log[s][done:n])]
+                    yield [*steps, *self.execute_steps(s, before.log[s][done:n])]
 
-    def executions(self, s: Server, entries: Iterable[Entry]) -> Iterator[Action]:
+    def execute_steps(self, s: Server, entries: Iterable[Entry]) -> Iterator[Action]:
         for entry in entries:
             client = self.clients[1 if entry.value is self.nothing else 0]
             yield "execute", (s, client)

@@ -36,26 +36,26 @@ class SnapshotCluster(ReplicationCluster):
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         yield from super().inputs(core)
         for n in range(1, core.log.last_index + 1):
-            yield requests.Compact(n, self.stored(core.me, self.entries(core)[:n]))
+            yield requests.Compact(n, self.encode_snapshot(core.me, self.entries(core)[:n]))
 
-    def stored(self, node: NodeId, entries: Entries) -> bytes:
+    def encode_snapshot(self, node: NodeId, entries: Entries) -> bytes:
         """Encode a snapshot of these entries as this server would."""
         return msgspec.msgpack.encode(entries)
 
-    def entries_in(self, data: bytes) -> Entries:
+    def decode_snapshot(self, data: bytes) -> Entries:
         """Decode the entries in a snapshot."""
         return DECODER.decode(data)
 
     # -------------------------------------------------------------------------- refinement
     def entries(self, core: server.Server) -> Entries:
-        before = () if core.snapshot is None else self.entries_in(core.snapshot.data)
+        before = () if core.snapshot is None else self.decode_snapshot(core.snapshot.data)
         return (*before, *core.log.entries)
 
     def message(self, packet: Packet) -> Any:
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
             case messages.InstallSnapshot(term, last_index, last_term, data=data):
-                entries = tuple(map(self.entry, self.entries_in(data)))
+                entries = tuple(map(self.entry, self.decode_snapshot(data)))
                 at, last = self.term[term], self.term[last_term]
                 return text.InstallSnapshot(source, dest, at, last_index, last, entries)
             case messages.SnapshotReply(term, received=0):

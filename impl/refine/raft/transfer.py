@@ -18,10 +18,10 @@ from ...core import Receive, TimerExpired
 from ...raft import messages, requests, server
 from ..specification import Action
 from ..world import Event, Packet
-from .polite import PoliteCluster
+from .pre_vote import PreVoteCluster
 from .replication import ReplicationCluster
 
-__all__ = ["PoliteTransferCluster", "TransferCluster"]
+__all__ = ["PreVoteTransferCluster", "TransferCluster"]
 
 
 class TransferCluster(ReplicationCluster):
@@ -97,7 +97,7 @@ class TransferCluster(ReplicationCluster):
                 return super().first(event, s, before)
 
 
-class PoliteTransferCluster(TransferCluster, PoliteCluster):
+class PreVoteTransferCluster(TransferCluster, PreVoteCluster):
     """Leadership transfer together with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteTransfer

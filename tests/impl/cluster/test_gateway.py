@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.impl.cluster.gateway import kv, large
+from ballotproof.impl.cluster.gateway import kv, large_responses
 from ballotproof.impl.cluster.gateway.routes import PATHS
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from benchmarks.servers import Etcd
@@ -60,8 +60,8 @@ def asked_of_etcd(folder, seed, count):
 @pytest.mark.parametrize("way", ["as usual", "every answer poured, and every put a task"])
 def test_answers_are_those_that_etcd_gave(way, monkeypatch):
     if way != "as usual":
-        monkeypatch.setattr(large, "PIECE_BYTES", 100)
-        monkeypatch.setattr(kv, "straight", lambda _: None)
+        monkeypatch.setattr(large_responses, "PIECE_BYTES", 100)
+        monkeypatch.setattr(kv, "try_fast_put", lambda _: None)
     exchanges = [json.loads(line) for line in RECORDED.read_text().splitlines()]
     assert len(exchanges) == 600 + len(FIXED)
     assert not (found := differences(exchanges)), "\n".join(found[:8])

@@ -6,14 +6,14 @@ from random import Random
 import pytest
 from msgspec import msgpack
 
-from ballotproof.impl.cluster import chores, node, transactions
+from ballotproof.impl.cluster import maintenance, node, transactions
 from ballotproof.impl.cluster.api import Delete, KeyValue, Put
-from ballotproof.impl.cluster.errors import Again
+from ballotproof.impl.cluster.errors import RetryRequest
 from ballotproof.impl.cluster.gateway import call
-from ballotproof.impl.cluster.keys import Keys, SavedKeys
-from ballotproof.impl.cluster.machine import Held, Machine
+from ballotproof.impl.cluster.keys import KeyStore, SavedKeys
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
+from ballotproof.impl.cluster.state_machine import HeldRange, StateMachine
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft.messages import InstallSnapshot
 
@@ -55,21 +55,24 @@ def sharded(**options):
 
 
 def test_keys_are_what_a_copy_of_each_revision_says_after_compactions_and_snapshots():
-    chance, keys, past = Random(1), Keys(SavedKeys()), {1: {}}
+    chance, keys, past = Random(1), KeyStore(SavedKeys()), {1: {}}
     for revision in range(2, 600):
         now = past[revision] = dict(past[revision - 1])
         for key in chance.sample([b"%d" % n for n in range(50)], 2):
             gone = now.pop(key, None) and chance.random() < 0.4
             kv = KeyValue(key, 0, revision, int(not gone), b"", 0 if gone else chance.randrange(3))
-            keys.change(kv)
+            keys.record_change(kv)
             now |= {} if gone else {key: kv}
         if chance.random() < 0.05:
             keys.compact(chance.randint(max(keys.compacted + 1, 1), revision))
         if chance.random() < 0.1:
-            old, keys = keys, Keys(msgpack.decode(msgpack.encode(keys.saved()), type=SavedKeys))
+            old, keys = (
+                keys,
+                KeyStore(msgpack.decode(msgpack.encode(keys.to_snapshot()), type=SavedKeys)),
+            )
             assert (keys.size, keys.changes, keys.leased) == (old.size, old.changes, old.leased)
         then = chance.randint(max(keys.compacted, 1), revision)
-        assert keys.within(SPAN, then) == [kv for _, kv in sorted(past[then].items())]
+        assert keys.get_range(SPAN, then) == [kv for _, kv in sorted(past[then].items())]
 
 
 # ------------------------------------------------------------------------------------- Raft
@@ -127,7 +130,7 @@ def test_servers_take_large_snapshots_in_turns_and_not_as_leaders(monkeypatch):
         world.call(0, "kv/put", key=b"%d" % n)
     for process in world.up.values():
         world.run_until(lambda first=process.node.first: first.core.snapshot)
-        assert not process.node.first.leads
+        assert not process.node.first.is_leader
         times.append(world.now)
     assert min(times[1] - times[0], times[2] - times[1]) > 4000
 
@@ -209,7 +212,9 @@ def test_watches_that_are_passed_over_are_told_what_they_are_when_all_are_fed(se
         return [x.parts for x in watches]
 
     quick = told()
-    monkeypatch.setattr(node, "notify", lambda all_, machine, _: [x.feed(machine) for x in all_])
+    monkeypatch.setattr(
+        node, "notify", lambda all_, machine, _: [x.send_new_events(machine) for x in all_]
+    )
     assert told() == quick
     assert sum(map(len, quick)) > 200
 
@@ -224,7 +229,7 @@ def test_an_idle_watch_is_told_how_far_it_is():
 
 # ----------------------------------------------------------------------------------- ranges
 def test_a_watch_follows_a_range_there_and_back(monkeypatch):
-    monkeypatch.setattr(chores, "PIECE_BYTES", 1)
+    monkeypatch.setattr(maintenance, "PIECE_BYTES", 1)
     world = started()
     watch, written = watching(world, 2, **ALL), []
     for verb, group in (("split", 0), ("move", 1), ("move", 2), ("move", 1), ("merge", 0)):
@@ -433,15 +438,15 @@ def test_a_write_waits_for_the_one_before_it_only_briefly():
 
 
 def test_a_plain_put_changes_a_machine_as_any_put_does():
-    chance, quick, slow = Random(2), Machine(1), Machine(1)
-    quick.state.held = slow.state.held = [Held((b"1", b"3")), Held((b"4", b"6"))]
+    chance, quick, slow = Random(2), StateMachine(1), StateMachine(1)
+    quick.state.held = slow.state.held = [HeldRange((b"1", b"3")), HeldRange((b"4", b"6"))]
     for _ in range(1000):
         key = b"%d" % chance.randrange(7)
         request = chance.choice([Put(key, chance.randbytes(2)), Put(key, lease=1), Delete(key)])
         if key in b"036":
-            with pytest.raises(Again):
-                quick.command(request)
+            with pytest.raises(RetryRequest):
+                quick.execute_command(request)
         else:
-            assert quick.command(request) == slow.perform(request)
+            assert quick.execute_command(request) == slow.execute_request(request)
         assert (quick.keys.size, quick.keys.leased) == (slow.keys.size, slow.keys.leased)
     assert quick.snapshot() == slow.snapshot()

@@ -51,9 +51,9 @@ from ballotproof.impl.paxos.multi.server import (
     Rejected,
     Server,
     Timer,
-    blank,
-    recovered,
-    written,
+    apply_record,
+    empty_disk,
+    recover,
 )
 from ballotproof.impl.paxos.multi.step import step
 
@@ -63,7 +63,7 @@ MINE = Ballot(1, 0)
 
 
 def server(disk: Durable | None = None, me: NodeId = 0, options: Options | None = None) -> Server:
-    s, _ = recovered(me, disk or blank(MEMBERS), options or Options())
+    s, _ = recover(me, disk or empty_disk(MEMBERS), options or Options())
     return s
 
 
@@ -94,7 +94,7 @@ def leader(
     *votes: tuple[int, Vote], options: Options | None = None, members: tuple[NodeId, ...] = MEMBERS
 ) -> tuple[Server, tuple[Effect, ...]]:
     """Server 0, whose ballot 1 and 0 itself have joined; 1 has reported these votes."""
-    s = server(blank(members), options=options)
+    s = server(empty_disk(members), options=options)
     promises = heard((0, Promise(MINE, 0, (), ())), (1, Promise(MINE, 0, (), votes)))
     return given(s, TIME_OUT, *promises)
 
@@ -181,7 +181,7 @@ def test_3_chosen_by_a_quorum_of_different_servers_and_executed_in_order() -> No
     assert told(effects) == [Executed(1, A), Executed(2, B)]
     assert isinstance(effects[0], Persist)
     assert sent(effects) == [Heartbeat(MINE, 2)] * 2
-    assert s.executed == 2
+    assert s.last_executed == 2
 
 
 def test_3_followers_learn_from_the_leader_what_they_voted_for_in_its_ballot() -> None:
@@ -196,7 +196,7 @@ def test_a_vote_in_another_ballot_says_nothing_about_what_is_chosen() -> None:
     after, effects = given(s, *heard((2, Heartbeat(Ballot(2, 2), 1))))
     assert told(effects) == []
     assert sent(effects) == [Missing(1)]
-    assert after.executed == 0
+    assert after.last_executed == 0
 
 
 def test_a_leader_that_learns_of_another_entry_in_its_slot_leads_no_more() -> None:
@@ -258,14 +258,18 @@ def test_compacted_entries_are_told_as_what_they_led_to() -> None:
     s, effects = given(server(disk, options=Options(window=2)), Compact(2, b"ab"))
     snapshot = Snapshot(2, ((1, MEMBERS), (4, (0, 1))), b"ab")
     assert isinstance(effects[0], Persist)
-    assert written(disk, effects[0].record) == s.durable
+    assert apply_record(disk, effects[0].record) == s.durable
     assert (s.durable.snapshot, s.durable.chosen) == (snapshot, (B,))
     _, effects = given(s, *heard((2, Missing(1))))
     assert sent(effects) == [Install(snapshot)]
     other, effects = given(server(me=2), *heard((0, Install(snapshot))))
     assert told(effects) == [Installed(snapshot)]
-    assert (other.executed, other.group(3), other.group(4)) == (2, MEMBERS, (0, 1))
-    again, effects = recovered(0, s.durable, s.options)
+    assert (other.last_executed, other.group_for_slot(3), other.group_for_slot(4)) == (
+        2,
+        MEMBERS,
+        (0, 1),
+    )
+    again, effects = recover(0, s.durable, s.options)
     assert told(effects) == [Installed(snapshot), Executed(3, B)]
     assert again.groups == s.groups
 
@@ -283,7 +287,7 @@ def test_3_a_change_holds_window_slots_later() -> None:
     s, _ = given(s, Change((1, 2)))
     s, effects = given(s, *heard((1, Accepted(MINE, 1)), (2, Accepted(MINE, 1))))
     assert told(effects) == [Executed(1, Reconfigure((1, 2)))]
-    assert (s.group(2), s.group(3)) == (MEMBERS, (1, 2))
+    assert (s.group_for_slot(2), s.group_for_slot(3)) == (MEMBERS, (1, 2))
 
 
 def test_3_nothing_is_proposed_where_the_group_is_not_known_yet() -> None:
@@ -302,7 +306,7 @@ def test_3_a_slot_is_decided_by_its_own_group() -> None:
     s, _ = leader(options=Options(window=1), members=(0, 1))
     s, _ = given(s, Change((0, 2, 3)))
     s, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))), Propose(b"a"))
-    assert s.group(2) == (0, 2, 3)
+    assert s.group_for_slot(2) == (0, 2, 3)
     assert not s.is_leader
     assert told(effects) == [Rejected(A, leader=None)]
     s, _ = given(s, *heard((2, Promise(MINE, 1, (), ()))), Propose(b"a"))
@@ -355,7 +359,7 @@ class Net:
 
     def __post_init__(self) -> None:
         self.random = random.Random(self.seed)
-        self.disks = {n: blank((0, 1, 2)) for n in self.nodes}
+        self.disks = {n: empty_disk((0, 1, 2)) for n in self.nodes}
         self.packets: list[tuple[NodeId, NodeId, Message]] = []
         self.timers: dict[tuple[NodeId, Timer], int] = {}
         self.executed: dict[NodeId, dict[int, Entry]] = {n: {} for n in self.nodes}
@@ -368,14 +372,14 @@ class Net:
     def start(self, n: NodeId) -> None:
         self.timers = {key: at for key, at in self.timers.items() if key[0] != n}
         self.executed[n] = {}
-        self.servers[n], effects = recovered(n, self.disks[n], self.options)
+        self.servers[n], effects = recover(n, self.disks[n], self.options)
         self.carry_out(n, effects)
 
     def carry_out(self, n: NodeId, effects: Sequence[Effect], most: int | None = None) -> None:
         for effect in effects[:most]:
             match effect:
                 case Persist(record):
-                    self.disks[n] = written(self.disks[n], record)
+                    self.disks[n] = apply_record(self.disks[n], record)
                 case Send(to, message):
                     copies = 0 if self.random.random() < self.loss else 1
                     copies += self.random.random() < self.loss
@@ -433,7 +437,7 @@ def test_servers_agree_and_come_far_whatever_the_network_does(seed: int) -> None
     net.run(4_000)
     reached = sorted(len(x) for x in net.executed.values())
     assert reached[-1] >= 20, reached
-    groups = max(net.servers.values(), key=lambda s: s.executed).everybody
+    groups = max(net.servers.values(), key=lambda s: s.last_executed).all_members
     assert all(len(net.executed[n]) >= reached[-1] - 5 for n in groups), reached
 
 

@@ -21,7 +21,7 @@ from ballotproof.impl.paxos.single_decree import (
     Retry,
     Server,
     Vote,
-    recovered,
+    recover,
     step,
 )
 
@@ -30,7 +30,7 @@ LOW, HIGH = Ballot(1, 1), Ballot(1, 2)
 
 
 def server(durable: Durable | None = None, me: int = 0) -> Server:
-    return recovered(me, MEMBERS, durable or Durable())
+    return recover(me, MEMBERS, durable or Durable())
 
 
 def hear(s: Server, *heard: tuple[int, Message]) -> tuple[Server, tuple[Effect, ...]]:
@@ -80,7 +80,7 @@ def test_2_2_a_prepare_request_for_a_ballot_in_which_it_has_accepted_is_ignored(
 def test_2_2_an_acceptor_remembers_its_highest_vote_and_promise_even_if_it_restarts() -> None:
     """Nothing else: these two say how it must answer."""
     s, _ = hear(server(), (1, Accept(LOW, b"v")), (2, Prepare(HIGH)))
-    back = recovered(0, MEMBERS, s.durable)
+    back = recover(0, MEMBERS, s.durable)
     assert back.durable == Durable(promised=HIGH, vote=Vote(LOW, b"v"))
     assert hear(back, (1, Accept(LOW, b"v")))[1] == (Send(1, Refused(LOW, HIGH)),)
     top = Ballot(2, 0)
@@ -227,7 +227,7 @@ def test_2_5_proposers_draw_their_numbers_from_disjoint_sets() -> None:
 
 def test_2_5_after_a_restart_no_round_is_used_again() -> None:
     s = leader()
-    s, effects = step(recovered(s.me, s.members, s.durable), Propose(b"other"))
+    s, effects = step(recover(s.me, s.members, s.durable), Propose(b"other"))
     assert sent(effects) == [Prepare(Ballot(2, 0))] * 3
 
 

@@ -34,7 +34,7 @@ from ballotproof.impl.core import Deliver, NodeId, Persist, Receive, Send, Timer
 from ballotproof.impl.paxos import single_decree as decree
 from ballotproof.impl.paxos.multi import messages, server
 from ballotproof.impl.paxos.multi.server import Executed
-from ballotproof.impl.refine.paxos.multi import MultiCluster
+from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
 from ballotproof.impl.refine.paxos.single_decree import SingleDecreeCluster
 from ballotproof.impl.refine.specification import Specification
 from ballotproof.impl.refine.world import CLIENTS, Packet
@@ -47,7 +47,7 @@ NODES = st.integers(0, 3)
 @lru_cache(maxsize=4096)
 def judge(spec: Specification, before: Snapshot, after: Snapshot) -> None:
     """Remembered where all holds, for most runs begin as an earlier one did."""
-    old, new = spec.object(before), spec.object(after)
+    old, new = spec.as_object(before), spec.as_object(after)
     with spec.execution.universe:
         for name, holds in methods_of(type(new), "invariant").items():
             assert holds(new), name
@@ -74,7 +74,7 @@ class Anything(RuleBasedStateMachine):
         self.signs: dict[Any, None] = {}
         self.cut: dict[NodeId, int] = {}
         self.state = self.now()
-        assert self.state in self.spec.initial()
+        assert self.state in self.spec.initial_states()
 
     # ------------------------------------------------------------------------------- steps
     def give(self, n: NodeId, given: Any) -> None:
@@ -120,7 +120,7 @@ class Anything(RuleBasedStateMachine):
     def now(self) -> Snapshot:
         servers = [self.cluster.local(self.cores[n]) for n in self.nodes]
         known = [m for m in self.sent if m is not None]
-        return self.spec.snapshot(self.cluster.abstract(servers, [*known, *self.signs]))
+        return self.spec.make_state(self.cluster.abstract(servers, [*known, *self.signs]))
 
     def look(self) -> None:
         before, self.state = self.state, self.now()
@@ -197,7 +197,7 @@ class Decree(Anything):
 
     def look(self) -> None:
         super().look()
-        there: Any = self.spec.object(self.state)
+        there: Any = self.spec.as_object(self.state)
         with self.spec.execution.universe:
             for value in there.learned:
                 assert there.chosen(value)
@@ -208,7 +208,7 @@ class Decree(Anything):
 class Log(Anything):
     """Four servers, of which three are the group at first; three of them may lead."""
 
-    cluster: Any = MultiCluster(
+    cluster: Any = MultiPaxosCluster(
         4,
         founders=(0, 1, 2),
         groups=((0, 1, 2), (1, 2, 3)),
@@ -228,7 +228,7 @@ class Log(Anything):
 
     def start(self, n: NodeId) -> None:
         super().start(n)
-        self.executed[n] = self.cores[n].executed
+        self.executed[n] = self.cores[n].last_executed
 
     def told(self, n: NodeId, value: Any) -> None:
         if isinstance(value, Executed):
@@ -305,7 +305,7 @@ class RoundForgotten(SingleDecreeCluster):
         return super().recovered(node, replace(disk, round=0, promised=None))
 
 
-class NoSlotVotesSeen(MultiCluster):
+class NoSlotVotesSeen(MultiPaxosCluster):
     """A leader proposes what it likes, whatever was reported."""
 
     def step(self, core: server.Server, given: server.Input) -> Any:
@@ -317,7 +317,7 @@ class NoSlotVotesSeen(MultiCluster):
         return super().step(core, given)
 
 
-class SlotVotesForgotten(MultiCluster):
+class SlotVotesForgotten(MultiPaxosCluster):
     """A server that starts again has promised what it had, and has not voted."""
 
     def recovered(self, node: NodeId, disk: server.Durable) -> server.Server:
@@ -339,7 +339,7 @@ def test_a_mistake_in_one_decision(wrong: type[SingleDecreeCluster]) -> None:
 
 
 @pytest.mark.parametrize("wrong", [NoSlotVotesSeen, SlotVotesForgotten])
-def test_a_mistake_in_a_log(wrong: type[MultiCluster]) -> None:
+def test_a_mistake_in_a_log(wrong: type[MultiPaxosCluster]) -> None:
     """From where a value is chosen and nobody has heard of it, which a search seldom comes to."""
 
     class Wrong(Log):

@@ -81,7 +81,7 @@ def compacting(script: Script, index: int) -> None:
     cluster = script.cluster
     assert isinstance(cluster, ChunkCluster)
     core = script.cores[0]
-    script.give(0, Compact(index, cluster.stored(0, cluster.entries(core)[:index])))
+    script.give(0, Compact(index, cluster.encode_snapshot(0, cluster.entries(core)[:index])))
 
 
 def two_snapshots(cluster: ChunkCluster) -> Script:
@@ -123,7 +123,7 @@ def test_a_chunk_at_the_wrong_offset(monkeypatch: Patch) -> None:
     def received(x: Incoming, offset: int, data: bytes) -> Incoming:
         return replace(x, received=x.received + len(data), parts=(*x.parts, data))
 
-    monkeypatch.setattr(snapshots, "received", received)
+    monkeypatch.setattr(snapshots, "add_chunk", received)
     torn(watched(3, 1, candidates=ONE))
 
 

@@ -8,21 +8,21 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from ballotproof.impl.cluster.commands import Install
-from ballotproof.impl.cluster.machine import Machine
 from ballotproof.impl.cluster.messages import Forward, TellIndex
 from ballotproof.impl.cluster.node import Node
 from ballotproof.impl.cluster.replica import Replica
 from ballotproof.impl.cluster.settings import Tuning
-from ballotproof.impl.cluster.tasks import parked
+from ballotproof.impl.cluster.state_machine import StateMachine
+from ballotproof.impl.cluster.tasks import suspend
 from ballotproof.impl.cluster.watches import Watch
 from ballotproof.impl.detector import Detector
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
-from ballotproof.impl.refine.cluster.nearby import Nearby
-from ballotproof.impl.refine.cluster.soak import Run
-from ballotproof.impl.refine.cluster.traces import Nonconforming, explained, logs_of
-from ballotproof.impl.refine.cluster.workload import Wrong
+from ballotproof.impl.refine.cluster.local_reads import LocalReadWorkload
+from ballotproof.impl.refine.cluster.soak import SoakRun
+from ballotproof.impl.refine.cluster.traces import Nonconforming, traces_to_logs, validate_logs
+from ballotproof.impl.refine.cluster.workload import ConsistencyViolation
 from ballotproof.model_check.observed.logs import shared_sequences
 from ballotproof.model_check.observed.logs.shared_collections import ElementOverlay
 from ballotproof.spec.raft.membership import Reconfigurable
@@ -30,8 +30,8 @@ from ballotproof.spec.raft.membership import Reconfigurable
 
 def test_random_runs():
     """Run 90 takes all these actions; 78 ends with one server, and a write without an answer."""
-    runs = (Run(seed, traced=seed == 90) for seed in (*range(10), 78, 90))
-    counts = sum((run.judged() for run in runs), Counter())
+    runs = (SoakRun(seed, traced=seed == 90) for seed in (*range(10), 78, 90))
+    counts = sum((run.run_and_check() for run in runs), Counter())
     happened = {"crashes", "outages", "pauses", "cuts", "jumps", "joins", "removals", "moves"}
     assert happened | {"handle_part", "handle_install_snapshot", "adopt", "drop"} <= counts.keys()
     assert {"take", "take_by_lease", "answer", "execute", "skip", "restore"} <= counts.keys()
@@ -41,7 +41,7 @@ async def at_once(_):
     pass
 
 
-def forgetting(self, command, hand_over=Machine._hand_over):
+def forgetting(self, command, hand_over=StateMachine._apply_move_step):
     hand_over(
         self, replace(command, kvs=command.kvs[:-1]) if isinstance(command, Install) else command
     )
@@ -50,10 +50,15 @@ def forgetting(self, command, hand_over=Machine._hand_over):
 @pytest.mark.parametrize(
     ("where", "name", "mistake", "said"),
     [
-        (Replica, "current", at_once, "linearizable"),
-        (sessions, "used", lambda s, *_: replace(s, responses=()), "done twice"),
-        (Machine, "_hand_over", forgetting, "are lost"),
-        (Watch, "_events", lambda w, m, x, tell=Watch._events: tell(w, m, x[:1]), "a watch was"),
+        (Replica, "read_barrier", at_once, "linearizable"),
+        (sessions, "touch_session", lambda s, *_: replace(s, responses=()), "done twice"),
+        (StateMachine, "_apply_move_step", forgetting, "are lost"),
+        (
+            Watch,
+            "_send_events",
+            lambda w, m, x, tell=Watch._send_events: tell(w, m, x[:1]),
+            "a watch was",
+        ),
     ],
     ids=["reads ask nobody", "sessions forget", "a move forgets a key", "a watch skips"],
 )
@@ -61,8 +66,8 @@ def test_clients_see_a_mistake(monkeypatch, where, name, mistake, said):
     monkeypatch.setattr(where, name, mistake)
     for seed in range(30):
         try:
-            Run(seed, traced=False).judged()
-        except Wrong as wrong:
+            SoakRun(seed, traced=False).run_and_check()
+        except ConsistencyViolation as wrong:
             if said in str(wrong):
                 return
     pytest.fail("nobody notices")
@@ -83,7 +88,7 @@ def short_run():
     world.call(0, "kv/put", key=b"a")
     world.cuts = {(a, b) for a in range(3) for b in range(3)}
     world.run(2200)
-    return explained(logs_of(list(world.pages.values())))
+    return validate_logs(traces_to_logs(list(world.pages.values())))
 
 
 def test_a_leader_that_loses_what_it_has_sent_conforms():
@@ -93,7 +98,7 @@ def test_a_leader_that_loses_what_it_has_sent_conforms():
 @pytest.mark.parametrize(
     ("where", "name", "mistake", "said"),
     [
-        (Machine, "_hand_over", forgetting, "moves-1:.*adopt"),
+        (StateMachine, "_apply_move_step", forgetting, "moves-1:.*adopt"),
         (
             Configuration,
             "reached",
@@ -136,7 +141,7 @@ def reading_run(leases):
     world.run(2500)
     world.ask(leader, "kv/range", {"key": b"a"})
     world.run(10)
-    return explained(logs_of(list(world.pages.values())))
+    return validate_logs(traces_to_logs(list(world.pages.values())))
 
 
 @pytest.mark.parametrize("leases", [False, True])
@@ -149,7 +154,7 @@ def test_reads_and_a_repeated_command_conform(monkeypatch, leases):
 
 
 def joining(self):
-    return parked(next((x.tasks for x in self.questions.values()), self.readers).append)
+    return suspend(next((x.tasks for x in self.questions.values()), self.readers).append)
 
 
 def impatient(self, sender, note, receive=Replica.receive):
@@ -162,24 +167,39 @@ def under_way(s, new, keep=reads.with_pending):
 
 def without_sessions(self):
     table = sessions.Sessions(open=tuple(replace(x, responses=()) for x in self.state.table.open))
-    return msgpack.encode((replace(self.state, table=table), self.keys.saved()))
+    return msgpack.encode((replace(self.state, table=table), self.keys.to_snapshot()))
 
 
-def twice(self, run, results, data, batch=Machine._batch):
+def twice(self, run, results, data, batch=StateMachine._apply_batch):
     batch(self, run, [], data)
     return batch(self, run, results, data)
 
 
 MISTAKES = {
-    "reads ask nobody": (Replica, "current", at_once, "answer"),
-    "a read joins a question under way": (Replica, "current", joining, "answer"),
+    "reads ask nobody": (Replica, "read_barrier", at_once, "answer"),
+    "a read joins a question under way": (Replica, "read_barrier", joining, "answer"),
     "a follower does not wait for the index": (Replica, "receive", impatient, "answer"),
     "a round under way confirms": (reads, "with_pending", under_way, "confirmed.s. >= p.round"),
-    "the leader asks nobody": (reads, "leased", lambda *_: True, "grant|has_lease"),
-    "a lease never ends": (reads, "leased", lambda s, _: s.reads.lease is not None, "has_lease"),
-    "sessions forget": (sessions, "used", lambda s, *_: replace(s, responses=()), "effective"),
-    "a snapshot forgets what sessions did": (Machine, "snapshot", without_sessions, "effective"),
-    "commands run twice": (Machine, "_batch", twice, "sessions-0:.*execute"),
+    "the leader asks nobody": (reads, "has_valid_lease", lambda *_: True, "grant|has_lease"),
+    "a lease never ends": (
+        reads,
+        "has_valid_lease",
+        lambda s, _: s.reads.lease is not None,
+        "has_lease",
+    ),
+    "sessions forget": (
+        sessions,
+        "touch_session",
+        lambda s, *_: replace(s, responses=()),
+        "effective",
+    ),
+    "a snapshot forgets what sessions did": (
+        StateMachine,
+        "snapshot",
+        without_sessions,
+        "effective",
+    ),
+    "commands run twice": (StateMachine, "_apply_batch", twice, "sessions-0:.*execute"),
 }
 
 
@@ -193,30 +213,32 @@ def test_a_trace_shows_a_mistake_of_reads_or_sessions(monkeypatch, what):
 
 def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
     """A follower that stands after a third of the time could be elected while the lease lasts."""
-    monkeypatch.setattr(Node, "drawn", lambda node, _, timer: timer.least // 3 + 10 * node.me)
+    monkeypatch.setattr(
+        Node, "choose_timeout", lambda node, _, timer: timer.least // 3 + 10 * node.me
+    )
     world = SimulatedCluster(tuning=Tuning(heartbeat_ms=300, lease_reads=True), traced=True)
     world.call(0, "kv/put", key=b"a")
     world.crash(world.leader())
     world.leader()
     with pytest.raises(Nonconforming, match=r"timeout.*self\.promised"):
-        explained(logs_of(list(world.pages.values())))
+        validate_logs(traces_to_logs(list(world.pages.values())))
 
 
 def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
     def judged(reads, at_rest):
-        nearby = Nearby(None)
+        nearby = LocalReadWorkload(None)
         calls = [(-1, "write", 1), *((-2, "read", x) for x in reads)]
         for process, f, value in calls:
             event = {"process": process, "f": f, "key": "h", "value": value}
             nearby.events += [event | {"type": "invoke", "value": 1 if f == "write" else None}]
             nearby.events += [event | {"type": "ok"}]
-        return nearby.judge([at_rest], moved=False)
+        return nearby.check([at_rest], moved=False)
 
     written = {"kvs": [{"key": "aA==", "value": "MQ=="}]}
     assert judged([None], written)["runs with old reads"] == 1
-    with pytest.raises(Wrong, match="eventual consistency is violated"):
+    with pytest.raises(ConsistencyViolation, match="eventual consistency is violated"):
         judged([None], {})
-    with pytest.raises(Wrong, match="reads consistency is violated"):
+    with pytest.raises(ConsistencyViolation, match="reads consistency is violated"):
         judged([1, None], written)
 
 
@@ -225,7 +247,7 @@ def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
 def test_safety_does_not_depend_on_the_failure_detector(monkeypatch, seed):
     chance = Random(seed)
     monkeypatch.setattr(Detector, "suspects", lambda *_: chance.random() < 0.5)
-    assert Run(seed, traced=True).judged()["answers"] > 0
+    assert SoakRun(seed, traced=True).run_and_check()["answers"] > 0
 
 
 def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
@@ -250,10 +272,10 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
     for writes in (3, 27):
         for _ in range(writes):
             world.call(leader, "kv/put", key=b"a")
-        logs = logs_of(list(world.pages.values()))
+        logs = traces_to_logs(list(world.pages.values()))
         assert logs["group-0"][0]["constants"]["members"]
         work.clear()
-        work["entries"] = explained({"group": logs["group-0"]})["client_request"]
+        work["entries"] = validate_logs({"group": logs["group-0"]})["client_request"]
         totals.append(work.copy())
     more = totals[1] - totals[0]
     assert more["entries"] >= 27

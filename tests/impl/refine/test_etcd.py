@@ -18,8 +18,8 @@ from ballotproof.impl.host.simulator.raft import RaftProgram
 from ballotproof.impl.host.simulator.runs import KINDS, Kind, run_of
 from ballotproof.impl.raft.config import Config
 from ballotproof.impl.refine.raft import etcd, etcd_rules
-from ballotproof.impl.refine.raft.etcd import ETCD, EtcdTrace, StoresCommit, traced
-from ballotproof.impl.refine.raft.etcd_rules import Broken, check
+from ballotproof.impl.refine.raft.etcd import ETCD, CommitStoringProgram, EtcdTrace, simulate_trace
+from ballotproof.impl.refine.raft.etcd_rules import InvalidTrace, check
 
 Line = dict[str, Any]
 SHORT = replace(ETCD, dose=FaultProfile(ticks=700, longest=100, crashes=3, cuts=2, copies=0))
@@ -34,7 +34,7 @@ def lines_of(seed: int = SEED, kind: Kind = SHORT) -> list[Line]:
 
 @cache
 def dumped(seed: int, kind: Kind) -> str:
-    return json.dumps(traced(seed, kind).lines)
+    return json.dumps(simulate_trace(seed, kind).lines)
 
 
 def text_of(lines: list[Line]) -> str:
@@ -43,7 +43,7 @@ def text_of(lines: list[Line]) -> str:
 
 @pytest.mark.parametrize("seed", range(4))
 def test_a_run_with_elections_loss_and_crashes_keeps_the_rules(seed: int) -> None:
-    counts = check(traced(seed).text())
+    counts = check(simulate_trace(seed).text())
     assert counts["InitState"] > 3  # three servers begin, and some of them again
     assert min(counts[name] for name in ("BecomeCandidate", "BecomeLeader", "Replicate")) > 0
     sent = counts["SendAppendEntriesRequest"] + counts["SendRequestVoteRequest"]
@@ -61,21 +61,21 @@ def test_entries_of_clients_are_committed_after_a_crash_and_a_later_election() -
 
 
 def test_the_same_seed_is_the_same_trace() -> None:
-    assert traced(SEED, SHORT).text() == traced(SEED, SHORT).text()
+    assert simulate_trace(SEED, SHORT).text() == simulate_trace(SEED, SHORT).text()
 
 
 def test_the_lines_sorted_as_text_by_their_times_stay_in_order() -> None:
     """The script that comes with the specification does that: sort -t: -k 3."""
-    lines = traced(SEED, SHORT).text().splitlines()
+    lines = simulate_trace(SEED, SHORT).text().splitlines()
     assert sorted(lines, key=lambda line: line.split(":", 2)[2]) == lines
 
 
 def test_groups_of_two_and_five_and_one_entry_at_a_time() -> None:
     small = Config(pre_vote=False, check_quorum=False, window=0, most_entries=1, backtrack=False)
     for servers in (2, 5):
-        kind = replace(SHORT, program=partial(StoresCommit, servers, small))
+        kind = replace(SHORT, program=partial(CommitStoringProgram, servers, small))
         for seed in range(2):
-            assert check(traced(seed, kind).text())["InitState"] >= servers
+            assert check(simulate_trace(seed, kind).text())["InitState"] >= servers
 
 
 def test_a_host_that_stores_the_commit_index_hands_it_back() -> None:
@@ -232,7 +232,7 @@ DAMAGES: list[tuple[Callable[[list[Line]], int], str]] = [
 def test_a_damaged_trace_is_refused(damage: Callable[[list[Line]], int], why: str) -> None:
     lines = lines_of()
     line = damage(lines)
-    with pytest.raises(Broken) as broken:
+    with pytest.raises(InvalidTrace) as broken:
         check(text_of(lines))
     assert why in broken.value.why
     assert broken.value.line == line + 1
@@ -248,49 +248,49 @@ def test_a_refusal_that_is_told_as_a_success_is_refused() -> None:
             if refused:
                 e["msg"]["reject"] = False
                 refusals += 1
-                with pytest.raises(Broken, match="nothing that it received is answered so"):
+                with pytest.raises(InvalidTrace, match="nothing that it received is answered so"):
                     check(text_of(lines))
                 break
     assert refusals == 4
 
 
 def test_other_lines_are_dropped_and_no_lines_are_refused() -> None:
-    text = traced(SEED, SHORT).text()
+    text = simulate_trace(SEED, SHORT).text()
     assert check('{"level":"info"}\n\n' + text) == check(text)
     for nothing in ("", '{"tag":"other"}\n'):
-        with pytest.raises(Broken, match="there is no line"):
+        with pytest.raises(InvalidTrace, match="there is no line"):
             check(nothing)
-    with pytest.raises(Broken, match="not JSON"):
+    with pytest.raises(InvalidTrace, match="not JSON"):
         check("trace\n")
-    with pytest.raises(Broken, match="not a JSON object"):
+    with pytest.raises(InvalidTrace, match="not a JSON object"):
         check("[1]\n")
 
 
 # ------------------------------------------------------------- what the format cannot tell
 def test_pre_vote_and_copies_and_members_that_come_are_refused() -> None:
     with pytest.raises(ValueError, match="no PreVote"):
-        EtcdTrace(StoresCommit(3, Config(check_quorum=False)))
+        EtcdTrace(CommitStoringProgram(3, Config(check_quorum=False)))
     with pytest.raises(ValueError, match="two servers or more"):
-        EtcdTrace(StoresCommit(3, ALIKE, spares=1))
+        EtcdTrace(CommitStoringProgram(3, ALIKE, spares=1))
     copies = replace(SHORT, dose=replace(SHORT.dose, copies=300))
     with pytest.raises(ValueError, match="has no copies"):
-        traced(1, copies)
+        simulate_trace(1, copies)
     with pytest.raises(ValueError, match="do not store the commit index"):
-        traced(1, KINDS[0])
+        simulate_trace(1, KINDS[0])
     members = replace(SHORT, dose=replace(SHORT.dose, asks=30))
     with pytest.raises(ValueError, match="the etcd format"):
-        traced(1, members)
+        simulate_trace(1, members)
 
 
 def test_a_host_that_forgets_the_commit_index_is_noticed() -> None:
     """The specification has it on the disk: the trace of a host that has not, is refused."""
 
-    class Forgets(StoresCommit):
+    class Forgets(CommitStoringProgram):
         recovered = RaftProgram.recovered
 
     kind = replace(SHORT, program=lambda: Forgets(3, ALIKE))
-    with pytest.raises(Broken, match=r"InitState of \d: commit is"):
-        check(traced(SEED, kind).text())
+    with pytest.raises(InvalidTrace, match=r"InitState of \d: commit is"):
+        check(simulate_trace(SEED, kind).text())
 
 
 def test_a_run_with_the_commit_index_stored_is_without_violation() -> None:

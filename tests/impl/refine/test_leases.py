@@ -16,8 +16,13 @@ from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.raft.requests import Read
 from ballotproof.impl.raft.server import Effects, Input, Pending, Role, Server, Timer
 from ballotproof.impl.refine.exhaustive import Deviation, conform
-from ballotproof.impl.refine.raft.leases import Hosted, LeaseCluster, LoyalLeaseCluster, Tick
-from ballotproof.impl.refine.raft.reads import Copy
+from ballotproof.impl.refine.raft.leases import (
+    CheckQuorumLeaseCluster,
+    HostedServer,
+    LeaseCluster,
+    Tick,
+)
+from ballotproof.impl.refine.raft.reads import ServerWithResponses
 
 from .script import Script
 
@@ -42,7 +47,7 @@ Patch = pytest.MonkeyPatch
 def test_every_event_is_steps_of_the_specification(
     size: tuple[int, ...], options: dict[str, int], most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = conform(LoyalLeaseCluster(*size, **options), most)
+    found = conform(CheckQuorumLeaseCluster(*size, **options), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -82,7 +87,7 @@ def test_reads_are_answered_under_a_lease_and_without() -> None:
     class Watched(LeaseCluster):
         def step(self, core: Server, given: Any) -> tuple[Server, Sequence[Any]]:
             after, effects = super().step(core, given)
-            assert isinstance(after, Copy)
+            assert isinstance(after, ServerWithResponses)
             seen.update((x.by == (after.me,), x.commit > 0) for x in after.told)
             return after, effects
 
@@ -170,14 +175,14 @@ def test_a_lease_that_is_kept_by_who_leads_no_more(monkeypatch: Patch) -> None:
     def read(s: Server, asked: Read) -> tuple[Server, Effects]:
         return right_read(replace(s, role=Role.LEADER) if leased(s, asked.now) else s, asked)
 
-    right_read, leased = reads.read, reads.leased
+    right_read, leased = reads.read, reads.has_valid_lease
     monkeypatch.setattr(program, "read", read)
-    monkeypatch.setattr(program, "resigned", lambda s: (s, ()))
+    monkeypatch.setattr(program, "clear_leader_state", lambda s: (s, ()))
 
-    class AnybodyIsAsked(LoyalLeaseCluster):
+    class AnybodyIsAsked(CheckQuorumLeaseCluster):
         def inputs(self, core: Server) -> Iterable[Any]:
             yield from super().inputs(core)
-            assert isinstance(core, Hosted)
+            assert isinstance(core, HostedServer)
             if core.role is Role.FOLLOWER and core.term and not core.told:
                 yield Read(core.term, core.clock)
 
@@ -190,18 +195,18 @@ def test_a_lease_before_the_first_commit_of_the_term(monkeypatch: Patch) -> None
 
     def read(s: Server, asked: Read) -> tuple[Server, Effects]:
         early = replace(s, reads=replace(s.reads, first=0))
-        if s.commit < s.reads.first and reads.leased(early, asked.now):
+        if s.commit < s.reads.first and reads.has_valid_lease(early, asked.now):
             return reads.with_pending(s, Pending(asked.name, s.commit, s.reads.confirmed)), ()
         return right(s, asked)
 
     monkeypatch.setattr(program, "read", read)
-    goes_elsewhere(LoyalLeaseCluster(2, 2, horizon=0), "answered")
+    goes_elsewhere(CheckQuorumLeaseCluster(2, 2, horizon=0), "answered")
 
 
 def test_voters_that_do_not_wait(monkeypatch: Patch) -> None:
     """4.2.3: who heard from a leader disregards who asks for a vote."""
     monkeypatch.setattr(elections, "loyal", lambda s: False)
-    refuses(LoyalLeaseCluster(2, 2, horizon=0), "handle_request_vote")
+    refuses(CheckQuorumLeaseCluster(2, 2, horizon=0), "handle_request_vote")
 
 
 def test_a_server_that_starts_and_does_not_wait(monkeypatch: Patch) -> None:

@@ -10,12 +10,12 @@ import pytest
 from msgspec.structs import replace
 
 from ballotproof.impl.core import Persist, Send
-from ballotproof.impl.paxos.multi import acceptors, answers, leaders, server
+from ballotproof.impl.paxos.multi import acceptors, leaders, replies, server
 from ballotproof.impl.paxos.multi import step as program
 from ballotproof.impl.paxos.multi.messages import Entry, Noop, Promise
 from ballotproof.impl.paxos.multi.server import Effect, Input, Server
 from ballotproof.impl.refine.exhaustive import Deviation, conform
-from ballotproof.impl.refine.paxos.multi import MultiCluster
+from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
 
 Effects = Sequence[Effect]
 Patch = pytest.MonkeyPatch
@@ -36,7 +36,7 @@ REPLACED: dict[str, Any] = {"founders": (0,), "groups": ((1,),)}
 def test_every_event_is_steps_of_the_specification(
     bounds: dict[str, Any], worlds: int, events: int
 ) -> None:
-    found = conform(MultiCluster(**bounds))
+    found = conform(MultiPaxosCluster(**bounds))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert (found.worlds, found.events) == (worlds, events)
@@ -56,19 +56,19 @@ def test_the_first_million_worlds_of_larger_clusters(
     bounds: dict[str, Any], never: tuple[str, ...]
 ) -> None:
     """About a minute each. What some of them never do, others do."""
-    found = conform(MultiCluster(**bounds), most_worlds=1_000_000)
+    found = conform(MultiPaxosCluster(**bounds), most_worlds=1_000_000)
     assert found.deviation is None, str(found.deviation)
     assert found.never == never
 
 
 # -------------------------------------------------------------------------------- mistakes
-def deviation_of(cluster: MultiCluster) -> Deviation:
+def deviation_of(cluster: MultiPaxosCluster) -> Deviation:
     found = conform(cluster, most_worlds=200_000)
     assert found.deviation is not None
     return found.deviation
 
 
-class Spoiled(MultiCluster):
+class Spoiled(MultiPaxosCluster):
     """Cores whose effects are changed before the host sees them."""
 
     def __init__(self, change: Callable[[Effects], Effects], **bounds: Any) -> None:
@@ -99,8 +99,8 @@ def test_what_is_not_stored_in_time_is_missed(change: Callable[[Effects], Effect
 
 
 def test_a_vote_against_a_promise_is_refused(monkeypatch: Patch) -> None:
-    monkeypatch.setattr(acceptors, "refusal", lambda s, sender, ballot: ())
-    wrong = deviation_of(MultiCluster(slots=1))
+    monkeypatch.setattr(acceptors, "refuse_lower_ballot", lambda s, sender, ballot: ())
+    wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] in {"promise", "accept"}
 
@@ -118,18 +118,18 @@ def test_a_promise_that_hides_votes_is_no_step(monkeypatch: Patch) -> None:
         )
 
     monkeypatch.setattr(program, "on_prepare", on_prepare)
-    wrong = deviation_of(MultiCluster(slots=1))
+    wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert any("Promise" in x for x in wrong.differences)
 
 
 def test_an_entry_of_ones_own_against_reported_votes_is_refused(monkeypatch: Patch) -> None:
-    right = answers.on_promise
+    right = replies.on_promise
 
     def on_promise(s: Server, sender: int, m: Promise) -> tuple[Server, Effects]:
         return right(s, sender, replace(m, votes=()))
 
     monkeypatch.setattr(program, "on_promise", on_promise)
-    wrong = deviation_of(MultiCluster(slots=1))
+    wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
 
@@ -139,20 +139,20 @@ def test_a_noop_where_a_vote_was_reported_is_refused(monkeypatch: Patch) -> None
         return Noop() if slot <= last else waiting.pop(0) if waiting else None
 
     monkeypatch.setattr(leaders, "next_entry", next_entry)
-    wrong = deviation_of(MultiCluster(slots=1))
+    wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "fill_gap"
 
 
 def test_a_quorum_of_any_group_is_refused(monkeypatch: Patch) -> None:
     """Votes are counted in the group that decides the next slot, whichever slot they are for."""
-    right = Server.decides
+    right = Server.is_quorum
 
     def decides(s: Server, slot: int, servers: frozenset[int]) -> bool:
-        return right(s, s.executed + 1, servers)
+        return right(s, s.last_executed + 1, servers)
 
-    monkeypatch.setattr(Server, "decides", decides)
-    wrong = deviation_of(MultiCluster(**REPLACED, leaders=(0,), window=2, slots=3, commands=2))
+    monkeypatch.setattr(Server, "is_quorum", decides)
+    wrong = deviation_of(MultiPaxosCluster(**REPLACED, leaders=(0,), window=2, slots=3, commands=2))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
 
@@ -160,7 +160,7 @@ def test_a_quorum_of_any_group_is_refused(monkeypatch: Patch) -> None:
 def test_a_window_that_is_not_kept_is_refused(monkeypatch: Patch) -> None:
     """A leader that proposes further than it knows who decides."""
 
-    class TooFar(MultiCluster):
+    class TooFar(MultiPaxosCluster):
         def __init__(self) -> None:
             super().__init__(**REPLACED, leaders=(0,))
             self.options = server.Options(window=2)
@@ -171,7 +171,7 @@ def test_a_window_that_is_not_kept_is_refused(monkeypatch: Patch) -> None:
 
 
 def test_a_quorum_of_one_is_refused(monkeypatch: Patch) -> None:
-    monkeypatch.setattr(Server, "decides", lambda s, slot, servers: bool(servers))
-    wrong = deviation_of(MultiCluster(leaders=(0,), slots=1))
+    monkeypatch.setattr(Server, "is_quorum", lambda s, slot, servers: bool(servers))
+    wrong = deviation_of(MultiPaxosCluster(leaders=(0,), slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"

@@ -52,7 +52,7 @@ def test_a_command_that_is_executed_twice(monkeypatch: Patch) -> None:
     def used(session: Session, index: Index, answered: int) -> Session:
         return Session(session.name, index)  # what was answered is forgotten
 
-    monkeypatch.setattr(sessions, "used", used)
+    monkeypatch.setattr(sessions, "touch_session", used)
     found = found_in(2, 1, 2)
     assert any("executed" in x for x in found.differences), str(found)
 
@@ -85,6 +85,6 @@ def test_an_answer_to_a_repeated_command_that_is_not_the_first(monkeypatch: Patc
         kept = tuple((n, bytes([r[0] + 1])) for n, r in session.responses)
         return Session(session.name, index, answered, kept)
 
-    monkeypatch.setattr(sessions, "used", used)
+    monkeypatch.setattr(sessions, "touch_session", used)
     found = found_in(2, 1, 2)
     assert found.differences, str(found)

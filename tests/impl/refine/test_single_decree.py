@@ -12,9 +12,9 @@ from ballotproof.impl.core import Persist, Send
 from ballotproof.impl.paxos import single_decree as program
 from ballotproof.impl.refine.exhaustive import Deviation, conform
 from ballotproof.impl.refine.paxos.single_decree import (
-    OverheardCluster,
+    ClusterWithOutsider,
     SingleDecreeCluster,
-    divided,
+    split_vote_scenario,
 )
 from ballotproof.impl.refine.world import Crash, Event
 
@@ -41,7 +41,7 @@ def test_every_event_is_a_step_of_the_specification(
 
 
 def test_answers_of_a_server_that_is_no_member_are_nothing() -> None:
-    found = conform(OverheardCluster(2, 1, 1))
+    found = conform(ClusterWithOutsider(2, 1, 1))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -51,7 +51,7 @@ def test_answers_of_a_server_that_is_no_member_are_nothing() -> None:
 def test_2_2_a_third_ballot_that_hears_of_two_votes() -> None:
     """What may follow is steps of the specification: the value of the higher ballot is proposed, or
     none. To propose the lower one is not."""
-    cluster, begin = divided()
+    cluster, begin = split_vote_scenario()
     found = conform(cluster, 20_000, begin=begin)
     assert found.deviation is None, str(found.deviation)
     assert found.worlds >= 20_000
@@ -72,7 +72,7 @@ def test_p2c_the_value_of_the_lower_ballot(monkeypatch: pytest.MonkeyPatch) -> N
                 return s, effects
 
     monkeypatch.setattr(program, "on_promise", on_promise)
-    cluster, begin = divided()
+    cluster, begin = split_vote_scenario()
     found = conform(cluster, 20_000, begin=begin).deviation
     assert found is not None
     assert [name for name, _ in found.claimed] == ["propose"]

@@ -74,7 +74,7 @@ def test_a_snapshot_that_always_replaces_the_log(monkeypatch: Patch) -> None:
     def cut(log: Log, snapshot: Snapshot, base: Index) -> Log:
         return Log().compacted(snapshot.index, snapshot.term)
 
-    monkeypatch.setattr(snapshots, "cut", cut)
+    monkeypatch.setattr(snapshots, "compact_log", cut)
     found = found_in(2, 1, 1)
     assert found.refused or any("log" in x for x in found.differences), str(found)
 

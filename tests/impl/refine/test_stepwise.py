@@ -17,7 +17,7 @@ from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.messages import AppendReply
-from ballotproof.impl.refine.paxos.simulated import Judged, judged_kinds
+from ballotproof.impl.refine.paxos.simulated import CheckedKind, checked_kinds
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.impl.refine.stepwise import Deviates, Stepwise
 
@@ -80,7 +80,7 @@ def test_a_message_that_nobody_sent() -> None:
 
 
 # ------------------------------------------------------------------------------------- Paxos
-JUDGED = {judged.kind.name: judged for judged in judged_kinds()}
+JUDGED = {judged.kind.name: judged for judged in checked_kinds()}
 DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"]
 MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
 
@@ -90,17 +90,17 @@ MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration
     [(DECREE, 6, set[str]()), (MULTI, 2, {"fill_gap"})],
     ids=["one", "many"],
 )
-def test_every_step_of_paxos(judged: list[Judged], runs: int, never: set[str]) -> None:
+def test_every_step_of_paxos(judged: list[CheckedKind], runs: int, never: set[str]) -> None:
     """With crashes, lost messages and groups that change; gaps are left to smaller clusters."""
     taken: Counter[str] = Counter()
     for seed in range(runs):
         there = judged[seed % 2].run(seed)
         assert there.steps > 20
         taken += there.taken
-    assert set(taken) == {*judged[0].judge().spec.actions} - never
+    assert set(taken) == {*judged[0].make_checker().spec.actions} - never
 
 
-def deviates(judged: Judged) -> Deviates:
+def deviates(judged: CheckedKind) -> Deviates:
     """Of the first runs, one has to deviate."""
     for seed in range(40):
         try:
@@ -140,7 +140,7 @@ def test_a_promise_that_is_sent_before_it_is_stored() -> None:
     kind = DECREE[1].kind
     dose = type(kind.dose)(calls=2, crashes=20, sync=0, longest=50, loss=50, ticks=1500)
     late = type(kind)(kind.name, lambda: Late(5), dose)
-    deviation = deviates(Judged("paxos.single_decree", late)).deviation
+    deviation = deviates(CheckedKind("paxos.single_decree", late)).deviation
     assert any(event.crash is not None for event in deviation.events)
 
 

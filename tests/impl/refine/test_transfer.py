@@ -13,7 +13,7 @@ from ballotproof.impl.raft.requests import Propose
 from ballotproof.impl.raft.server import Effects, Server
 from ballotproof.impl.refine.exhaustive import conform
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
-from ballotproof.impl.refine.raft.transfer import PoliteTransferCluster, TransferCluster
+from ballotproof.impl.refine.raft.transfer import PreVoteTransferCluster, TransferCluster
 
 Patch = pytest.MonkeyPatch
 
@@ -24,12 +24,12 @@ Patch = pytest.MonkeyPatch
         (TransferCluster(2, 2), None, 1_615, True),
         (TransferCluster(2, 2, 1), None, 13_399, True),
         (TransferCluster(3, 2), 60_000, 60_000, False),
-        (PoliteTransferCluster(2, 2), 60_000, 60_000, False),
+        (PreVoteTransferCluster(2, 2), 60_000, 60_000, False),
         pytest.param(
             TransferCluster(3, 2, 0, 1), 1_000_000, 1_000_000, False, marks=pytest.mark.slow
         ),
         pytest.param(
-            PoliteTransferCluster(2, 2, 1, 1), 1_000_000, 1_000_000, False, marks=pytest.mark.slow
+            PreVoteTransferCluster(2, 2, 1, 1), 1_000_000, 1_000_000, False, marks=pytest.mark.slow
         ),
     ],
     ids=lambda x: x.model.name if isinstance(x, ReplicationCluster) else str(x),
@@ -46,7 +46,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def test_an_order_before_the_successor_has_the_whole_log(monkeypatch: Patch) -> None:
-    monkeypatch.setattr(transfer, "caught_up", lambda s, node: True)
+    monkeypatch.setattr(transfer, "is_caught_up", lambda s, node: True)
     found = conform(TransferCluster(2, 2, 1), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
@@ -81,6 +81,6 @@ def test_an_old_order_is_carried_out(monkeypatch: Patch) -> None:
 def test_an_election_that_claims_to_be_by_order(monkeypatch: Patch) -> None:
     """Loyalty is set aside by a leader's order, and by nothing else (thesis, 4.2.3)."""
     monkeypatch.setattr(pre_vote, "campaign", lambda s: elections.campaign(s, handed_over=True))
-    found = conform(PoliteTransferCluster(2, 2), 20_000).deviation
+    found = conform(PreVoteTransferCluster(2, 2), 20_000).deviation
     assert found is not None
     assert any("ordered" in x for x in found.differences), str(found)

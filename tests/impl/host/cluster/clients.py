@@ -11,8 +11,8 @@ from random import Random
 import msgspec
 
 from ballotproof.impl.host.cluster.client import RequestFailed
-from ballotproof.impl.refine.cluster.nearby import Nearby
-from ballotproof.impl.refine.cluster.traces import explained, logs_of, pages_of
+from ballotproof.impl.refine.cluster.local_reads import LocalReadWorkload
+from ballotproof.impl.refine.cluster.traces import read_trace, traces_to_logs, validate_logs
 from ballotproof.impl.refine.cluster.workload import EVERYTHING, Workload
 from benchmarks.servers import eventually
 
@@ -24,7 +24,7 @@ class Clients:
         self.cluster, self.workload, self.nearby = (
             cluster,
             Workload(Random(seed)),
-            Nearby(Random(seed)),
+            LocalReadWorkload(Random(seed)),
         )
         self.lock, self.over = threading.Lock(), threading.Event()
 
@@ -53,14 +53,14 @@ class Clients:
             except (OSError, http.client.HTTPException):
                 got, connection = (0, None), connection.close()
             with self.lock:
-                of.answered(asked, *got)
+                of.record_response(asked, *got)
         if connection is not None:
             connection.close()
 
     def judged(self, servers):
         """While the servers still run. Their copies get half a minute to become the same."""
         asks = [self.cluster.client(n).ask for n in servers]
-        self.workload.judge(eventually(partial(asks[0], "kv/range", **EVERYTHING)))
+        self.workload.check(eventually(partial(asks[0], "kv/range", **EVERYTHING)))
         copies = []
 
         def converged():
@@ -70,8 +70,10 @@ class Clients:
         with suppress(TimeoutError):
             eventually(converged, 30)
         moved = eventually(partial(asks[0], "ranges/list"))["groups"] != "1"
-        return self.nearby.judge(copies, moved=moved) + Counter(answers=self.workload.done)
+        return self.nearby.check(copies, moved=moved) + Counter(answers=self.workload.done)
 
     def conformed(self):
         """When they have ended: how often each action of the specifications was taken."""
-        return explained(logs_of([pages_of(x) for x in self.cluster.folder.glob("*.trace")]))
+        return validate_logs(
+            traces_to_logs([read_trace(x) for x in self.cluster.folder.glob("*.trace")])
+        )

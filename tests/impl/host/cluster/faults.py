@@ -34,7 +34,7 @@ from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.storage.failures import DiskFull
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.refine.cluster.traces import Nonconforming
-from ballotproof.impl.refine.cluster.workload import REGISTERS, Wrong
+from ballotproof.impl.refine.cluster.workload import REGISTERS, ConsistencyViolation
 from benchmarks.servers import Ours
 from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import Network, ip
@@ -164,7 +164,7 @@ class Run(Ours):
                 client.result()
             self.counts += self.clients.judged(range(3))
         if self.counts["unexpected ends"]:
-            raise Wrong("a server has ended with an error")
+            raise ConsistencyViolation("a server has ended with an error")
         taken = self.clients.conformed()
         return self.counts + Counter({name: taken[name] for name in TOLD}, steps=taken.total())
 
@@ -181,7 +181,7 @@ def runs(names, seeds):
         try:
             counts = Run(folder, network, seed).judged()
             shutil.rmtree(folder)
-        except (Wrong, Nonconforming, TimeoutError) as error:
+        except (ConsistencyViolation, Nonconforming, TimeoutError) as error:
             counts = {"wrong": 1}
             print(f"run {seed}, in {folder}: {error}", file=sys.stderr)
         print(json.dumps(counts), flush=True)

@@ -3,7 +3,7 @@
 from collections import Counter
 from random import Random
 
-from ballotproof.impl.cluster.errors import Failure
+from ballotproof.impl.cluster.errors import RequestError
 from ballotproof.impl.host.cluster.requests import RequestParser
 
 HEADERS = [
@@ -48,7 +48,7 @@ def read(known, parts):
     try:
         for part in parts:
             found += requests.feed(part)
-    except Failure as failure:
+    except RequestError as failure:
         found.append(failure.text)
     return found
 

@@ -22,8 +22,8 @@ from prometheus_client.parser import text_string_to_metric_families
 from ballotproof import cluster_commands
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.api import Put
-from ballotproof.impl.cluster.backup import backup_of
-from ballotproof.impl.cluster.machine import Machine
+from ballotproof.impl.cluster.backup import encode_backup
+from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.host.cluster import disk, server
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
 from ballotproof.impl.host.cluster.serving import JsonLogFormatter
@@ -250,9 +250,9 @@ def test_a_lost_disk_is_turned_away_by_a_server_that_has_just_restarted(tmp_path
 @pytest.mark.parametrize("mistake", ["another backup", "no backup", "other peers"])
 def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mistake):
     def restore(config, value):
-        machine = Machine(0)
-        machine.perform(Put(b"a", value))
-        (tmp_path / "backup").write_bytes(backup_of("old", [machine]))
+        machine = StateMachine(0)
+        machine.execute_request(Put(b"a", value))
+        (tmp_path / "backup").write_bytes(encode_backup("old", [machine]))
         disk.restore_backup(config, tmp_path / "backup")
 
     c = Threaded(tmp_path / "new")
@@ -280,7 +280,7 @@ def test_a_leader_hands_over_before_it_stops(tmp_path):
         for n in range(3):
             c.start(n, "--new")
         node = eventually(lambda: c.processes[0][0].server).node
-        node.alive = lambda _: True  # also on a busy machine
+        node.seems_alive = lambda _: True  # also on a busy machine
         eventually(
             lambda: (
                 len(node.detectors) == 2

@@ -13,7 +13,7 @@ from ballotproof.impl.host.live.disk import Disk, StepRecord, open_disk
 from ballotproof.impl.host.live.journal import IncompleteLog, Journal
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
-from ballotproof.impl.refine.raft.live import TERMS, Beyond, LiveLog
+from ballotproof.impl.refine.raft.live import TERMS, LiveLog, TooManyTerms
 
 
 class Plain:
@@ -138,7 +138,7 @@ def test_a_log_has_an_end() -> None:
     log = LiveLog(3)
     core = log.cluster.recovered(0, log.cluster.blank())
     after = type(core)(core.me, core.config, core.configurations, term=TERMS + 1)
-    with pytest.raises(Beyond, match="term 1001"):
+    with pytest.raises(TooManyTerms, match="term 1001"):
         log.lines_of(Observed(0, 0, None, after, after, (), 0))
 
 

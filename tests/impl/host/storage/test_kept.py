@@ -183,7 +183,7 @@ def test_what_paxos_persists_comes_back_as_it_was() -> None:
     noop = messages.Vote(ballot, messages.Noop())
     command = messages.Vote(ballot, messages.Execute(b"c"))
     comes_back(
-        Format(server.blank((1, 2, 3)), server.Record, server.written),
+        Format(server.empty_disk((1, 2, 3)), server.Record, server.apply_record),
         server.Record(1, ballot, 0, votes=((1, noop),)),
         server.Record(1, ballot, 1, chosen=(messages.Reconfigure((1, 2)),)),
         server.Record(1, None, 4, messages.Snapshot(4, ((1, (1, 2)),), b"y"), (), ((6, command),)),

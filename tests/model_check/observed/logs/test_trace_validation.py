@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from ballotproof.impl.host.simulator.faults import FaultProfile
 from ballotproof.impl.host.simulator.runs import KINDS, run_of
-from ballotproof.impl.refine.raft.etcd import traced
+from ballotproof.impl.refine.raft.etcd import simulate_trace
 from ballotproof.impl.refine.raft.log import RaftLog
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.model_check.commands.group import main
@@ -272,7 +272,7 @@ def test_the_log_of_the_page_is_one(tmp_path: Path) -> None:
 
 
 def test_the_trace_of_the_page_is_what_its_command_writes() -> None:
-    lines = traced(1).text().splitlines()
+    lines = simulate_trace(1).text().splitlines()
     shown = next(x for x in PAGE.split("```json\n") if x.startswith('{"tag"')).partition("\n")[0]
     assert shown == lines[3]
 

@@ -13,15 +13,15 @@ from functools import partial
 from ..core import NodeId
 from ..raft.requests import AddLearner, AddVoter, Change, ChangeMembership, Remove, Transfer
 from .api import Compaction, KeyValue
-from .balance import cut, relief
+from .balance import choose_rebalancing_move, choose_split_key
 from .commands import Adopt, Command, Drop, Expire, Freeze, Install, Release
 from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, Move
-from .errors import Again
+from .errors import RetryRequest
 from .keys import size_of
 from .node import Node
 from .replica import Replica
 
-__all__ = ["Chores"]
+__all__ = ["Maintenance"]
 
 WITHIN_MS = 600_000
 PIECE_BYTES = 512 << 10
@@ -32,7 +32,7 @@ COLD_PERIODS = 3
 """Two ranges are merged after they have been cold for this many periods in a row."""
 
 
-class Chores:
+class Maintenance:
     """Runs a server's background tasks. ``url`` is where clients reach this server."""
 
     def __init__(self, node: Node, url: str) -> None:
@@ -43,64 +43,68 @@ class Chores:
         self.term = 0
         self.balanced_at = node.now
         self.cold: dict[bytes, int] = {}
-        node.chores = self.look
+        node.chores = self.start_due_tasks
 
-    def look(self) -> None:
+    def start_due_tasks(self) -> None:
         node = self.node
         first, directory = node.first, node.directory
         me = directory.members.get(node.me)
         if me is not None and me.url != self.url:
             self.propose(first, Announce(node.me, self.url, node.disk))
-        self.leases()
-        if first.leads:
+        self.expire_leases()
+        if first.is_leader:
             if not directory.named and node.founders:
-                self.once("found", partial(first.write, Found(node.founders)))
+                self.start_unless_running("found", partial(first.write, Found(node.founders)))
             if directory.move is not None:
-                self.once(directory.move, partial(self.hand_over, directory.move))
+                self.start_unless_running(directory.move, partial(self.move_range, directory.move))
             for n, member in directory.members.items():
                 if member.leaving:
-                    self.once(("forget", n), partial(self.forget, n))
+                    self.start_unless_running(("forget", n), partial(self.forget_member, n))
         for replica in node.replicas.values():
-            if replica.leads:
-                self.lead(replica)
+            if replica.is_leader:
+                self.run_leader_tasks(replica)
         if node.now >= self.balanced_at + node.tuning.balance_ms:
             if node.tuning.balance_ms and directory.move is None:
                 self.balance()
             self.balanced_at = node.now
             node.meter.clear()
 
-    def once(self, name: Hashable, chore: Callable[[], Awaitable[object]]) -> None:
+    def start_unless_running(self, name: Hashable, chore: Callable[[], Awaitable[object]]) -> None:
         """Start a task unless it is running. A failed one is restarted at the next heartbeat."""
 
         async def attempt() -> None:
-            with suppress(Again):
+            with suppress(RetryRequest):
                 await chore()
 
         if name not in self.running and len(self.running) < MOST_AT_ONCE:
             self.running.add(name)
-            self.node.start(attempt(), lambda _: self.running.discard(name), WITHIN_MS)
+            self.node.start_task(attempt(), lambda _: self.running.discard(name), WITHIN_MS)
 
     def propose(self, replica: Replica, command: Command) -> None:
-        self.once((replica.group, command), partial(replica.write, command))
+        self.start_unless_running((replica.group, command), partial(replica.write, command))
 
-    def lead(self, replica: Replica) -> None:
+    def run_leader_tasks(self, replica: Replica) -> None:
         node, keys, group = self.node, replica.machine.keys, replica.group
-        if self.change(replica) is not None:
-            self.once(("members", group), partial(self.reconfigure, replica))
+        if self.next_membership_change(replica) is not None:
+            self.start_unless_running(("members", group), partial(self.reconfigure, replica))
         for lease in keys.leased.keys() - node.state.leases.keys():
-            self.once(("release", group, lease), partial(self.release, replica, lease))
+            self.start_unless_running(
+                ("release", group, lease), partial(self.release_lease_keys, replica, lease)
+            )
         keep = node.limits.keep_revisions
         if keep and keys.revision - max(keys.compacted, 0) > keep + keep // 4:
-            self.once(("compact", group), partial(replica.write, Compaction(keys.revision - keep)))
+            self.start_unless_running(
+                ("compact", group), partial(replica.write, Compaction(keys.revision - keep))
+            )
 
     # ------------------------------------------------------------------------------- leases
-    def left_ms(self, name: int) -> int:
+    def lease_remaining_ms(self, name: int) -> int:
         lease, now = self.node.state.leases[name], self.node.now
         if name not in self.renewed or self.renewed[name][0] != lease.index:
             self.renewed[name] = lease.index, now
         return self.renewed[name][1] + 1000 * lease.ttl - now
 
-    def leases(self) -> None:
+    def expire_leases(self) -> None:
         """Expire overdue leases. A new term renews all, because none can be renewed without a
         leader."""
         first, leases = self.node.first, self.node.state.leases
@@ -110,16 +114,16 @@ class Chores:
         for name in self.renewed.keys() - leases.keys():
             del self.renewed[name]
         for name, lease in leases.items():
-            if self.left_ms(name) <= 0 and first.leads:
+            if self.lease_remaining_ms(name) <= 0 and first.is_leader:
                 self.propose(first, Expire(name, lease.index))
 
-    async def release(self, replica: Replica, lease: int) -> None:
-        await self.node.first.current()  # this server may not know of the lease yet
+    async def release_lease_keys(self, replica: Replica, lease: int) -> None:
+        await self.node.first.read_barrier()  # this server may not know of the lease yet
         if lease not in self.node.state.leases:
             await replica.write(Release(lease))
 
     # ------------------------------------------------------------------------------ members
-    def change(self, replica: Replica) -> Change | None:
+    def next_membership_change(self, replica: Replica) -> Change | None:
         """Return the next change that brings this group's configuration closer to the directory."""
         directory, core = self.node.directory, replica.core
         here = core.configuration
@@ -128,51 +132,56 @@ class Chores:
                 continue
             if n not in here.members:
                 return AddLearner(n)
-            if n in here.learners and member.url and not member.learner and self.node.alive(n):
+            if (
+                n in here.learners
+                and member.url
+                and not member.learner
+                and self.node.seems_alive(n)
+            ):
                 if core.progress_of(n).match >= max(1, core.commit - CLOSE_ENTRIES):
                     return AddVoter(n)
-        for n in sorted(here.members, key=lambda n: (n != self.node.me, self.node.alive(n))):
-            if directory.removed(n) or (n in directory.members and directory.members[n].leaving):
+        for n in sorted(here.members, key=lambda n: (n != self.node.me, self.node.seems_alive(n))):
+            if directory.is_removed(n) or (n in directory.members and directory.members[n].leaving):
                 return Remove(n)
         return None
 
     async def reconfigure(self, replica: Replica) -> None:
-        await self.node.first.current()
-        change = self.change(replica)
+        await self.node.first.read_barrier()
+        change = self.next_membership_change(replica)
         if change == Remove(self.node.me):
-            self.node.abdicate(replica)
+            self.node.transfer_leadership(replica)
         elif isinstance(change, Remove) and replica.group == 0:
             # The first group goes last: the leader of another group needs it to learn of its own
             # removal.
-            if await self.gone(change.node, list(self.node.replicas.values())[1:]):
-                replica.give(ChangeMembership((change,)))
+            if await self.is_removed_from(change.node, list(self.node.replicas.values())[1:]):
+                replica.step_core(ChangeMembership((change,)))
         elif change is not None:
-            replica.give(ChangeMembership((change,)))
+            replica.step_core(ChangeMembership((change,)))
 
-    async def forget(self, member: NodeId) -> None:
-        if await self.gone(member, list(self.node.replicas.values())):
+    async def forget_member(self, member: NodeId) -> None:
+        if await self.is_removed_from(member, list(self.node.replicas.values())):
             await self.node.first.write(Forget(member))
 
-    async def gone(self, member: NodeId, replicas: list[Replica]) -> bool:
+    async def is_removed_from(self, member: NodeId, replicas: list[Replica]) -> bool:
         """Whether each of these groups has committed a configuration without it."""
         for replica in replicas:
-            await replica.current()
+            await replica.read_barrier()
             last = replica.core.configurations[-1]
             if member in last.configuration.members or last.index > replica.core.commit:
                 return False
         return True
 
     # ------------------------------------------------------------------------------- ranges
-    async def hand_over(self, move: Move) -> None:
+    async def move_range(self, move: Move) -> None:
         """Carry out a move. Every server has a replica of the source, so the keys are read locally.
         If they are no longer frozen, an earlier attempt has adopted and dropped them."""
         source, target = self.node.replicas[move.source], self.node.replicas[move.target]
-        await target.current()  # a new group elects its leader while the range is still served
+        await target.read_barrier()  # a new group elects its leader while the range is still served
         await source.write(Freeze(move))
         frozen = source.machine.state.frozen
         if frozen is not None and frozen.move == move:
             piece, size = list[KeyValue](), 0
-            kvs = source.machine.keys.within(move.span)
+            kvs = source.machine.keys.get_range(move.span)
             for kv in kvs:
                 piece.append(kv)
                 size += size_of(kv)
@@ -183,14 +192,14 @@ class Chores:
             await source.write(Drop(move.epoch))
         await self.node.first.write(Finish(move.epoch))
 
-    async def join(self, key: bytes) -> None:
+    async def undo_automatic_split(self, key: bytes) -> None:
         while key in self.node.directory.automatic:
             if self.node.directory.move is None:
                 await self.node.first.write(Join(key))
             else:
                 await self.node.pause()
 
-    def reshaping(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
+    def choose_range_change(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
         """Choose one merge, move or split by the loads of the ranges.
 
         Two ranges are cold if their combined load is below a quarter of the split threshold. There
@@ -201,7 +210,7 @@ class Chores:
         self.cold = {
             key: self.cold.get(key, 0) + 1
             for key in directory.automatic
-            if 4 * (loads[directory.place(key) - 1] + loads[directory.place(key)]) < hot
+            if 4 * (loads[directory.range_index(key) - 1] + loads[directory.range_index(key)]) < hot
         }
         for key, periods in self.cold.items():
             if periods >= COLD_PERIODS:
@@ -209,10 +218,14 @@ class Chores:
         groups = len(directory.groups) + 1
         if 0 < hot <= sum(loads.values()) and groups < min(len(directory.voters()), MOST_GROUPS):
             groups += 1
-        if found := relief(loads, dict(enumerate(directory.owners)), range(groups)):
+        if found := choose_rebalancing_move(
+            loads, dict(enumerate(directory.owners)), range(groups)
+        ):
             return Begin(directory.starts[found[0]], found[1])
         for n in sorted(loads, key=loads.__getitem__, reverse=True):
-            if 0 < hot <= loads[n] and (at := cut(directory.span(n), node.meter.samples)):
+            if 0 < hot <= loads[n] and (
+                at := choose_split_key(directory.range_span(n), node.meter.samples)
+            ):
                 return Cut(at)
         return None
 
@@ -221,15 +234,17 @@ class Chores:
         range is to move, the server that leads the most traffic gives away one leadership."""
         node, directory = self.node, self.node.directory
         loads = {n: node.meter.traffic[start] for n, start in enumerate(directory.starts)}
-        owners, change = dict(enumerate(directory.owners)), self.reshaping(loads)
-        if node.first.leads and isinstance(change, Join):
-            self.once("join", partial(self.join, change.key))
-        elif node.first.leads and change is not None:
+        owners, change = dict(enumerate(directory.owners)), self.choose_range_change(loads)
+        if node.first.is_leader and isinstance(change, Join):
+            self.start_unless_running("join", partial(self.undo_automatic_split, change.key))
+        elif node.first.is_leader and change is not None:
             self.propose(node.first, change)
         if isinstance(change, Begin):
             return
         leaders = {g: r.core.leader for g, r in node.replicas.items() if r.core.leader is not None}
         loads = {g: sum(loads[n] for n in owners if owners[n] == g) for g in leaders}
-        fit = [n for n in directory.voters() if node.alive(n) and n not in node.stopping]
-        if (found := relief(loads, leaders, fit)) is not None and node.replicas[found[0]].leads:
-            node.replicas[found[0]].give(Transfer(found[1]))
+        fit = [n for n in directory.voters() if node.seems_alive(n) and n not in node.stopping]
+        if (found := choose_rebalancing_move(loads, leaders, fit)) is not None and node.replicas[
+            found[0]
+        ].is_leader:
+            node.replicas[found[0]].step_core(Transfer(found[1]))

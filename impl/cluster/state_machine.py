@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
-from .access import Access, Manage
+from .access import AccessControl, Manage
 from .api import Answer, Compaction, Delete, KeyValue, Put, Txn
 from .commands import (
     Adopt,
@@ -32,18 +32,26 @@ from .commands import (
     Revoke,
 )
 from .directory import Announce, Directory, Move
-from .errors import Again, Failure, Why
-from .keys import Keys, SavedKeys
-from .spans import ALL, Span, common, covered, span_of, without
-from .transactions import Request, extent, perform
+from .errors import EtcdError, RequestError, RetryRequest
+from .keys import KeyStore, SavedKeys
+from .spans import ALL, Span, intersect, is_covered, span_of, subtract
+from .transactions import Request, execute_request, key_span
 
-__all__ = ["Frozen", "Held", "Lease", "Machine", "Result", "State", "disks_in"]
+__all__ = [
+    "FrozenRange",
+    "GroupState",
+    "HeldRange",
+    "Lease",
+    "Result",
+    "StateMachine",
+    "announced_disks",
+]
 
-Result = Answer | Failure | Again
-Run = Callable[["Machine", Command], Answer]
+Result = Answer | RequestError | RetryRequest
+Run = Callable[["StateMachine", Command], Answer]
 
 
-class Held(Struct, frozen=True):
+class HeldRange(Struct, frozen=True):
     """A range that a group serves. It arrived as of revision ``floor`` of another group, when this
     group was at revision ``arrived``. Its earlier history is not known here."""
 
@@ -52,7 +60,7 @@ class Held(Struct, frozen=True):
     arrived: int = 0
 
 
-class Frozen(Struct, frozen=True):
+class FrozenRange(Struct, frozen=True):
     """A range that is being moved away, and has not changed since ``revision``."""
 
     move: Move
@@ -67,7 +75,7 @@ class Lease(Struct, frozen=True):
     index: int
 
 
-class State(Struct):
+class GroupState(Struct):
     """A group's state, apart from the keys.
 
     ``epoch`` is that of the last move that involved this group. ``numbers`` holds the last command
@@ -75,12 +83,12 @@ class State(Struct):
     checksum of the backup from which the cluster was restored.
     """
 
-    held: list[Held] = []
+    held: list[HeldRange] = []
     epoch: int = 0
-    frozen: Frozen | None = None
+    frozen: FrozenRange | None = None
     table: sessions.Sessions = sessions.Sessions()
     leases: dict[int, Lease] = {}
-    access: Access = field(default_factory=Access)
+    access: AccessControl = field(default_factory=AccessControl)
     directory: Directory = field(default_factory=Directory)
     numbers: dict[int, int] = {}
     backup: str = ""
@@ -89,13 +97,13 @@ class State(Struct):
 _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
-_snapshot = msgpack.Decoder(tuple[State, SavedKeys]).decode
+_snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
 
 EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
 
-def disks_in(entries: Iterable[Entry]) -> dict[NodeId, int]:
+def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
     """Return the first disk that each server announced in these entries, committed or not."""
     disks: dict[NodeId, int] = {}
     tag = Announce.__name__.encode()
@@ -109,48 +117,50 @@ def disks_in(entries: Iterable[Entry]) -> dict[NodeId, int]:
     return disks
 
 
-def _joined(held: list[Held], compacted: int) -> list[Held]:
+def _coalesce_ranges(held: list[HeldRange], compacted: int) -> list[HeldRange]:
     """Merge adjacent ranges that arrived before a compaction, since their histories no longer
     differ. Otherwise automatic moves would leave ever more fragments."""
-    found: list[Held] = []
+    found: list[HeldRange] = []
     for x in sorted(held, key=lambda x: x.span):
         last = found[-1] if found else None
         if last and last.span[1] == x.span[0] and max(last.arrived, x.arrived) < compacted:
-            found[-1] = Held((last.span[0], x.span[1]))
+            found[-1] = HeldRange((last.span[0], x.span[1]))
         else:
             found.append(x)
     return found
 
 
-class Machine:
+class StateMachine:
     """The state machine of one group. ``index`` is that of the last applied entry."""
 
     def __init__(self, group: int, index: int = 0, snapshot: bytes | None = None) -> None:
         self.group, self.index = group, index
-        state, saved = State([] if group else [Held(ALL)]), SavedKeys()
+        state, saved = GroupState([] if group else [HeldRange(ALL)]), SavedKeys()
         if snapshot is not None:
             state, saved = _snapshot(snapshot)
-        self.state, self.keys = state, Keys(saved)
+        self.state, self.keys = state, KeyStore(saved)
 
     def snapshot(self) -> bytes:
-        return msgpack.encode((self.state, self.keys.saved()))
+        return msgpack.encode((self.state, self.keys.to_snapshot()))
 
-    def floor(self, span: Span) -> int:
-        """Return the earliest revision known for these keys. **Errors** Again unless all are
+    def earliest_revision(self, span: Span) -> int:
+        """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are
         held."""
         held = self.state.held
         for x in held:
             if x.span[0] <= span[0] < x.span[1] >= span[1]:
                 return x.floor
-        if not covered(span, (x.span for x in held)):
-            raise Again
-        return max(x.floor for x in held if common(x.span, span))
+        if not is_covered(span, (x.span for x in held)):
+            raise RetryRequest
+        return max(x.floor for x in held if intersect(x.span, span))
 
-    def perform(self, request: Request) -> Answer:
-        """Execute a key-value request. **Errors** Failure, Again."""
-        return perform(self.keys, request, self.floor(extent(request)), self._granted)
+    def execute_request(self, request: Request) -> Answer:
+        """Execute a key-value request. **Errors** RequestError, RetryRequest."""
+        return execute_request(
+            self.keys, request, self.earliest_revision(key_span(request)), self._lease_exists
+        )
 
-    def _granted(self, lease: int) -> bool:
+    def _lease_exists(self, lease: int) -> bool:
         """Whether a lease exists. Groups other than the first trust the proposing server."""
         return self.group != 0 or lease in self.state.leases
 
@@ -164,15 +174,21 @@ class Machine:
             client, number, _, key, value = _earlier(data)
             if client >= 0 and number > state.numbers.get(client, 0):
                 state.numbers[client] = number
-                self.perform(Put(key.encode() or b"\0", value.encode()))
+                self.execute_request(Put(key.encode() or b"\0", value.encode()))
             return None
         proposal = _proposal(data)
         state.table, results, outcome = sessions.apply(
-            state.table, list[Result](), self.index, proposal.operation, partial(self._batch, run)
+            state.table,
+            list[Result](),
+            self.index,
+            proposal.operation,
+            partial(self._apply_batch, run),
         )
         return proposal, outcome, results
 
-    def _batch(self, run: Run, results: list[Result], data: bytes) -> tuple[list[Result], bytes]:
+    def _apply_batch(
+        self, run: Run, results: list[Result], data: bytes
+    ) -> tuple[list[Result], bytes]:
         """Apply a batch of commands, each of which may name the access revision that authorised it.
 
         Sessions cache no responses, because the proposer computes them from its own replica.
@@ -180,14 +196,15 @@ class Machine:
         for permitted, command in _commands(data):
             try:
                 if permitted is not None and permitted != self.state.access.revision:
-                    raise Again
+                    raise RetryRequest
                 results.append(run(self, command))
-            except (Failure, Again) as error:
+            except (RequestError, RetryRequest) as error:
                 results.append(error.with_traceback(None))
         return results, b""
 
-    def command(self, command: Command) -> Answer:
-        """Execute one command. **Errors** Failure, Again; in both cases nothing is changed."""
+    def execute_command(self, command: Command) -> Answer:
+        """Execute one command. **Errors** RequestError, RetryRequest; in both cases nothing is
+        changed."""
         state, keys = self.state, self.keys
         if type(command) is Put and not (
             command.lease or command.prev_kv or command.ignore_value or command.ignore_lease
@@ -198,13 +215,13 @@ class Machine:
         answer: Answer = {}
         match command:
             case Put() | Delete() | Txn():
-                return self.perform(command)
+                return self.execute_request(command)
             case Compaction(revision):
                 keys.compact(revision)
-                state.held = _joined(state.held, revision)
+                state.held = _coalesce_ranges(state.held, revision)
             case Grant(name, ttl):
                 if name in state.leases:
-                    raise Why.LEASE_EXISTS()
+                    raise EtcdError.LEASE_EXISTS()
                 state.leases[name] = Lease(ttl, self.index)
                 answer = {"ID": name, "TTL": ttl}
             case Renew(name):
@@ -214,50 +231,52 @@ class Machine:
                     state.leases[name] = Lease(answer["TTL"], self.index)
             case Revoke(name):
                 if state.leases.pop(name, None) is None:
-                    raise Why.NO_LEASE()
-                self._release(name)
+                    raise EtcdError.NO_LEASE()
+                self._delete_lease_keys(name)
             case Expire(name, index):
                 if name in state.leases and state.leases[name].index == index:
                     del state.leases[name]
-                    self._release(name)
+                    self._delete_lease_keys(name)
             case Release(name):
                 if name not in state.leases:
-                    self._release(name)
+                    self._delete_lease_keys(name)
             case Freeze() | Install() | Adopt() | Drop():
-                self._hand_over(command)
+                self._apply_move_step(command)
             case Manage():
-                state.access.manage(command)
+                state.access.apply_command(command)
             case _:
-                answer = state.directory.change(command)
+                answer = state.directory.apply_change(command)
         return {"header": {"revision": keys.revision}, **answer}
 
-    def _release(self, lease: int) -> None:
+    def _delete_lease_keys(self, lease: int) -> None:
         revision, held = self.keys.revision + 1, [x.span for x in self.state.held]
         for key in sorted(self.keys.leased.get(lease, ())):
-            if covered(span_of(key), held):
-                self.keys.change(KeyValue(key, mod_revision=revision))
+            if is_covered(span_of(key), held):
+                self.keys.record_change(KeyValue(key, mod_revision=revision))
 
-    def _hand_over(self, command: Freeze | Install | Adopt | Drop) -> None:
+    def _apply_move_step(self, command: Freeze | Install | Adopt | Drop) -> None:
         """Apply a step of a move. The epoch exposes duplicates, and late steps of a deposed
         leader."""
         state, keys = self.state, self.keys
         match command:
             case Freeze(move) if move.epoch > state.epoch:
-                state.frozen = Frozen(move, self.floor(move.span), keys.revision)
+                state.frozen = FrozenRange(move, self.earliest_revision(move.span), keys.revision)
                 state.epoch = move.epoch
                 state.held = [
-                    replace(x, span=rest) for x in state.held for rest in without(x.span, move.span)
+                    replace(x, span=rest)
+                    for x in state.held
+                    for rest in subtract(x.span, move.span)
                 ]
             case Install(epoch, kvs) if epoch > state.epoch:
                 for kv in kvs:
                     if kv.key not in keys.versions:
-                        keys.add(kv)
+                        keys.add_version(kv)
             case Adopt(move, revision) if move.epoch > state.epoch:
                 keys.revision = max(keys.revision, revision)  # a key's revisions never decrease
                 state.epoch = move.epoch
-                state.held.append(Held(move.span, revision, keys.revision))
+                state.held.append(HeldRange(move.span, revision, keys.revision))
             case Drop(epoch) if state.frozen is not None and state.frozen.move.epoch == epoch:
-                keys.drop(state.frozen.move.span)
+                keys.drop_range(state.frozen.move.span)
                 state.frozen = None
             case _:
                 pass

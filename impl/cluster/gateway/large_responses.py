@@ -10,11 +10,11 @@ from typing import Any
 
 import msgspec
 
-from ..api import Answer, KeyValue, shown
+from ..api import Answer, KeyValue, to_json_value
 from ..keys import VERSION_BYTES
-from .call import Call
+from .call import RequestContext
 
-__all__ = ["PIECE_BYTES", "pieces", "pour", "weight"]
+__all__ = ["PIECE_BYTES", "encode_in_chunks", "response_size", "send_in_chunks"]
 
 PIECE_BYTES = 256 << 10
 """A response counts as large above this size."""
@@ -22,56 +22,56 @@ PIECE_BYTES = 256 << 10
 _encode = msgspec.json.Encoder().encode
 
 
-def weight(x: Any) -> int:
+def response_size(x: Any) -> int:
     """Return the size of the keys and values in a response, as the store counts it."""
     kind = type(x)
     if kind is KeyValue:
         return len(x.key) + len(x.value) + VERSION_BYTES
     if kind is dict:
-        return sum([weight(v) for v in x.values() if type(v) is not int])
+        return sum([response_size(v) for v in x.values() if type(v) is not int])
     if kind is list and x and type(x[0]) is KeyValue:
         return sum([len(kv.key) + len(kv.value) for kv in x]) + VERSION_BYTES * len(x)
-    return sum(map(weight, x)) if kind is list else 0
+    return sum(map(response_size, x)) if kind is list else 0
 
 
-def pieces(x: Any) -> Iterator[bytes]:
-    """Yield chunks whose concatenation is what :func:`..api.rendered` returns."""
+def encode_in_chunks(x: Any) -> Iterator[bytes]:
+    """Yield chunks whose concatenation is what :func:`..api.encode_response` returns."""
     if type(x) is dict:
         yield b"{"
         for n, name in enumerate([k for k, v in x.items() if v or v == {}]):
             yield b"," * (n > 0) + _encode(name) + b":"
-            yield from pieces(x[name])
+            yield from encode_in_chunks(x[name])
         yield b"}"
     elif type(x) is list and x and type(x[0]) is KeyValue:
         first = size = 0
         for n, kv in enumerate(x, 1):
             size += len(kv.key) + len(kv.value) + VERSION_BYTES
             if size >= PIECE_BYTES or n == len(x):
-                yield (b"," if first else b"[") + _encode(shown(x[first:n]))[1:-1]
+                yield (b"," if first else b"[") + _encode(to_json_value(x[first:n]))[1:-1]
                 first, size = n, 0
         yield b"]"
     elif type(x) is list:
         yield b"["
         for n, item in enumerate(x):
             yield b"," * (n > 0)
-            yield from pieces(item)
+            yield from encode_in_chunks(item)
         yield b"]"
     else:
-        yield _encode(shown(x))
+        yield _encode(to_json_value(x))
 
 
-async def pour(answer: Answer, size: int, call: Call) -> None:
-    """Send a large response. **Errors** Failure, only before anything is sent."""
+async def send_in_chunks(answer: Answer, size: int, call: RequestContext) -> None:
+    """Send a large response. **Errors** RequestError, only before anything is sent."""
     client, service, gathered = call.client, call.service, b""
-    with service.owing(size, done=call.wrote):
-        await call.paced(0)
-        for piece in pieces(service.headed(answer)):
+    with service.reserve_send_budget(size, done=call.wrote):
+        await call.throttle(0)
+        for piece in encode_in_chunks(service.with_header(answer)):
             gathered += piece
             if len(gathered) >= PIECE_BYTES // 8:
-                client.pour(gathered)
+                client.write_chunk(gathered)
                 sent, gathered = max(len(gathered), PIECE_BYTES), b""
-                if not await call.paced(sent):
+                if not await call.throttle(sent):
                     return
     if gathered:
-        client.pour(gathered)
+        client.write_chunk(gathered)
     client.finish()

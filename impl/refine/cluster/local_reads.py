@@ -15,15 +15,15 @@ from random import Random
 from typing import Any, get_args
 
 from ....asking import Consistency, check_history
-from .workload import Asked, Wrong
+from .workload import ClientRequest, ConsistencyViolation
 
-__all__ = ["Nearby"]
+__all__ = ["LocalReadWorkload"]
 
 KEYS = "hq"
 ORDERS = [x for x in get_args(Consistency) if x not in ("linearizable", "eventual")]
 
 
-class Nearby:
+class LocalReadWorkload:
     """The local-read clients. ``events`` is their history, for ``ballotproof linearize``."""
 
     def __init__(self, chance: Random) -> None:
@@ -31,47 +31,47 @@ class Nearby:
         self.events: list[dict[str, Any]] = []
         self.clients: dict[Hashable, int] = {}
 
-    def invoke(self, connection: Hashable) -> Asked:
+    def invoke(self, connection: Hashable) -> ClientRequest:
         """Generate the next request on a connection, which has only one in flight."""
         number, key = len(self.events) + 1, self.chance.choice(KEYS)
         event = {"process": self.clients.setdefault(connection, number), "key": key}
         if self.chance.random() < 0.75:
             read = {"key": key.encode(), "serializable": True}
-            asked = Asked("kv/range", read, event | {"f": "read"})
+            asked = ClientRequest("kv/range", read, event | {"f": "read"})
         else:
             put = {"key": key.encode(), "value": b"%d" % number}
-            asked = Asked("kv/put", put, event | {"f": "write", "value": number})
+            asked = ClientRequest("kv/put", put, event | {"f": "write", "value": number})
         self.events.append(asked.event | {"type": "invoke"})
         return asked
 
-    def answered(self, asked: Asked, status: int, answer: Any) -> None:
+    def record_response(self, asked: ClientRequest, status: int, answer: Any) -> None:
         """Record a response. After a write with an unknown outcome, the connection continues as a
-        new client. **Errors** Wrong."""
-        event = asked.ended(status, answer)
+        new client. **Errors** ConsistencyViolation."""
+        event = asked.completion_event(status, answer)
         if event["type"] == "info":
             self.clients = {c: n for c, n in self.clients.items() if n != event["process"]}
         self.events.append(event)
 
-    def judge(self, copies: Iterable[Any], *, moved: bool) -> Counter[str]:
-        """Check the history, given each server's final copy of all keys. **Errors** Wrong, also if
-        the check is undecided."""
+    def check(self, copies: Iterable[Any], *, moved: bool) -> Counter[str]:
+        """Check the history, given each server's final copy of all keys. **Errors**
+        ConsistencyViolation, also if the check is undecided."""
         rest = len(self.events)
         for copy in copies:
             found = {b64decode(kv["key"]).decode(): {"kvs": [kv]} for kv in copy.get("kvs", ())}
             client = len(self.events) + 1
             for key in KEYS:
-                last = Asked("kv/range", {}, {"process": client, "f": "read", "key": key})
+                last = ClientRequest("kv/range", {}, {"process": client, "f": "read", "key": key})
                 self.events.append(last.event | {"type": "invoke"})
-                self.answered(last, 200, found.get(key, {}))
+                self.record_response(last, 200, found.get(key, {}))
         # The last read of a client that has left may be stale, so it does not show the final state.
         ending = [x for n, x in enumerate(self.events) if n >= rest or x["f"] == "write"]
         if not (result := check_history(ending, consistency="eventual")):
-            raise Wrong(str(result))
+            raise ConsistencyViolation(str(result))
         for keys in KEYS if moved else [KEYS]:
             history = check_history(x for x in self.events if x["key"] in keys).history
             for model in reversed(ORDERS):
                 if not (result := check_history(history, consistency=model)):
-                    raise Wrong(str(result))
+                    raise ConsistencyViolation(str(result))
         return Counter(
             {
                 "answers to nearby clients": sum(x["type"] == "ok" for x in self.events),

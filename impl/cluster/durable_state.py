@@ -7,10 +7,10 @@ from msgspec import Struct
 from ..core import NodeId
 from ..raft import records as raft
 
-__all__ = ["Stored", "Turn", "written"]
+__all__ = ["DurableState", "TurnRecord", "apply_record"]
 
 
-class Stored(Struct, frozen=True, array_like=True):
+class DurableState(Struct, frozen=True, array_like=True):
     """The contents of a server's disk.
 
     ``founders`` are the initial members with their addresses, and empty on a server that joined
@@ -22,7 +22,7 @@ class Stored(Struct, frozen=True, array_like=True):
     disk: int = 0
 
 
-class Turn(Struct, frozen=True, array_like=True):
+class TurnRecord(Struct, frozen=True, array_like=True):
     """What one turn stores, atomically. Only the first record has ``founders`` and ``disk``."""
 
     records: list[tuple[int, raft.Record]]
@@ -30,8 +30,8 @@ class Turn(Struct, frozen=True, array_like=True):
     disk: int = 0
 
 
-def written(stored: Stored, turn: Turn) -> Stored:
+def apply_record(stored: DurableState, turn: TurnRecord) -> DurableState:
     groups = dict(stored.groups)
     for group, record in turn.records:
         groups[group] = raft.written(groups.get(group, raft.Durable()), record)
-    return Stored(stored.founders or turn.founders, groups, stored.disk or turn.disk)
+    return DurableState(stored.founders or turn.founders, groups, stored.disk or turn.disk)

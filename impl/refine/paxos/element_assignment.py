@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TypeVar
 
-__all__ = ["Named"]
+__all__ = ["ElementAssignment"]
 
 Element = TypeVar("Element")
 
 
-class Named(dict[bytes, Element]):
+class ElementAssignment(dict[bytes, Element]):
     """Assigns the next unused element to each new key.
 
-    >>> named = Named(["v1", "v2"])
+    >>> named = ElementAssignment(["v1", "v2"])
     >>> named[b"x"], named[b"y"], named[b"x"]
     ('v1', 'v2', 'v1')
 

@@ -22,10 +22,10 @@ from ..specification import Action
 from ..world import Event, Packet
 from .replication import ReplicationCluster
 
-__all__ = ["PoliteCluster"]
+__all__ = ["PreVoteCluster"]
 
 
-class PoliteCluster(ReplicationCluster):
+class PreVoteCluster(ReplicationCluster):
     """Figure 2 with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteRaft
