@@ -561,17 +561,17 @@ class _FunctionTranslator:
 
     def emit_byte_match(self, place: str, byte: str) -> str:
         """Compare sixteen bytes with one value in a single vector instruction."""
-        anew, row = self.out.emit_impure, "<16 x i8>"
-        x = anew(f"trunc i64 {byte} to i8")
-        x = anew(f"insertelement {row} poison, i8 {x}, i32 0")
-        x = anew(f"shufflevector {row} {x}, {row} poison, <16 x i32> zeroinitializer")
-        x = anew(f"icmp eq {row} {x}, " + anew(f"load {row}, ptr {place}, align 1"))
-        x = anew(f"bitcast <16 x i1> {x} to i16")
-        return anew(f"zext i16 {x} to i64")
+        emit, row = self.out.emit_impure, "<16 x i8>"
+        x = emit(f"trunc i64 {byte} to i8")
+        x = emit(f"insertelement {row} poison, i8 {x}, i32 0")
+        x = emit(f"shufflevector {row} {x}, {row} poison, <16 x i32> zeroinitializer")
+        x = emit(f"icmp eq {row} {x}, " + emit(f"load {row}, ptr {place}, align 1"))
+        x = emit(f"bitcast <16 x i1> {x} to i16")
+        return emit(f"zext i16 {x} to i64")
 
     def emit_compare_or_copy(self, compare: bool, args: list[str], e: ast.expr) -> str:
         """Compare or copy words in vectors of up to four. The last two vectors may overlap."""
-        anew, words = self.out.emit_impure, int(args[4])
+        emit, words = self.out.emit_impure, int(args[4])
         width = min(4, 1 << words.bit_length() - 1)
         row = f"<{width} x i64>" if width > 1 else "i64"
         places = [
@@ -579,18 +579,18 @@ class _FunctionTranslator:
         ]
         differing = "zeroinitializer"
         for at in (*range(0, words - width, width), words - width):
-            p, q = (anew(f"getelementptr i64, ptr {place}, i64 {at}") for place in places)
-            x = anew(f"load {row}, ptr {p}, align 8")
+            p, q = (emit(f"getelementptr i64, ptr {place}, i64 {at}") for place in places)
+            x = emit(f"load {row}, ptr {p}, align 8")
             if compare:
-                x = anew(f"xor {row} {x}, " + anew(f"load {row}, ptr {q}, align 8"))
-                differing = anew(f"or {row} {differing}, {x}")
+                x = emit(f"xor {row} {x}, " + emit(f"load {row}, ptr {q}, align 8"))
+                differing = emit(f"or {row} {differing}, {x}")
             else:
                 self.out.emit_effect(f"store {row} {x}, ptr {q}, align 8")
         if not compare:
             return "0"
-        x = anew(f"bitcast {row} {differing} to i{64 * width}")
-        x = anew(f"icmp eq i{64 * width} {x}, 0")
-        return anew(f"zext i1 {x} to i64")
+        x = emit(f"bitcast {row} {differing} to i{64 * width}")
+        x = emit(f"icmp eq i{64 * width} {x}, 0")
+        return emit(f"zext i1 {x} to i64")
 
     def emit_address(self, memory: str, index: str, unit: int) -> str:
         start = self.out.emit_pure(f"inttoptr i64 {memory} to ptr")
