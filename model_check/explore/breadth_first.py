@@ -229,6 +229,8 @@ class BreadthFirst(Search):
             if excluded:
                 continue
             if constraint is None or constraint.allows(state, target):
+                if self._reevaluates:
+                    self.result.admitted_steps.add((state, target))
                 self._meet_if_new(target, number, self.claims.state, action)
             else:
                 self.result.cut |= target != state

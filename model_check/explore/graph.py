@@ -15,7 +15,7 @@ from array import array
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from .fairness import Concern, Demand, concerns_of
-from .system import State, StepConstraint, System, Transition, key_function
+from .system import State, System, Transition, key_function
 
 __all__ = ["Graph", "graph_of"]
 
@@ -77,19 +77,19 @@ def graph_of(
     states: Sequence[State],
     demands: Sequence[Demand] = (),
     *,
-    cut: bool = False,
+    admits: Callable[[State, State], bool] | None = None,
     look: Callable[[int], None] = lambda _: None,
 ) -> Graph:
     """The graph of these states, which are all that a search has expanded.
 
-    A step to a state that is not among them is left out, and yet makes its concerns enabled. With
-    ``cut``, so is a step that the system's step constraint excludes.
+    A step to a state that is not among them is left out, and yet makes its concerns enabled. So is
+    a step of which ``admits`` is false.
     ``look`` is called now and then with the number of the state being read, and may raise.
 
     **Errors** SpecError when the specification makes a mistake.
     """
     builder = _Builder(system, states, demands)
-    builder.step_constraint = system if cut and isinstance(system, StepConstraint) else None
+    builder.admits = admits
     for v in range(len(states)):
         if v % LOOK_EVERY == 0:
             look(v)
@@ -102,7 +102,7 @@ class _Builder:
         self.system = system
         self.demands = demands
         self.graph = Graph(states)
-        self.step_constraint: StepConstraint | None = None
+        self.admits: Callable[[State, State], bool] | None = None
         keys = states if system.key is None else map(system.key, states)
         self.numbers: dict[Hashable, int] = {key: v for v, key in enumerate(keys)}
         self._concerns: dict[Concern, int] = {}
@@ -115,7 +115,7 @@ class _Builder:
         state = graph.states[v]
         found: dict[int, int] = {}
         enabled = 0
-        key_of, constraint = self.system.key, self.step_constraint
+        key_of, admits = self.system.key, self.admits
         for step in self.system.successors(state):
             target = step.target
             if target == state and key_of is None:
@@ -125,7 +125,7 @@ class _Builder:
                 label = labels[step.action, step.arguments] = self._label(step)
             if label:
                 enabled = self._union(enabled, label)
-            if constraint is not None and not constraint.allows(state, target):
+            if admits is not None and not admits(state, target):
                 continue
             number = numbers.get(target if key_of is None else key_of(target))
             if number is not None and number != v:

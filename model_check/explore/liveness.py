@@ -152,6 +152,7 @@ class _LivenessChecker:
         self.properties = properties
         self.found = found
         self.states: Sequence[State] = found.expanded
+        self._candidates = self.states
         self.vacuous: list[str] = []
         self._premise_seen = False
         self._limit_s = None if limits.seconds is None else limits.seconds + found.earlier_s
@@ -183,8 +184,8 @@ class _LivenessChecker:
         for obligation in self.properties.obligations(name):
             self._premise_seen |= not obligation.may_be_vacuous
             for states in self.candidate_states(name, obligation, sift):
-                if states is not self.states:
-                    self.states, self._graph = states, None
+                if states is not self._candidates:  # native code decodes a state at each access
+                    self._candidates, self.states, self._graph = states, list(states), None
                 lasso = self.find_violation(obligation)
                 if lasso is not None and (path := self.path_through([*lasso.path, *lasso.cycle])):
                     subject = obligation.subject

@@ -157,8 +157,9 @@ class Exploration:
     itself reports the number of compared states in ``cross_checked``, and the formulas that it left
     out in ``not_cross_checked``.
 
-    ``cut`` is true if a step constraint excluded a step. ``last_path`` returns a shortest path to
-    the last state that a breadth-first search of a TLA+ model found.
+    ``cut`` is true if a step constraint excluded a step. If constraints depend on more than the
+    states, ``admitted_steps`` has the steps that satisfied them. ``last_path`` returns a shortest
+    path to the last state that a breadth-first search of a TLA+ model found.
     """
 
     states: int = 0
@@ -197,6 +198,7 @@ class Exploration:
     cross_checked: int = 0
     not_cross_checked: Sequence[str] = ()
     cut: bool = False
+    admitted_steps: set[tuple[State, State]] = field(default_factory=set)
     last_path: Callable[[], Path] | None = None
 
     @property

@@ -293,8 +293,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system, graph = self._search_whole_graph(found)
         if graph.stopped is not None:
             return replace(found, stopped=graph.stopped, stopped_by=graph.stopped_by)
-        properties, names = TlaProperties(system, cut=graph.cut), self.claims.liveness
-        result = replace(found, expanded=graph.expanded, cut=found.cut or graph.cut)
+        properties, names = TlaProperties(system, graph), self.claims.liveness
+        cut = found.cut or graph.cut or graph.outside > found.outside
+        result = replace(found, expanded=graph.expanded, cut=cut)
         check_liveness(
             properties,
             names,

@@ -38,7 +38,8 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
     lines, file = [heading if found.complete else f"{heading} and not all"], ""
     for number in sorted(set(_compiled_lines(machine))):
         span = machine.x.code.span(number)
-        if text := linecache.getline(span.file, span.line).rstrip():
+        text = linecache.getline(span.file, span.line).rstrip()
+        if text and span.file.lower().endswith(".tla"):  # the others are names in the configuration
             lines += [] if span.file == file else ["", shown_path(span.file)]
             file, count = span.file, counts[number]
             lines.append(f"{f'{count:,}' if count else 'never':>11} {span.line:>5}  {text}")

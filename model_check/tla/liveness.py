@@ -8,6 +8,7 @@ from typing import Any
 
 from ..explore.graph import Graph, graph_of
 from ..explore.liveness import Obligation
+from ..explore.search import Exploration
 from ..explore.system import State, System, key_function
 from ..explore.temporal import negated, together
 from .evaluate.values import Value, same
@@ -22,15 +23,18 @@ POLL_EVERY_STATES = 256
 class TlaProperties:
     """Implements :class:`~..explore.liveness.TemporalProperties`.
 
-    ``cut`` is whether an ACTION_CONSTRAINT has excluded a step of the search. **Errors** TlaError
-    for a formula that cannot be checked.
+    ``search`` has explored all states of ``system``. **Errors** TlaError for a formula that cannot
+    be checked.
     """
 
     atoms_are_total = False
 
-    def __init__(self, system: TlaSystem, *, cut: bool) -> None:
+    def __init__(self, system: TlaSystem, search: Exploration) -> None:
         self.system: System = system
-        self._tla, self._cut = system, cut
+        self._tla = system
+        self._admits: Callable[[State, State], bool] | None = system.allows if search.cut else None
+        if system.reevaluates:  # a second evaluation of the constraints could differ
+            self._admits = lambda *step: step in search.admitted_steps
         self.fairness, self._assumed = system.fairness
         self._atoms: dict[int, Callable[..., Any]] = {}
         machine = system.machine
@@ -62,7 +66,7 @@ class TlaProperties:
         return results
 
     def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
-        graph = graph_of(self.system, list(states), cut=self._cut, look=lambda _: poll())
+        graph = graph_of(self.system, states, admits=self._admits, look=lambda _: poll())
         if self.fairness:
             self._mark_fairness(graph, poll)
         return graph

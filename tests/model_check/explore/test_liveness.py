@@ -14,6 +14,7 @@ from typing import cast
 
 import pytest
 
+from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims, Kind
 from ballotproof.model_check.explore.fairness import Demand, account_of
@@ -221,8 +222,13 @@ def random_states(chance: random.Random) -> set[int]:
     return {s for s in range(SIZE) if chance.random() < 0.4}
 
 
+@pytest.mark.parametrize("by_product", [False, True])
 @pytest.mark.parametrize("form", Form)
-def test_every_claim_agrees_with_all_sets_of_states(form: Form) -> None:
+def test_every_claim_agrees_with_all_sets_of_states(
+    form: Form, by_product: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if by_product:
+        monkeypatch.setattr(liveness, "_match_common_shape", lambda _: None)
     answers: Counter[bool] = Counter()
     for seed in range(GRAPHS):
         chance = random.Random(seed)
