@@ -64,7 +64,7 @@ def test_solvers_that_disagree_end_in_70(jobs: str, monkeypatch: pytest.MonkeyPa
 def test_a_claim_that_the_formula_breaks_and_python_does_not_ends_in_70(
     solver: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Unrolling, "broken", lambda *_: TRUE)
+    monkeypatch.setattr(Unrolling, "violation_literal", lambda *_: TRUE)
     code, text = run("bound", "consensus", "--depth", "2", "--solver", solver)
     assert code == ExitCode.INTERNAL, text
     assert "engines disagree: the formula breaks" in text
