@@ -18,11 +18,23 @@ from ...cluster.messages import Letter
 from ...cluster.node import Node
 from ...cluster.state_machine import announced_disks
 from ...core import NodeId
-from ..live.wire import Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame, read_frame
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
+from ..transport.frames import (
+    PREFIX_BYTES,
+    Beat,
+    Hello,
+    MalformedFrame,
+    Refusal,
+    Welcome,
+    add_length_prefix,
+    decode_payload,
+    encode_frame,
+    parse_length_prefix,
+)
+from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_payload
 from ..transport.link import Link, PeerRefused, send_refusal_on_error
-from ..transport.security import TlsContexts, get_peer_dns_names
+from ..transport.security import TlsContexts
 from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
 from .metrics import Counters
@@ -35,7 +47,6 @@ READY, VERSION = 3, 4
 FRAME_BYTES = 16 << 20
 UNSENT_BYTES = 32 << 20
 """While so much waits for a slow server, what else is for it is lost."""
-FIRST_FRAME_S = 5.0
 
 REMOVED = "it was removed from the cluster"
 FORGETFUL = "it had another disk before; remove it from the cluster, and add a new member"
@@ -54,14 +65,15 @@ def describe_bootstrap(node: Node) -> str:
 
 
 _encode = msgspec.msgpack.Encoder().encode
-_decode = msgspec.msgpack.Decoder(list[Letter] | Here | Beat | Refusal).decode
+_decoder = msgspec.msgpack.Decoder(list[Letter] | Here | Beat | Refusal)
+_hello_decoder = msgspec.msgpack.Decoder(Hello)
 
 
 def encode_batch(what: list[Letter] | Here) -> bytes:
     data = _encode(what)
     if len(data) > FRAME_BYTES and isinstance(what, list) and (half := len(what) // 2):
         return encode_batch(what[:half]) + encode_batch(what[half:])
-    return len(data).to_bytes(4) + data
+    return add_length_prefix(data)
 
 
 class PeerLink(Link):
@@ -145,20 +157,16 @@ class PeerConnections:
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Another server has. **Errors** OSError, Malformed: the connection is closed."""
         with send_refusal_on_error(writer):
-            async with asyncio.timeout(FIRST_FRAME_S):
-                hello = await read_frame(reader)
-            if hello is None:
+            payload = await read_first_payload(reader)
+            if payload is None:
                 return
-            if not isinstance(hello, Hello):
-                raise MalformedFrame(
-                    "this port is for the servers of a cluster; clients speak HTTP"
-                )
-            name, names = format_server_name(hello.sender), get_peer_dns_names(writer)
-            if self.security.is_enabled and name not in names:
-                raise MalformedFrame(
-                    f"{name}, it says; its certificate names {', '.join(sorted(names))}"
-                )
-            self.belonging.verify_peer(name, hello.cluster, names)
+            try:
+                hello = decode_payload(_hello_decoder, payload)
+            except MalformedFrame:
+                why = "this port is for the servers of a cluster; clients speak HTTP"
+                raise MalformedFrame(why) from None
+            authenticate_peer(hello, writer, self.security, self.belonging)
+            name = format_server_name(hello.sender)
             if hello.sender == self.node.me:
                 raise MalformedFrame(f"there is no other server {name}")
             if hello.version < VERSION:
@@ -204,18 +212,16 @@ class PeerReceiver(asyncio.Protocol):
         unread = self.unread
         unread += data
         try:
-            while len(unread) >= 4:
-                size = int.from_bytes(unread[:4])
-                if size > FRAME_BYTES:
-                    raise MalformedFrame(f"a frame of {size} bytes; {FRAME_BYTES} are the most")
-                if len(unread) < 4 + size:
+            while len(unread) >= PREFIX_BYTES:
+                end = PREFIX_BYTES + parse_length_prefix(bytes(unread[:PREFIX_BYTES]), FRAME_BYTES)
+                if len(unread) < end:
                     break
-                self._handle_frame(_decode(unread[4 : 4 + size]))
-                del unread[: 4 + size]
+                self._handle_frame(decode_payload(_decoder, unread[PREFIX_BYTES:end]))
+                del unread[:end]
         except MalformedFrame as error:
             self._fail(error)
-        except (msgspec.DecodeError, ValueError, RecursionError) as error:
-            self._fail(MalformedFrame(f"this is no frame: {error}"))
+        except ValueError as error:  # the address in a Here frame
+            self._fail(MalformedFrame(f"invalid frame: {error}"))
 
     def _fail(self, error: MalformedFrame) -> None:
         self.over = True
@@ -245,5 +251,5 @@ class PeerReceiver(asyncio.Protocol):
         if isinstance(frame, list):
             node.inbox.append((sender, frame))
             peers.wake()
-        elif isinstance(frame, Beat) and not self.transport.get_write_buffer_size():
-            self.transport.write(encode_frame(Beat(peers.belonging.name)))
+        elif isinstance(frame, Beat):
+            echo_heartbeat(self.transport, peers.belonging)

@@ -12,19 +12,11 @@ from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.error_messages import describe_error
+from ..transport.frames import MalformedFrame, Refusal, encode_frame
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import Dialer
 from ..transport.streams import close_stream, open_streams
-from .wire import (
-    NAME_LENGTH,
-    VALUE_LENGTH,
-    Answer,
-    Call,
-    MalformedFrame,
-    Refusal,
-    encode_frame,
-    read_frame,
-)
+from .wire import NAME_LENGTH, VALUE_LENGTH, Answer, Call, read_frame
 
 __all__ = ["Client", "InvalidRequest", "NoAnswer"]
 

@@ -28,7 +28,8 @@ from ...raft.step import step
 from ..simulator.application import KeyValueStore, decode_command, encode_command
 from ..simulator.simulator import Observed
 from ..transport.address import format_server_name
-from ..transport.cluster_identity import ClusterIdentity, make_naming_command, read_cluster_name
+from ..transport.cluster_identity import ClusterIdentity
+from .cluster_naming import make_naming_command, read_cluster_name
 from .disk import Disk, StepRecord
 from .journal import Journal, TimestampedLines
 from .wire import Answer, Call, Packet

@@ -12,6 +12,8 @@ from functools import partial
 from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
+from ..transport.frames import VERSION, Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame
+from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_payload
 from ..transport.link import Link, send_refusal_on_error
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts, get_peer_dns_names
@@ -20,24 +22,9 @@ from ..transport.watchdog import IdleWatchdog
 from .disk import Disk
 from .host import Host
 from .journal import Journal
-from .wire import (
-    VERSION,
-    Answer,
-    Beat,
-    Call,
-    Hello,
-    MalformedFrame,
-    Packet,
-    Refusal,
-    Welcome,
-    encode_frame,
-    read_frame,
-)
+from .wire import Answer, Call, Packet, decode_frame, read_frame
 
 __all__ = ["Server"]
-
-FIRST_FRAME_S = 5.0
-"""How long who connects may take to say what for."""
 
 IDLE_S = 600.0
 """A client that asks nothing for so long is let go; it connects again when it does."""
@@ -113,18 +100,14 @@ class Server:
     # -------------------------------------------------------------------------- connections
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Somebody has. **Errors** OSError, Malformed: the connection is closed."""
-        try:
-            async with asyncio.timeout(FIRST_FRAME_S):
-                first = await read_frame(reader)
-        except TimeoutError:
-            raise TimeoutError("it does not say what it wants") from None
-        match first:
-            case Hello(sender, version, cluster):
+        payload = await read_first_payload(reader)
+        match None if payload is None else decode_frame(payload):
+            case Hello(sender, version, cluster) as hello:
                 with send_refusal_on_error(writer) if version > 1 else nullcontext():
-                    self.check(sender, writer)
-                    self.belonging.verify_peer(
-                        format_server_name(sender), cluster, get_peer_dns_names(writer)
-                    )
+                    if sender not in self.links:
+                        name = format_server_name(sender)
+                        raise MalformedFrame(f"there is no other server {name}")
+                    authenticate_peer(hello, writer, self.security, self.belonging)
                     self.belonging.heard = self.belonging.heard or cluster
                     self.on_peer_version(sender, version)
                     mine = Welcome(VERSION, self.belonging.name) if version > 1 else Welcome()
@@ -149,18 +132,6 @@ class Server:
     def on_peer_version(self, sender: NodeId, version: int) -> None:
         """For a server that waits until all others are upgraded."""
 
-    def check(self, sender: NodeId, writer: StreamWriter) -> None:
-        """A message comes from the server that it claims. **Errors** Malformed."""
-        if sender not in self.links:
-            raise MalformedFrame(f"there is no other server {format_server_name(sender)}")
-        if self.security.is_enabled and format_server_name(sender) not in get_peer_dns_names(
-            writer
-        ):
-            names = ", ".join(sorted(get_peer_dns_names(writer))) or "nobody"
-            raise MalformedFrame(
-                f"{format_server_name(sender)}, it says; its certificate names {names}"
-            )
-
     async def receive_packets(
         self, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: IdleWatchdog | None
     ) -> None:
@@ -177,8 +148,7 @@ class Server:
                     self.run_or_stop(partial(self.host.receive, sender, packet))
                 case Beat(cluster):
                     self.belonging.verify_peer(format_server_name(sender), cluster)
-                    if not writer.transport.get_write_buffer_size():  # else it reads nothing
-                        writer.write(encode_frame(Beat(self.belonging.name)))
+                    echo_heartbeat(writer.transport, self.belonging)
                 case Refusal(why):
                     raise MalformedFrame(f"it refuses this server: {why}")
                 case None:

@@ -18,85 +18,43 @@ the connection that it came over.
 
 from __future__ import annotations
 
-from asyncio import IncompleteReadError, StreamReader
+from asyncio import StreamReader
 from typing import Annotated, Literal
 
 import msgspec
 from msgspec import Meta, Struct
 
-from ...core import ProtocolError
 from ...raft.log import Entry
 from ...raft.messages import AppendEntries, AppendReply, Message, RequestVote, VoteReply
+from ..transport.frames import (
+    ControlFrame,
+    MalformedFrame,
+    Natural,
+    decode_payload,
+    read_length_prefixed,
+)
 
 __all__ = [
-    "FRAME_BYTES",
     "NAME_BYTES",
     "NAME_LENGTH",
     "VALUE_BYTES",
     "VALUE_LENGTH",
-    "VERSION",
     "Answer",
-    "Beat",
     "Call",
     "Frame",
-    "Hello",
-    "MalformedFrame",
     "Packet",
-    "Refusal",
-    "Welcome",
     "decode_frame",
-    "encode_frame",
     "read_frame",
-    "read_length_prefixed",
 ]
-
-VERSION = 2
-
-FRAME_BYTES = 1 << 20
-"""No frame is longer."""
 
 NAME_BYTES, VALUE_BYTES = 1 << 10, 1 << 16
 """How long keys and values may be; an entry with them fits into a frame by far."""
 
-PREFIX_BYTES = 4
-
-Natural = Annotated[int, Meta(ge=0, le=(1 << 63) - 1)]
 NAME_LENGTH, VALUE_LENGTH = NAME_BYTES // 4, VALUE_BYTES // 4
 """In characters, of which none has more than four bytes in UTF-8."""
 
 Key = Annotated[str, Meta(max_length=NAME_LENGTH)]
 Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
-
-
-class MalformedFrame(ProtocolError):
-    """A peer sends what no peer of this version sends. Its connection is closed."""
-
-
-class Hello(Struct, frozen=True, tag=True, omit_defaults=True):
-    """I am this server; what follows are packets from it."""
-
-    sender: Natural
-    version: Natural = 1
-    cluster: str | None = None
-
-
-class Welcome(Struct, frozen=True, tag=True, omit_defaults=True):
-    """Packets of this connection are heard from now on."""
-
-    version: Natural = 1
-    cluster: str | None = None
-
-
-class Refusal(Struct, frozen=True, tag=True):
-    """In the place of a welcome, or later: the connection ends, and this is why."""
-
-    why: str
-
-
-class Beat(Struct, frozen=True, tag=True, omit_defaults=True):
-    """Somebody is here. Who has connected says it first, and hears it back."""
-
-    cluster: str | None = None
 
 
 class Packet(Struct, frozen=True, tag=True):
@@ -130,29 +88,9 @@ class Answer(Struct, frozen=True, tag=True):
     leader: Natural | None = None
 
 
-Frame = Hello | Welcome | Refusal | Beat | Packet | Call | Answer
+Frame = ControlFrame | Packet | Call | Answer
 
-OTHERS = {
-    b"\x16\x03": "TLS, and there is none here: --insecure on one side",
-    b"\x15\x03": "TLS, and there is none here: --insecure on one side",
-    b"GET ": "HTTP",
-    b"HEAD": "HTTP",
-    b"POST": "HTTP",
-    b"HTTP": "HTTP",
-    b"SSH-": "SSH",
-}
-"""What others begin with. Read as a length, each is far above what a frame may have."""
-
-_encode = msgspec.msgpack.Encoder().encode
-_decoder = msgspec.msgpack.Decoder(Frame)
-
-
-def encode_frame(frame: Frame) -> bytes:
-    """**Errors** ValueError if it is too long."""
-    data = _encode(frame)
-    if len(data) > FRAME_BYTES:
-        raise ValueError(f"a frame of {len(data)} bytes; {FRAME_BYTES} are the most")
-    return len(data).to_bytes(PREFIX_BYTES, "big") + data
+_decoder: msgspec.msgpack.Decoder[Frame] = msgspec.msgpack.Decoder(Frame)
 
 
 async def read_frame(reader: StreamReader) -> Frame | None:
@@ -160,36 +98,13 @@ async def read_frame(reader: StreamReader) -> Frame | None:
 
     **Errors** MalformedFrame; OSError when the connection is lost.
     """
-    data = await read_length_prefixed(reader, FRAME_BYTES)
+    data = await read_length_prefixed(reader)
     return None if data is None else decode_frame(data)
-
-
-async def read_length_prefixed(reader: StreamReader, most: int) -> bytes | None:
-    """The bytes of the next frame, of which there may be ``most``. **Errors** Likewise."""
-    try:
-        prefix = await reader.readexactly(PREFIX_BYTES)
-    except IncompleteReadError as error:
-        if error.partial:
-            raise MalformedFrame("the stream ends within a frame") from None
-        return None
-    size = int.from_bytes(prefix, "big")
-    if size > most:
-        other = OTHERS.get(prefix) or OTHERS.get(prefix[:2])
-        if other is not None:
-            raise MalformedFrame(f"this is {other}")
-        raise MalformedFrame(f"a frame of {size} bytes; {most} are the most")
-    try:
-        return await reader.readexactly(size)
-    except IncompleteReadError:
-        raise MalformedFrame("the stream ends within a frame") from None
 
 
 def decode_frame(data: bytes) -> Frame:
     """**Errors** MalformedFrame."""
-    try:
-        frame: Frame = _decoder.decode(data)
-    except (msgspec.DecodeError, ValueError, RecursionError) as error:
-        raise MalformedFrame(f"this is no frame: {error}") from None
+    frame = decode_payload(_decoder, data)
     match frame:
         case Packet(_, message):
             validate_message(message)

@@ -11,8 +11,6 @@ disks. The seed decides everything.
 
 from __future__ import annotations
 
-import heapq
-import itertools
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
@@ -28,6 +26,7 @@ from ...cluster.node import Node, TurnOutput
 from ...cluster.settings import Limits, Tuning
 from ...cluster.trace import TracePage, Tracer
 from ...core import NodeId
+from .event_loop import EventLoop
 
 __all__ = ["Reply", "SimulatedCluster", "WaitTimedOut"]
 
@@ -81,7 +80,7 @@ class SimulatedServer:
     storing: TurnOutput | None = None
 
 
-class SimulatedCluster:
+class SimulatedCluster(EventLoop[Callable[[], object]]):
     """**Units** milliseconds. A frame takes ``delay`` and a sync ``sync``, each drawn between two
     bounds. ``loss`` is the share of frames that are lost, and of those that come again much later.
     Nothing passes from a to b while (a, b) is in ``cuts``."""
@@ -95,7 +94,8 @@ class SimulatedCluster:
         *,
         traced: bool = False,
     ) -> None:
-        self.chance, self.now, self.traced = Random(seed), 0, traced
+        super().__init__()
+        self.chance, self.traced = Random(seed), traced
         self.tuning, self.limits = tuning or Tuning(), limits or Limits()
         self.delay, self.sync, self.loss = (1, 1), (2, 2), 0.0
         self.cuts: set[tuple[NodeId, NodeId]] = set()
@@ -105,23 +105,24 @@ class SimulatedCluster:
         self.syncs: dict[NodeId, int] = {}
         self.pages: dict[NodeId, list[TracePage]] = {}
         self.up: dict[NodeId, SimulatedServer] = {}
-        self._events: list[tuple[int, int, Callable[[], object]]] = []
-        self._order = itertools.count()
         for n in founders:
             self.start(n)
 
     # --------------------------------------------------------------------------------- time
+    @property
+    def now(self) -> int:
+        return self.time
+
+    def dispatch(self, event_id: int, event: Callable[[], object]) -> None:
+        event()
+
     def schedule_after(self, wait: int, event: Callable[[], object]) -> None:
-        heapq.heappush(self._events, (self.now + wait, next(self._order), event))
+        self.schedule(self.time + wait, event)
 
     def run_until(self, condition: Callable[[], object], most: int = 60_000) -> None:
-        """**Errors** WaitTimedOut."""
-        end = self.now + most
-        while not condition():
-            if not self._events or self.now > end:
-                raise WaitTimedOut(f"not within {most} ms")
-            self.now, _, event = heapq.heappop(self._events)
-            event()
+        """Run until a condition holds. **Errors** WaitTimedOut after ``most`` milliseconds."""
+        if not self.process_events(self.time + most, condition):
+            raise WaitTimedOut(f"not within {most} ms")
 
     def run(self, duration: int) -> None:
         over: list[bool] = []

@@ -22,7 +22,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Sequence
-from heapq import heappop, heappush
 from typing import Any, Protocol
 
 from msgspec import Struct
@@ -33,6 +32,7 @@ from ..storage.kept import Format
 from .application import KeyValueStore, encode_command
 from .decisions import RandomDecisions
 from .disks import SimulatedDisk
+from .event_loop import EventLoop
 from .faults import (
     Ask,
     Call,
@@ -50,6 +50,9 @@ from .faults import (
 __all__ = ["DataLoss", "Observed", "Operation", "Program", "Result", "Simulator", "Violation"]
 
 MESSAGE, TIMER, SYNCED, GIVEN, FAULT, RESTART, CLIENT, REQUEST, REPLY, PATIENCE = range(10)
+
+Event = tuple[int, int, Any, Any]
+"""One of the codes above, the server or client that it concerns, and two arguments."""
 
 PATIENCE_TICKS = 150
 """How long a client waits for an answer before it asks another server."""
@@ -325,7 +328,7 @@ class Client:
         self.stamp = 0
 
 
-class Simulator:
+class Simulator(EventLoop[Event]):
     """One run.
 
     ``observe`` hears of each step. With ``journal`` the result says what happened, line by line.
@@ -340,13 +343,11 @@ class Simulator:
         observe: Callable[[Observed], None] | None = None,
         journal: bool = False,
     ) -> None:
+        super().__init__()
         self.program, self.chance, self.observe = program, chance, observe
         self.sync_ticks = dose.sync
         self.ticks = dose.ticks
-        self.time = 0
-        self.stamps = 0
         self.events = 0
-        self.heap: list[tuple[int, int, int, int, Any, Any]] = []
         self.journal: list[str] | None = [] if journal else None
         self.cuts: dict[tuple[NodeId, NodeId], int] = {}
         self.history: list[Operation] = []
@@ -359,9 +360,7 @@ class Simulator:
 
     # --------------------------------------------------------------------------------- parts
     def push(self, time: int, code: int, node: int, a: Any, b: Any) -> int:
-        self.stamps = stamp = self.stamps + 1
-        heappush(self.heap, (time, stamp, code, node, a, b))
-        return stamp
+        return self.schedule(time, (code, node, a, b))
 
     def note(self, form: str, *what: Any) -> None:
         if self.journal is not None:
@@ -372,8 +371,7 @@ class Simulator:
             return
         time = self.time
         for ticks in (1,) if sender == to else self.chance.choose_message_delays(sender, to):
-            self.stamps = stamp = self.stamps + 1
-            heappush(self.heap, (time + ticks, stamp, MESSAGE, to, sender, message))
+            self.schedule(time + ticks, (MESSAGE, to, sender, message))
 
     def tell(self, host: Host, step: tuple[Any, ...], crashed: int | None) -> None:
         assert self.observe is not None
@@ -650,44 +648,38 @@ class Simulator:
         )
 
     def loop(self) -> None:
-        heap, hosts = self.heap, self.hosts
-        journal = self.journal is not None
-        while heap:
-            event = heappop(heap)
-            time, stamp, code, node, a, b = event
-            if time > self.ticks:
-                break
-            self.time = time
-            if code <= GIVEN:
-                host = hosts[node]
-                if time < host.paused:
-                    again = self.push(host.paused, code, node, a, b)
-                    if code == TIMER and host.timers.get(a) == stamp:
-                        host.timers[a] = again
-                    continue
-                if code == MESSAGE:
-                    self.events += 1
-                    if host.down:
-                        continue
-                    if journal:
-                        self.note("%d -> %d  %s", a, node, b)
-                    host.give(Receive(a, b, host.begin + time * host.counts // host.out_of))
-                elif code == TIMER:
-                    if host.timers.get(a) == stamp:
-                        self.events += 1
-                        if journal:
-                            self.note("server %d: %s", node, a)
-                        host.give(TimerExpired(a, host.now()))
-                elif code == SYNCED:
-                    if a == host.life:
-                        self.events += 1
-                        host.on_sync_complete()
-                elif not host.down and a == host.life:
-                    self.events += 1
-                    host.give(b)
-            else:
+        """Process all events up to the end of the run."""
+        self.process_events(self.ticks)
+
+    def dispatch(self, event_id: int, event: Event) -> None:
+        code, node, a, b = event
+        if code > GIVEN:
+            self.events += 1
+            self.other(code, node, a, b, event_id)
+            return
+        host = self.hosts[node]
+        if self.time < host.paused:
+            postponed = self.schedule(host.paused, event)
+            if code == TIMER and host.timers.get(a) == event_id:
+                host.timers[a] = postponed
+        elif code == MESSAGE:
+            self.events += 1
+            if not host.down:
+                if self.journal is not None:
+                    self.note("%d -> %d  %s", a, node, b)
+                host.give(Receive(a, b, host.now()))
+        elif code == TIMER:
+            if host.timers.get(a) == event_id:
                 self.events += 1
-                self.other(code, node, a, b, stamp)
+                self.note("server %d: %s", node, a)
+                host.give(TimerExpired(a, host.now()))
+        elif code == SYNCED:
+            if a == host.life:
+                self.events += 1
+                host.on_sync_complete()
+        elif not host.down and a == host.life:
+            self.events += 1
+            host.give(b)
 
     def other(self, code: int, node: int, a: Any, b: Any, stamp: int) -> None:
         match code:

@@ -16,17 +16,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ..live.wire import NAME_LENGTH, MalformedFrame
-from ..simulator.application import KeyValueStore, encode_command
-from ..storage.owner import new_cluster
+from .frames import MalformedFrame
 
 __all__ = [
     "DOMAIN",
     "ClusterIdentity",
     "ClusterMismatch",
     "find_certified_clusters",
-    "make_naming_command",
-    "read_cluster_name",
 ]
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", re.ASCII)
@@ -35,13 +31,6 @@ NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", re.ASCII)
 DOMAIN = ".ballotproof.internal"
 """A certificate for cluster ``blue`` has the DNS name ``blue.ballotproof.internal``. No name below
 ``internal`` is ever anybody's in the DNS (ICANN, resolution 2024.07.29.06)."""
-
-NAMER = -1
-"""The client of the command that names the cluster. Calls have numbers from 0 on, so nobody else is
-it, and its first command is done once, whoever proposes it how often."""
-
-KEY = "cluster".ljust(NAME_LENGTH + 1, ".")
-"""Where the name stands: at a key that is too long for anybody to write, or to read."""
 
 
 class ClusterMismatch(MalformedFrame):
@@ -78,15 +67,3 @@ class ClusterIdentity:
 def find_certified_clusters(names: Iterable[str]) -> frozenset[str]:
     """The clusters that a certificate with these DNS names is for; none: it says nothing of it."""
     return frozenset(x.removesuffix(DOMAIN) for x in names if x.endswith(DOMAIN))
-
-
-def make_naming_command(belonging: ClusterIdentity) -> bytes:
-    """The command that names the cluster: as it is called, or as nobody else is."""
-    return encode_command(
-        NAMER, 1, "write", KEY, belonging.name or belonging.heard or new_cluster()
-    )
-
-
-def read_cluster_name(app: KeyValueStore) -> str | None:
-    name = app.values.get(KEY)
-    return name if isinstance(name, str) else None

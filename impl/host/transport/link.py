@@ -25,21 +25,22 @@ from asyncio import StreamReader, StreamWriter
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 
+from msgspec import Struct
+
 from ...core import NodeId
-from ..live.wire import (
+from .address import Address, format_server_name
+from .cluster_identity import ClusterIdentity
+from .error_messages import describe_error
+from .frames import (
     VERSION,
     Beat,
     Hello,
     MalformedFrame,
-    Packet,
     Refusal,
     Welcome,
     encode_frame,
-    read_frame,
+    read_control_frame,
 )
-from .address import Address, format_server_name
-from .cluster_identity import ClusterIdentity
-from .error_messages import describe_error
 from .security import TlsContexts, get_peer_dns_names
 from .sockets import Dialer
 from .streams import close_stream, open_streams
@@ -82,11 +83,11 @@ class Link:
     ) -> None:
         self.me, self.to, self.security, self.belonging = me, to, security, belonging
         self.way = Dialer(address)
-        self.waiting: asyncio.Queue[Packet] = asyncio.Queue(MOST_WAITING)
+        self.waiting: asyncio.Queue[Struct] = asyncio.Queue(MOST_WAITING)
         self.connected = False
         self.chance = random.SystemRandom()
 
-    def send(self, packet: Packet) -> None:
+    def send(self, packet: Struct) -> None:
         """Lost if too much waits; without a connection the last one alone is kept."""
         if not self.connected:
             while not self.waiting.empty():
@@ -138,7 +139,7 @@ class Link:
         accepted: in TLS 1.3 the handshake ends here before the other side has looked at it."""
         self.belonging.verify_peer(format_server_name(self.to), None, get_peer_dns_names(writer))
         writer.write(encode_frame(Hello(self.me, self.version, self.belonging.name)))
-        match await read_frame(reader):
+        match await read_control_frame(reader):
             case Welcome(version, cluster):
                 self.belonging.verify_peer(format_server_name(self.to), cluster)
                 return min(version, self.version)
@@ -173,7 +174,7 @@ class Link:
                 await asyncio.gather(sending, hearing, return_exceptions=True)
 
     async def receive_heartbeats(self, reader: StreamReader, watch: IdleWatchdog | None) -> None:
-        while (frame := await read_frame(reader)) is not None:
+        while (frame := await read_control_frame(reader)) is not None:
             match frame:
                 case Beat(cluster) if watch is not None:
                     self.belonging.verify_peer(format_server_name(self.to), cluster)

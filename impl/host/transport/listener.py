@@ -13,8 +13,8 @@ import socket
 from asyncio import StreamReader, StreamWriter
 from collections.abc import Awaitable, Callable, Sequence
 
-from ..live.wire import MalformedFrame
 from .error_messages import describe_error
+from .frames import MalformedFrame
 from .rate_limited_log import RateLimitedLog
 from .security import TlsContexts
 from .sockets import enable_keepalive

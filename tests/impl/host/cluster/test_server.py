@@ -31,6 +31,7 @@ from ballotproof.impl.host.live import wire
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.storage.modelled import ModelledFiles
+from ballotproof.impl.host.transport import frames
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.raft.log import Entry
@@ -153,9 +154,9 @@ def test_the_dashboard_asks_for_metrics_that_there_are(cluster):
 @pytest.mark.parametrize(
     ("certificate", "hello", "why"),
     [
-        ("client", wire.Hello(1, 4), "s2, it says; its certificate names client"),
-        ("s2", wire.Hello(1, 4, "other"), "s2 is of cluster other"),
-        ("s2", wire.Hello(1, 2), "s2 is not upgraded yet"),
+        ("client", frames.Hello(1, 4), "s2, it says; its certificate names client"),
+        ("s2", frames.Hello(1, 4, "other"), "s2 is of cluster other"),
+        ("s2", frames.Hello(1, 2), "s2 is not upgraded yet"),
     ],
 )
 def test_only_a_server_of_this_cluster_is_heard(cluster, certificate, hello, why):
@@ -165,7 +166,7 @@ def test_only_a_server_of_this_cluster_is_heard(cluster, certificate, hello, why
     with context.wrap_socket(
         socket.create_connection((at.host, at.port)), server_hostname="s1"
     ) as sock:
-        sock.sendall(wire.encode_frame(hello))
+        sock.sendall(frames.encode_frame(hello))
         assert why in wire.decode_frame(sock.recv(4096)[4:]).why
 
 

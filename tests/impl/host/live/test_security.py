@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 
 from ballotproof.impl.host.live.client import NoAnswer
-from ballotproof.impl.host.live.wire import MalformedFrame
 from ballotproof.impl.host.transport.certificate_validation import (
     InvalidCredentials,
     load_ssl_context,
 )
 from ballotproof.impl.host.transport.error_messages import describe_error
+from ballotproof.impl.host.transport.frames import MalformedFrame
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 
 from .authority import CLIENT, SERVER, Authority

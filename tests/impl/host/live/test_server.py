@@ -10,10 +10,11 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.live.wire import Call, Hello, Welcome, encode_frame
+from ballotproof.impl.host.live.wire import Call
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.transport.certificate_validation import load_ssl_context
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
+from ballotproof.impl.host.transport.frames import Hello, Welcome, encode_frame
 from ballotproof.impl.host.transport.security import TlsContexts
 from ballotproof.impl.host.transport.streams import close_stream
 from ballotproof.model_check.commands.group import main

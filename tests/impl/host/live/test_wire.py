@@ -9,20 +9,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ballotproof.impl.host.live.wire import (
+from ballotproof.impl.host.live.wire import Answer, Call, Frame, Packet, read_frame
+from ballotproof.impl.host.transport.frames import (
     FRAME_BYTES,
     VERSION,
-    Answer,
     Beat,
-    Call,
-    Frame,
     Hello,
     MalformedFrame,
-    Packet,
     Refusal,
     Welcome,
     encode_frame,
-    read_frame,
 )
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.raft.log import Entry
