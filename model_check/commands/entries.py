@@ -1,4 +1,4 @@
-"""One model or proof of a project, examined: an entry for reports and for editors."""
+"""Check one model or proof of a project, and return an entry for CI reports and editors."""
 
 from __future__ import annotations
 

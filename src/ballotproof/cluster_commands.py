@@ -1,7 +1,7 @@
-"""``ballotproof serve`` and ``ballotproof cluster``.
+"""The commands ``ballotproof serve`` and ``ballotproof cluster``.
 
-They stand above the folders, because they join the command line of ``model_check`` to the programs
-of ``impl``. Nothing of either is imported before one runs, so that ``--help`` answers at once.
+They are at the top of the package because they connect the command line of ``model_check`` to the
+programs of ``impl``. Both are imported only when a command runs, so that ``--help`` is fast.
 """
 # ruff: noqa: PLC0415
 
@@ -30,7 +30,7 @@ Command = Callable[..., int | None]
 
 
 def report_errors(command: Command) -> Command:
-    """What goes wrong is told in a line: exit code 64 if nothing was begun, else 1."""
+    """Wrap a command to report errors in one line: exit code 64 if nothing was started, else 1."""
 
     @wraps(command)
     def run(**options: Any) -> int | None:
@@ -74,13 +74,13 @@ def read_config(file: Path) -> Config:
 
 
 def find_local_servers(folder: str) -> dict[Path, Config]:
-    """The servers in the folder of a local cluster that have a store."""
+    """Return the configurations of a local cluster's servers that have a store."""
     configs = {file: read_config(file) for file in sorted(make_path(folder).glob("node*.toml"))}
     return {file: x for file, x in configs.items() if x.data.is_dir()}
 
 
 def find_local_members(folder: str) -> dict[Path, Config]:
-    """Those of them that were not removed."""
+    """Return the configurations of a local cluster's servers that were not removed."""
     return {
         file: x for file, x in find_local_servers(folder).items() if not x.removal_marker.exists()
     }
@@ -103,9 +103,9 @@ def make_local_client(folder: str) -> Client:
 @click.option(
     "--port", type=click.IntRange(1, 65500), metavar="N", help=f"Its first port.  [default: {PORT}]"
 )
-@click.option("--trace", is_flag=True, help="It notes its steps, for `cluster conform`.")
-@click.option("--config", type=FILE, help="One server, as this TOML file says.")
-@click.option("--new", is_flag=True, help="This server has never run: make its store.")
+@click.option("--trace", is_flag=True, help="Write traces, for `cluster conform`.")
+@click.option("--config", type=FILE, help="Run one server from this TOML file.")
+@click.option("--new", is_flag=True, help="First start: create the server's store.")
 @report_errors
 def serve(
     nodes: int | None,
@@ -120,7 +120,7 @@ def serve(
     \b
     ballotproof serve --nodes 3                  three servers on loopback, to try
     ballotproof serve --config node1.toml --new  one server, the first time
-    ballotproof serve --config node1.toml        and ever after
+    ballotproof serve --config node1.toml        every later time
     """
     from .impl.host.storage.system import explain_unsupported_platform
 
@@ -157,7 +157,9 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     ):
         made = f"--nodes {len(first.founders)} --port {first.clients.port}"
         made += " --trace" if first.trace else ""
-        raise click.ClickException(f"{folder} was made with {made}; say that, or another --dir")
+        raise click.ClickException(
+            f"{folder} was made with {made}; use those options, or another --dir"
+        )
     authority = shlex.quote(os.path.join(folder, "certs", "ca.pem"))
     where = "" if folder == FOLDER else f" --dir {shlex.quote(folder)}"
 
@@ -174,19 +176,19 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     )
 
 
-@click.group(short_help="Look at a running cluster, change it, back it up.")
+@click.group(short_help="Inspect, change and back up a running cluster.")
 def cluster() -> None:
-    """Look at a cluster of `ballotproof serve`, change it, back it up.
+    """Inspect, change and back up a cluster of `ballotproof serve`.
 
     Without --url, a command asks the cluster that `serve --nodes` runs in this folder.
     """
 
 
 def pass_client(command: Command) -> Command:
-    """Give a command its ``client``, and the options that say which."""
+    """Add the connection options to a command, and pass it a ``client``."""
 
-    @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="Of a local cluster.")
-    @click.option("--url", multiple=True, metavar="URL", help="Of a server; may be repeated.")
+    @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
+    @click.option("--url", multiple=True, metavar="URL", help="A server's URL; may be repeated.")
     @click.option("--ca", type=FILE, help="The authority of the servers' certificates.")
     @click.option("--cert", type=FILE, help="A client's certificate.")
     @click.option("--key", type=FILE, help="Its key.")
@@ -217,7 +219,7 @@ KEY = click.argument("name", metavar="KEY")
 @cluster.command()
 @pass_client
 def status(client: Client) -> None:
-    """Show the members, and who leads."""
+    """Show the members and the leader."""
     from .impl.host.cluster import admin
 
     click.echo(admin.format_status(client))
@@ -234,7 +236,7 @@ def put(client: Client, name: str, value: str) -> None:
 
 @cluster.command()
 @KEY
-@click.option("--serializable", is_flag=True, help="Ask no leader; the value may be old.")
+@click.option("--serializable", is_flag=True, help="Skip the leader; the value may be stale.")
 @pass_client
 def get(client: Client, name: str, serializable: bool) -> int:
     """Print a value; exit code 1 if there is none."""
@@ -260,10 +262,10 @@ def delete(client: Client, name: str, prefix: bool) -> None:
 
 
 @cluster.command()
-@click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions that stay.")
+@click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions to keep.")
 @pass_client
 def compact(client: Client, keep: int) -> None:
-    """Forget old versions of keys in all groups, to make room."""
+    """Discard old versions of keys in all groups, to free space."""
     from .impl.host.cluster import admin
 
     for line in admin.compact(client, keep):
@@ -294,7 +296,7 @@ def parse_member_id(name: str) -> int:
 @click.argument("name")
 @pass_client
 def promote(client: Client, name: str) -> None:
-    """Give a learner its vote."""
+    """Make a learner a voting member."""
     client.ask("cluster/member/promote", ID=parse_member_id(name))
 
 
@@ -302,7 +304,7 @@ def promote(client: Client, name: str) -> None:
 @click.argument("name")
 @pass_client
 def remove(client: Client, name: str) -> None:
-    """Remove a member. It ends by itself."""
+    """Remove a member. Its server exits by itself."""
     client.ask("cluster/member/remove", ID=parse_member_id(name))
 
 
@@ -323,7 +325,7 @@ def ranges(client: Client) -> None:
 @KEY
 @pass_client
 def split(client: Client, name: str) -> None:
-    """Let a new range begin at this key."""
+    """Split a range at this key."""
     show_ranges(client, "split", key=os.fsencode(name))
 
 
@@ -331,7 +333,7 @@ def split(client: Client, name: str) -> None:
 @KEY
 @pass_client
 def merge(client: Client, name: str) -> None:
-    """Join the two ranges that meet at this key."""
+    """Merge the two ranges that adjoin at this key."""
     show_ranges(client, "merge", key=os.fsencode(name))
 
 
@@ -349,7 +351,7 @@ def move(client: Client, name: str, group: int) -> None:
 @click.option("--logs", metavar="FOLDER", help="Keep the logs, for `ballotproof conform`.")
 @report_errors
 def conform(traces: tuple[str, ...], logs: str | None) -> int:
-    """Hold the traces of all servers against the specifications.
+    """Validate the traces of all servers against the specifications.
 
     Exit code 12 if raft.deployed, raft.pipelined_sessions or sharding.handover does not explain
     them.
@@ -380,7 +382,7 @@ def backup(client: Client, file: str) -> None:
 @click.option("--config", type=FILE, required=True, help="A server of the new cluster.")
 @report_errors
 def restore(file: str, config: str) -> None:
-    """Make the store of one server from a backup."""
+    """Create the store of one server from a backup."""
     from .impl.host.cluster import disk
 
     disk.restore_backup(read_config(make_path(config)), make_path(file))

@@ -20,6 +20,7 @@ ALLOWED = {
     "model_check": {"model_check", "spec"},
     "proofs": {"proofs", "model_check", "spec"},
     "impl": {"impl"},
+    "impl.host.transport": {"impl.core", "impl.host.transport"},
     "impl.refine": {"impl", "model_check", "spec"},
 }
 

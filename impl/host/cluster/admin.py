@@ -1,4 +1,4 @@
-"""What ``ballotproof cluster`` does with a cluster that runs."""
+"""Administer a running cluster: the operations behind ``ballotproof cluster``."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def _format_table(rows: Sequence[Sequence[str]]) -> str:
 
 
 def format_status(client: Client) -> str:
-    """What each member says of itself."""
+    """Ask each member for its status, and return a table."""
     rows = [["name", "url", "role", "term", "committed"]]
     for member in client.ask("cluster/member/list")["members"]:
         one = copy(client)
@@ -52,7 +52,8 @@ def format_ranges(answer: dict[str, Any]) -> str:
 
 
 def delete(client: Client, key: bytes, *, prefix: bool) -> int:
-    """How many there were. An empty key is refused, also as a prefix."""
+    """Delete a key or a prefix, and return the number of keys deleted. An empty key is rejected,
+    also as a prefix."""
     stem = key.rstrip(b"\xff")
     end = stem[:-1] + bytes([stem[-1] + 1]) if stem else b"\0"
     said = client.ask("kv/deleterange", key=key, range_end=end if prefix else b"")
@@ -60,7 +61,8 @@ def delete(client: Client, key: bytes, *, prefix: bool) -> int:
 
 
 def compact(client: Client, keep: int) -> Iterator[str]:
-    """Each group has revisions of its own, and is reached by a key that it holds."""
+    """Compact every group, and yield a line for each. A group has its own revisions, and is
+    addressed by one of its keys."""
     found = client.ask("ranges/list")["ranges"]
     keys = {int(x.get("group", 0)): b64decode(x.get("key", "")) or b"\0" for x in found}
     for group, key in sorted(keys.items()):
@@ -75,12 +77,12 @@ def compact(client: Client, keep: int) -> Iterator[str]:
 
 
 def back_up(client: Client, file: Path) -> int:
-    """Write a new file that its owner alone may read, whole or not at all; its size.
+    """Write a backup atomically to a new file that only its owner can read, and return its size.
 
-    **Errors** Misconfigured, Refusal, OSError.
+    **Errors** Misconfigured, RequestFailed, OSError.
     """
     if file.exists():
-        raise Misconfigured(f"{file} is there already; name another file")
+        raise Misconfigured(f"{file} already exists; name another file")
     if not file.parent.is_dir():
         raise Misconfigured(f"there is no folder {file.parent}")
     data = b"".join(b64decode(part["blob"]) for part in client.stream("maintenance/snapshot"))

@@ -1,4 +1,4 @@
-"""A small client of the gateway, for the commands that an operator types."""
+"""A small client of the HTTP gateway, for the operator's commands."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ CONNECT_S = 5.0
 
 
 class RequestFailed(Exception):
-    """No server could be reached (``status`` 0), or one has answered with an error."""
+    """No server could be reached (``status`` 0), or one answered with an error."""
 
     def __init__(self, text: str, status: int = 0) -> None:
         super().__init__(text)
@@ -30,7 +30,7 @@ class RequestFailed(Exception):
 
 
 class Client:
-    """Asks the first server that it reaches. A request that was sent is not sent again."""
+    """Sends each request to the first server that it can reach, and never resends it."""
 
     def __init__(
         self,
@@ -51,12 +51,13 @@ class Client:
             raise Misconfigured(f"{files}: not there, or not in PEM: {error.strerror}") from None
 
     def ask(self, path: str, **request: object) -> dict[str, Any]:
-        """``path`` counts from ``/v3/``. Bytes are sent in base64. **Errors** RequestFailed."""
+        """Send a request and return the answer. ``path`` is relative to ``/v3/``; bytes are sent as
+        base64. **Errors** RequestFailed."""
         (answer,) = self.stream(path, **request)
         return answer
 
     def stream(self, path: str, **request: object) -> Iterator[dict[str, Any]]:
-        """The parts of an answer. **Errors** RequestFailed."""
+        """Send a request and yield the parts of a streamed answer. **Errors** RequestFailed."""
         headers = {"Authorization": self.token} if self.token else {}
         where = path if path.startswith("/") else f"/v3/{path}"
         with closing(self.connect()) as connection:
@@ -75,7 +76,7 @@ class Client:
                 ) from None
 
     def connect(self) -> http.client.HTTPConnection:
-        """**Errors** RequestFailed, Misconfigured."""
+        """Connect to the first reachable server. **Errors** RequestFailed, Misconfigured."""
         failures = []
         for url in self.urls:
             connection = self._make_connection(url)
@@ -87,7 +88,7 @@ class Client:
             else:
                 connection.sock.settimeout(self.timeout_s)
                 return connection
-        raise RequestFailed("no server is reached: " + "; ".join(failures))
+        raise RequestFailed("no server is reachable: " + "; ".join(failures))
 
     def _make_connection(self, url: str) -> http.client.HTTPConnection:
         wait = min(CONNECT_S, self.timeout_s)

@@ -1,4 +1,4 @@
-"""The file that says which server this is, in TOML. Paths in it count from where it stands."""
+"""Parse and validate a server's TOML configuration. Paths are relative to the file's directory."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ EVERYWHERE = ("0.0.0.0", "::")
 
 
 class Misconfigured(Exception):
-    """Nothing was started. The text says what to change."""
+    """The configuration is invalid, and nothing was started. The message says what to change."""
 
 
 class TlsSettings(Struct, frozen=True):
@@ -64,7 +64,7 @@ TABLES: dict[str, type[Struct]] = {
 
 @dataclass(frozen=True, slots=True)
 class Config:
-    """``peer`` is where the other servers reach this one; it listens for them on ``listen``."""
+    """A validated configuration. Other servers connect to ``peer``; this one binds ``listen``."""
 
     me: NodeId
     cluster: str
@@ -86,12 +86,12 @@ class Config:
 
     @property
     def removal_marker(self) -> Path:
-        """The empty file that a server leaves when it hears that it was removed."""
+        """The empty file that a server creates when it learns that it was removed."""
         return self.data / "removed"
 
 
 def parse_address(text: str) -> Address:
-    """**Errors** ValueError."""
+    """Parse ``HOST:PORT``. **Errors** ValueError."""
     try:
         if "/" not in text:
             return parse_peers([f"s1={text}"])[0]
@@ -101,7 +101,7 @@ def parse_address(text: str) -> Address:
 
 
 def parse_config(text: str, path: Path) -> Config:
-    """Of the text of this file. **Errors** Misconfigured."""
+    """Parse the text of the configuration file at ``path``. **Errors** Misconfigured."""
     try:
         said = tomllib.loads(text)
         _validate_setting_names(said, ConfigFile, "")

@@ -1,5 +1,5 @@
-"""The data directory of a server: made, restored from a backup, opened, or taken over from
-``impl.host.live``. And its trace, if it writes one."""
+"""A server's data directory: create it, restore it from a backup, open it, or convert it from
+``impl.host.live``. Also opens the server's trace file."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ Disk = Kept[DurableState, TurnRecord]
 
 
 class LegacyStoreFound(Exception):
-    """The store is one of ``impl.host.live``; here it is, open."""
+    """The store was written by ``impl.host.live``. ``disk`` is that store, already open."""
 
     def __init__(self, disk: earlier.Disk) -> None:
         super().__init__()
@@ -66,7 +66,7 @@ def _generate_disk_id() -> int:
 
 
 def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
-    """**Errors** StorageFailure, also if there is a store."""
+    """Create a store with these records. **Errors** StorageFailure, also if one exists."""
     with _open_directory(config) as files:
         disk = Kept.create(FORM, files, IDENTITY, owner=Owner(config.name, config.cluster))
         disk.persist(TurnRecord(records, config.founders, _generate_disk_id()))
@@ -75,7 +75,7 @@ def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
 
 
 def restore_backup(config: Config, file: Path) -> None:
-    """**Errors** Misconfigured, StorageFailure, OSError."""
+    """Create a store from a backup file. **Errors** Misconfigured, StorageFailure, OSError."""
     try:
         backup = read_backup(file.read_bytes())
     except ValueError as error:
@@ -93,7 +93,7 @@ def restore_backup(config: Config, file: Path) -> None:
 
 
 def open_store(config: Config) -> Disk:
-    """**Errors** LegacyStoreFound; StorageFailure, Damaged."""
+    """Open an existing store. **Errors** LegacyStoreFound; StorageFailure, Damaged."""
     with _open_directory(config) as files:
         identity = read_identity(files)[0]
         if not identity.startswith(f"raft, {config.name} of ".encode()):
@@ -113,8 +113,9 @@ def open_store(config: Config) -> Disk:
 
 
 def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
-    """One turn, durably. A large snapshot of a group takes the place of the files so far; and the
-    store is kept from doing that by itself just before, on all servers at once."""
+    """Write and sync one batch of records. A large snapshot of a group replaces the existing files.
+    The store's own snapshot threshold is raised, so that all servers do not rewrite their files
+    just before that at the same time."""
     new = sum(len(x.snapshot.data) for _, x in records if x.snapshot is not None)
     if new > LARGE_BYTES:
         old = sum(
@@ -134,8 +135,8 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
 def _strip_snapshots(
     state: DurableState, records: list[tuple[int, Record]]
 ) -> list[tuple[int, Record]] | None:
-    """A snapshot of entries that are in the log promises nothing new, so nobody need wait for it.
-    None if one has more, as a leader's may."""
+    """Return the records without their snapshots, if the log already has the entries they cover;
+    nothing need wait for such a snapshot. Return None if one covers more, as a leader's may."""
     rest: list[tuple[int, Record]] = []
     for group, x in records:
         log = state.groups.get(group, Durable()).log
@@ -147,8 +148,8 @@ def _strip_snapshots(
 
 
 def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
-    """Term, vote and log become those of the first group, by one snapshot, which is there as a
-    whole or not at all. A record that changes nothing gives it a number of its own."""
+    """Make the term, vote and log those of the first group, atomically, by writing one snapshot. A
+    record that changes nothing is written first, so that the snapshot gets a new number."""
     durable = old.state.durable
     try:
         old.persist(earlier.StepRecord(Record(durable.term, durable.voted_for), old.state.stamp))
@@ -160,20 +161,20 @@ def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
 
 
 def validate_trace_path(path: Path, *, new: bool) -> None:
-    """**Errors** Misconfigured if this server must not append to it; OSError."""
+    """Check that this server may append to the file. **Errors** Misconfigured, OSError."""
     if not path.parent.is_dir():
         raise Misconfigured(f"trace: there is no folder {path.parent}")
     if path.exists():
         with path.open("rb") as file:
             start = file.read(8)
         if not b'{"node":'.startswith(start):
-            raise Misconfigured(f"trace: {path} has something else in it; name another file")
+            raise Misconfigured(f"trace: {path} is not a trace; name another file")
         if start and new:
             raise Misconfigured(f"{path} is the trace of a server that has run; leave out --new")
 
 
 def open_trace_file(path: Path) -> BinaryIO:
-    """To append to. **Errors** OSError."""
+    """Open the trace for appending. **Errors** OSError."""
     path.touch(0o600)
     file = path.open("ab")
     if file.tell():

@@ -1,5 +1,5 @@
-"""A cluster on this machine, to try: a folder with certificates and configurations, and a process
-for each server. Everything listens on loopback."""
+"""Create and run a cluster on this machine: a folder of certificates and configurations, and one
+process for each server. All servers listen on the loopback interface."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ __all__ = ["HOST", "create_local_cluster", "spawn_server", "supervise", "write_c
 
 HOST = "127.0.0.1"
 SPARE = 2
-"""So many further servers get a certificate and a configuration, to join later."""
+"""The number of extra servers that get a certificate and a configuration, so they can join
+later."""
 START_S, STOP_S = 120.0, 30.0
 
 TEMPLATE = """\
@@ -51,8 +52,8 @@ def write_configs(
     trace: bool,
     tables: str = "",
 ) -> list[Path]:
-    """Certificates, and a configuration for each pair of addresses: for clients, and for servers.
-    The first ``nodes`` found the cluster. ``tables`` ends each file."""
+    """Write certificates, and a configuration for each pair of client and peer addresses. The first
+    ``nodes`` servers are the initial members. ``tables`` is appended to each file."""
     cluster, names = new_cluster(), [format_server_name(n) for n in range(len(addresses))]
     hosts = sorted({"localhost", *(clients.host for clients, _ in addresses)})
     generate_certificates(folder / "certs", [*names, CLIENT], None, hosts)
@@ -71,9 +72,10 @@ def write_configs(
 
 
 def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
-    """A new cluster with its stores. **Errors** Misconfigured, StorageFailure, OSError."""
+    """Create the configurations and stores of a new cluster. **Errors** Misconfigured,
+    StorageFailure, OSError."""
     if folder.exists() and any(folder.iterdir()):
-        raise Misconfigured(f"--dir: {folder} has other things in it; name a new or empty folder")
+        raise Misconfigured(f"--dir: {folder} is not empty; name a new or empty folder")
     ports = range(port, port + 2 * (nodes + SPARE), 2)
     addresses = [(Address(HOST, n), Address(HOST, n + 1)) for n in ports]
     for at in (x for pair in addresses[:nodes] for x in pair):
@@ -88,7 +90,7 @@ def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) ->
 def spawn_server(
     file: Path, log: Path, *options: str, within: Sequence[str] = ()
 ) -> subprocess.Popen[bytes]:
-    """``within`` is a command that runs the server, as ``ip netns exec NAME``."""
+    """Start a server process. ``within`` is a command prefix, such as ``ip netns exec NAME``."""
     command = [sys.executable, "-m", "ballotproof", "serve", "--config", str(file), *options]
     with log.open("ab") as out:
         return subprocess.Popen(
@@ -102,10 +104,11 @@ def supervise(
     say: Callable[[str], None],
     ready: Callable[[str], str],
 ) -> None:
-    """Run these servers until a signal comes or all have ended. One that is killed stays dead, so
-    that there is something to see. ``ready`` makes the text for the URL of one that runs.
+    """Run these servers until a signal arrives or all have exited. A killed server is not
+    restarted, so that users can observe failover. ``ready`` builds the welcome text from a running
+    server's URL.
 
-    **Errors** Refusal if the cluster does not come up.
+    **Errors** RequestFailed if the cluster does not start.
     """
     signals: list[int] = []
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):

@@ -1,4 +1,5 @@
-"""What ``/metrics`` tells Prometheus. Counting is plain arithmetic; the rest is done when asked."""
+"""The Prometheus metrics at ``/metrics``. Counters are plain integers; all else is computed per
+scrape."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""The connections between the servers of a cluster: those of :mod:`..live`, with other frames.
+"""The connections between the servers of a cluster, on :mod:`..transport`.
 
-After the greeting a server says where it listens and which disk it has. So one that has missed a
-change of members can answer a leader that it has never heard of, and one that has lost its disk,
-and with it what it has promised, is turned away by all who knew the old one.
+After the handshake a server announces its address and its disk ID. A server that missed a
+membership change can thus answer a leader that it does not know. And a server that has lost its
+disk, and its promises with it, is rejected by all who knew the old disk.
 """
 
 from __future__ import annotations
@@ -42,24 +42,28 @@ from .metrics import Counters
 __all__ = ["READY", "REMOVED", "VERSION", "PeerConnections"]
 
 READY, VERSION = 3, 4
-"""A server that greets with 3 speaks version 2, and waits until all can speak 4."""
+"""A server that announces version 3 speaks version 2, and waits until all can speak version 4."""
 
 FRAME_BYTES = 16 << 20
 UNSENT_BYTES = 32 << 20
-"""While so much waits for a slow server, what else is for it is lost."""
+"""While this much is buffered for a slow server, further messages to it are dropped."""
 
+# Servers match these two texts in a Refusal, so they are part of the wire protocol.
 REMOVED = "it was removed from the cluster"
 FORGETFUL = "it had another disk before; remove it from the cluster, and add a new member"
 
 
 class Here(Struct, frozen=True, tag=True):
+    """The first frame after the handshake: the sender's address, disk ID and bootstrap origin."""
+
     peer: str
     disk: int
     began: str = ""
 
 
 def describe_bootstrap(node: Node) -> str:
-    """Raft takes for granted that the first servers begin alike. Empty for one that has joined."""
+    """Describe this server's initial state, which Raft assumes to be the same on all initial
+    members. The text is empty for a server that joined later."""
     data = f"backup {node.state.backup}" if node.state.backup else "no backup"
     return f"one of {len(node.founders)} from {data}" if node.founders else ""
 
@@ -77,7 +81,7 @@ def encode_batch(what: list[Letter] | Here) -> bytes:
 
 
 class PeerLink(Link):
-    """A link that is written to at once, so that entries travel while the sender syncs."""
+    """A link without a send queue, so that entries are in transit while the sender syncs."""
 
     version = VERSION
 
@@ -106,7 +110,8 @@ class PeerLink(Link):
 
 
 class PeerConnections:
-    """``wake`` asks for a turn. ``dismissed`` is told why the others do not want this server."""
+    """All connections of one server. ``wake`` schedules a batch of work. ``dismissed`` is called
+    with the reason when the other servers reject this one."""
 
     def __init__(
         self,
@@ -122,15 +127,16 @@ class PeerConnections:
         self.belonging = ClusterIdentity(config.cluster)
         self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
         self.logged = announced_disks(node.first.core.log.entries)
-        """After a restart the directory lacks these until there is a leader, which is too late."""
+        """The disk IDs in the log. After a restart the directory lacks them until a leader is
+        elected, which is too late."""
         self.configured = config.founders
         self.lines: dict[NodeId, PeerLink] = {}
         self.said: dict[NodeId, str] = {}
         self._wanted: dict[NodeId, str] = {}
 
     def update_links(self) -> None:
-        """Have a line to each member, and to nobody else. What a server says of itself counts
-        most, and then what the configuration says."""
+        """Keep exactly one link to each other member. An address that a server announced takes
+        precedence, then the one in the configuration."""
         node = self.node
         known = (node.peers | self.configured | self.said).items()
         wanted = {n: at for n, at in known if n != node.me and not node.directory.is_removed(n)}
@@ -155,7 +161,7 @@ class PeerConnections:
                     self.counts.record_sent_messages(some, len(data))
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
-        """Another server has. **Errors** OSError, Malformed: the connection is closed."""
+        """Serve an incoming peer. **Errors** OSError, MalformedFrame: the connection is closed."""
         with send_refusal_on_error(writer):
             payload = await read_first_payload(reader)
             if payload is None:
@@ -184,8 +190,8 @@ class PeerConnections:
 
 
 class PeerReceiver(asyncio.Protocol):
-    """The frames of another server. It takes the transport over from the streams, which would wake
-    a task for each, and tells the ``reader`` only of the end and of what is Malformed."""
+    """Receives the frames of another server. It takes over the transport from the streams, which
+    would wake a task for each frame, and passes only the end and errors to ``reader``."""
 
     def __init__(
         self,

@@ -1,7 +1,7 @@
-"""From the bytes of a connection to requests of HTTP/1.1, each within limits.
+"""Parse HTTP/1.1 requests from the bytes of a connection, within size limits.
 
-llhttp parses. A client sends the same few heads again and again, so what llhttp has made of a head
-is kept, and a request that comes whole with a known head is not parsed again.
+The parser is llhttp. Clients repeat the same few request heads, so parsed heads are cached, and a
+request that arrives in one piece with a cached head is not parsed again.
 """
 
 from __future__ import annotations
@@ -20,8 +20,9 @@ MOST_KNOWN, KNOWN_BYTES = 4096, 1024
 
 
 class RequestHead(Struct, frozen=True, gc=False):
-    """All that matters of one. ``length`` is of the body. ``origin``: a web page has sent it.
-    ``last``: the connection ends with the answer. ``chunks``: the client can read them."""
+    """The relevant parts of a request line and its headers. ``length`` is that of the body.
+    ``origin`` means that a web page sent it, ``last`` that the connection closes after the answer,
+    and ``chunks`` that the client supports chunked encoding."""
 
     method: bytes = b""
     path: str = ""
@@ -33,8 +34,8 @@ class RequestHead(Struct, frozen=True, gc=False):
 
 
 class RequestParser:
-    """Of one connection; all share the ``known`` heads. ``expected`` is called when a client asks
-    whether to send its body. The methods ``on_...`` are called by the parser."""
+    """The parser of one connection; all connections share the cache ``known``. ``expected`` is
+    called for an Expect header. The methods ``on_...`` are llhttp's callbacks."""
 
     def __init__(
         self, known: dict[bytes, RequestHead], body_bytes: int, expected: Callable[[], None]
@@ -49,7 +50,8 @@ class RequestParser:
         self.head_bytes = self.unparsed = 0
 
     def feed(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
-        """Those that are whole now. **Errors** RequestError; no further request can be read."""
+        """Return the requests that are now complete. **Errors** RequestError; after that, no
+        further request can be read."""
         if not self.between:
             return self._parse(data)
         text, _, body = data.partition(b"\r\n\r\n")
@@ -77,7 +79,7 @@ class RequestParser:
             if isinstance(error.__context__, RequestError):
                 raise error.__context__ from None
             raise RequestError(
-                GrpcCode.INVALID, f"this is no request of HTTP/1.1: {error}"
+                GrpcCode.INVALID, f"this is not a valid HTTP/1.1 request: {error}"
             ) from None
         if self.unparsed > HEAD_BYTES:
             self._count_header_bytes(self.unparsed)

@@ -1,8 +1,8 @@
-"""One server of a cluster: it takes the node's turns, and connects it to peers and clients.
+"""One server of a cluster: it drives the node in batches, and connects it to peers and clients.
 
-What arrives during a sync is the next turn; so the slower the disk or the higher the load, the more
-one sync carries. Everything runs on one thread, with one exception: while many clients wait, a
-second one syncs, and the first answers and reads them meanwhile.
+Input that arrives during a sync forms the next batch (group commit), so a slower disk or a higher
+load makes each sync carry more. Everything runs on one thread, except that under high load a second
+thread syncs while the first keeps serving clients.
 """
 
 from __future__ import annotations
@@ -41,10 +41,10 @@ __all__ = ["Server"]
 log = logging.getLogger(__name__)
 
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""It goes on while the machine is suspended (clock_gettime(2)), as a lease for reads needs."""
+"""A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
 LOOK_S = 0.1
 CROWD = 16
-"""With fewer requests waiting, handing a sync to a thread costs more than it gains."""
+"""With fewer waiting requests, passing a sync to a thread costs more than it gains."""
 
 
 def now_ms() -> int:
@@ -78,7 +78,7 @@ class Server:
         self._told: dict[tuple[str, int], object] = {}
 
     async def run(self, peers: Sequence[socket.socket], clients: Sequence[socket.socket]) -> None:
-        """Until it is stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
+        """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
         config, most, guard = self.config, compute_connection_limit(), self.security
         if not config.require_certificate:
             guard = OptionalClientCertificates(config.credentials, config.name)
@@ -101,7 +101,7 @@ class Server:
             self._helper.shutdown(cancel_futures=True)
 
     def stop(self) -> None:
-        """Hand over what this server leads, answer who waits, and end."""
+        """Begin a graceful shutdown: transfer leadership, answer waiting requests, then exit."""
         if self._stop_by is None:
             log.info("stopping")
             self._stop_by = now_ms() + 3 * self.config.tuning.election_ms
@@ -122,7 +122,7 @@ class Server:
                 self.config.removal_marker.touch()
         self._finish(None if why == REMOVED else StorageFailure(why))
 
-    # -------------------------------------------------------------------------------- turns
+    # ------------------------------------------------------------------------------ batches
     def wake(self) -> None:
         if not self._awake:
             self._awake = True
@@ -200,7 +200,7 @@ class Server:
         self.loop.run_in_executor(self._helper, work).add_done_callback(on_done)
 
     def _run_periodic_tasks(self) -> None:
-        """What is not urgent."""
+        """Update links, close idle connections, log changes, and advance a shutdown."""
         node = self.node
         self.peers.update_links()
         self.web.sweep_connections()
@@ -230,7 +230,7 @@ class Server:
         self.wake()
 
     def _log_if_changed(self, what: str, group: int, **fields: object) -> bool:
-        """Log it, if it is news."""
+        """Log the fields if they differ from those last logged, and return whether they did."""
         if self._told.get((what, group)) == fields:
             return False
         self._told[what, group] = fields

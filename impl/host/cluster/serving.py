@@ -1,4 +1,4 @@
-"""One server as a process. What can be wrong is found before a store is made."""
+"""Run one server as a process. The configuration is validated before a store is created."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ BACKLOG = 1024
 
 
 class JsonLogFormatter(logging.Formatter):
-    """One JSON object a line. Nobody logs a key, a value, a password or a token."""
+    """Formats each log record as one JSON line. No key, value, password or token is ever logged."""
 
     def __init__(self, server: str) -> None:
         super().__init__()
@@ -57,7 +57,7 @@ class JsonLogFormatter(logging.Formatter):
 
 
 class ServerLifecycle:
-    """The life of one server; ``server`` is there once its store is open."""
+    """Starts, upgrades and stops one server. ``server`` is set once its store is open."""
 
     def __init__(self, config: Config) -> None:
         """**Errors** Misconfigured."""
@@ -105,7 +105,7 @@ class ServerLifecycle:
                 stack.callback(disk.close)
                 if config.trace is not None:
                     trace = stack.enter_context(open_trace_file(config.trace))
-                else:  # a trace says of each turn that it was stored as a whole
+                else:  # only without a trace, which assumes that each batch is stored completely
                     disk.aside = stack.enter_context(ThreadPoolExecutor(1))
                 self.server = Server(config, disk, self.security, trace)
                 await self.server.run(peers, clients)
@@ -124,7 +124,7 @@ class ServerLifecycle:
 
 
 def run(config: Config, *, new: bool) -> None:
-    """Until SIGTERM or SIGINT. **Errors** Those of :class:`ServerLifecycle`."""
+    """Serve until SIGTERM or SIGINT. **Errors** Those of :class:`ServerLifecycle`."""
     import resource  # noqa: PLC0415  # only Unix has it
 
     import uvloop  # noqa: PLC0415  # likewise

@@ -1,4 +1,4 @@
-"""The status page: the cluster as this server sees it, in the colours of the documentation."""
+"""The HTML status page: the cluster as this server sees it, in the colours of the documentation."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ text { fill:var(--ink); text-anchor:middle; font-size:13px }
 
 
 def render_status_page(node: Node, cluster: str) -> bytes:
-    """With authentication on, it shows no key."""
+    """Return the page. With authentication enabled it shows no keys."""
     directory, title = (
         node.directory,
         escape(f"Cluster {cluster}, seen from {format_server_name(node.me)}"),
@@ -77,7 +77,7 @@ def _render_table(title: str, head: Iterable[str], rows: Iterable[Iterable[objec
 
 
 def _render_group(node: Node, replica: Replica) -> str:
-    """The servers in a ring, with a line from the leader to each that is heard."""
+    """Draw the servers in a ring, with a line from the leader to each live one."""
     core, members = replica.core, replica.core.configuration.members
     angles = {n: 2 * math.pi * i / len(members) for i, n in enumerate(members)}
     at = {n: (round(85 * math.sin(a)), round(-85 * math.cos(a))) for n, a in angles.items()}

@@ -1,8 +1,9 @@
-"""From ``impl.host.live`` to a cluster, one server at a time.
+"""Rolling upgrade from ``impl.host.live`` to a cluster.
 
-A server that finds a store of that program runs that program, and greets with a version that says
-it could do more. When all others have said so, or one has gone ahead, it converts its store and
-starts anew. Term, vote and log stay what they are, so to Raft that is a restart, safe at any time.
+A server that finds a store of the old program runs that program, but announces a version that means
+"ready to upgrade". When all others have announced it, or one has already upgraded, it converts its
+store and restarts. Term, vote and log are unchanged, so for Raft this is an ordinary restart, which
+is safe at any time.
 """
 
 from __future__ import annotations
@@ -22,7 +23,8 @@ __all__ = ["UpgradingServer"]
 
 
 class UpgradingServer(Server):
-    """Ends by itself when it is time to convert; then ``over`` is set."""
+    """A minimal server that stops by itself, and sets ``over``, when it is time to convert the
+    store."""
 
     def __init__(
         self, config: Config, disk: Disk, security: TlsContexts, sockets: Sequence[socket.socket]

@@ -1,7 +1,7 @@
-"""HTTP/1.1 for clients: one request after another on each connection, each within limits.
+"""The HTTP/1.1 server for clients. Each connection handles one request at a time, within limits.
 
-An answer is written whole, or in chunks. A stream has one JSON document in each chunk, which is how
-clients of etcd's gateway tell them apart.
+An answer is written whole or in chunks. A stream has one JSON document per chunk, which is how
+clients of etcd's gateway separate the documents.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ log = logging.getLogger(__name__)
 MOST_PIPELINED = 256
 FULL_BYTES = 64 << 10
 REQUEST_S, IDLE_S = 30.0, 600.0
-"""To send a request, or the first one; and between two."""
+"""The time allowed for sending a request, including the first; and between two requests."""
 SILENT_S, LINGER_S = 30, 5
 
 JSON = b"Content-Type: application/json\r\n"
@@ -44,7 +44,7 @@ STATUS[429] += b"Retry-After: 1\r\n"
 
 
 class OptionalClientCertificates(TlsContexts):
-    """The server's certificate, for those who may have none of their own."""
+    """TLS contexts that present the server's certificate, but do not require one from clients."""
 
     def load_credentials(self, credentials: Credentials) -> None:
         super().load_credentials(credentials)
@@ -53,7 +53,7 @@ class OptionalClientCertificates(TlsContexts):
 
 
 class HttpExchange:
-    """One request, and the way back to who has sent it."""
+    """One request and its response."""
 
     __slots__ = ("began", "connection", "head", "over", "pours", "streams")
 
@@ -119,8 +119,9 @@ class HttpExchange:
 
 
 class Connection(asyncio.Protocol):
-    """It takes the transport over from the streams, which would wake a task for each request, and
-    tells them only of the end. ``held`` is the bytes that it had in memory when last weighed."""
+    """A client connection. It takes over the transport from the streams, which would wake a task
+    for each request, and reports only the end to them. ``held`` is its buffered bytes when last
+    counted."""
 
     def __init__(self, web: HttpServer, writer: StreamWriter) -> None:
         self.web, self.transport = web, writer.transport
@@ -182,11 +183,11 @@ class Connection(asyncio.Protocol):
             return
         body = msgspec.json.encode(failure.json_body)
         HttpExchange(self, RequestHead()).respond(failure.status, body, JSON + CLOSE)
-        # Not closed at once: who is still sending would miss the answer.
+        # Do not close yet: a client that is still sending would miss the answer.
         self.gone, self.until = True, time.monotonic() + LINGER_S
 
     def handle_next_request(self) -> None:
-        """Who does not read the answers gets no further ones."""
+        """Start the next pipelined request, unless the client is not reading its answers."""
         if self.waiting and not (self.busy or self.closed or self.full):
             self.busy, (head, body) = True, self.waiting.popleft()
             self.web.handle(HttpExchange(self, head), body)
@@ -202,7 +203,7 @@ class Connection(asyncio.Protocol):
         return self.unsent() + len(self.requests.body) + waiting
 
     def abort(self) -> None:
-        """End it at once, and give its memory back."""
+        """Close the connection immediately and free its buffers."""
         self.release_buffers()
         self.transport.abort()
 
@@ -215,7 +216,7 @@ class Connection(asyncio.Protocol):
 
 
 class HttpServer:
-    """``handle`` is given each request, and answers it sooner or later."""
+    """Passes each request to ``handle``, which may answer it later."""
 
     def __init__(
         self,
@@ -231,7 +232,7 @@ class HttpServer:
         self.held = 0
         self.complaints = RateLimitedLog(log)
         self.deferred: list[tuple[HttpExchange, int, bytes, bytes]] | None = None
-        """If it is a list, whole answers wait in it until :meth:`flush`."""
+        """While this is a list, complete answers wait in it until :meth:`flush`."""
 
     def flush(self) -> None:
         deferred, self.deferred = self.deferred, None
@@ -239,7 +240,7 @@ class HttpServer:
             exchange.respond(status, body, headers)
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
-        """**Errors** Malformed if the client's certificate is for another cluster."""
+        """Serve a client. **Errors** ClusterMismatch if its certificate is for another cluster."""
         if writer.is_closing():
             return
         self.belonging.verify_peer("this client", None, get_peer_dns_names(writer))
@@ -254,8 +255,9 @@ class HttpServer:
             connection.release_buffers()
 
     def enforce_buffer_limit(self, connection: Connection) -> None:
-        """When all together hold too much, those that hold the most are let go. The last one that
-        holds anything stays, so one change of any size can be told to a watch."""
+        """Disconnect the clients with the largest buffers when the total exceeds the limit. The
+        last connection with buffered data is kept, so a watch can receive one change of any
+        size."""
         self._update_buffered_bytes(connection)
         most = self.limits.buffer_bytes
         if self.held > most:
@@ -266,7 +268,8 @@ class HttpServer:
                 if self.held <= max(most * 7 // 8, x.held):
                     break
                 self.complaints.warn(
-                    x.address, f"a client at {x.address} is let go: limits.buffer_bytes is used up"
+                    x.address,
+                    f"a client at {x.address} is disconnected: limits.buffer_bytes is used up",
                 )
                 x.abort()
 
@@ -276,7 +279,7 @@ class HttpServer:
             self.held += connection.held - before
 
     def sweep_connections(self) -> None:
-        """Let go who is too slow or idle, and go on with who has read its answers."""
+        """Disconnect slow and idle clients, and resume those that have read their answers."""
         now = time.monotonic()
         for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:
             x.handle_next_request()
@@ -286,7 +289,7 @@ class HttpServer:
 
 
 def _relax_tcp_timeouts(sock: socket.socket) -> None:
-    """A client may be silent, or not read, for longer than a server may."""
+    """Allow a client to be silent, or not to read, for longer than a server may."""
     for name, value in (("TCP_USER_TIMEOUT", 1000 * SILENT_S), ("TCP_KEEPIDLE", SILENT_S // 2)):
         with suppress(OSError, AttributeError):
             sock.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)

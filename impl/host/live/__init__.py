@@ -1,1 +1,1 @@
-"""Raft as it runs: servers with sockets, clocks and disks, that write what they do into logs."""
+"""``ballotproof live``: minimal Raft servers that log every step for trace validation."""

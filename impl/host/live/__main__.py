@@ -1,7 +1,8 @@
-"""``python -m ballotproof.impl.host.live``: servers that run, and a client to try them with.
+"""``ballotproof live``, also ``python -m ballotproof.impl.host.live``: minimal servers and a
+client.
 
-What a client needs runs wherever Python does. What a server needs (:mod:`.serving`) is imported
-when one is started, after a look at whether this system has it.
+The client runs wherever Python does. The server (:mod:`.serving`) is imported only when one is
+started, after checking that the platform supports it.
 """
 
 from __future__ import annotations
@@ -37,23 +38,21 @@ DEADLINE = click.option("--deadline-s", type=click.FloatRange(0.1), default=30.0
 
 @click.group(cls=OneLineErrorGroup)
 def main() -> None:
-    """Raft as it runs: start servers, write and read values."""
+    """Run minimal Raft servers, and write and read values."""
 
 
 @main.command()
 @click.option("--id", "server", required=True, help="Which of the servers this is.")
 @add_connection_options
-@click.option(
-    "--data", type=DIRECTORY, required=True, help="Where it stores what it must not lose."
-)
-@click.option("--new", is_flag=True, help="It has never run; there is nothing in --data yet.")
-@click.option("--log", "file", type=FILE, help="Where it writes what it does, for `conform`.")
+@click.option("--data", type=DIRECTORY, required=True, help="The server's data directory.")
+@click.option("--new", is_flag=True, help="First start: create the store in --data.")
+@click.option("--log", "file", type=FILE, help="Write a trace here, for `conform`.")
 @click.option(
     "--tick-ms",
     type=click.FloatRange(1, 1000),
     default=10.0,
     show_default=True,
-    help="A leader is heard every 10 ticks, and missed after 100 to 200.",
+    help="Heartbeats are 10 ticks apart; the election timeout is 100 to 200 ticks.",
 )
 def serve(
     server: str,
@@ -68,7 +67,7 @@ def serve(
     file: Path | None,
     tick_ms: float,
 ) -> None:
-    """Run one server, until it is told to end (SIGTERM, SIGINT). On Linux and macOS."""
+    """Run one server until SIGTERM or SIGINT. Needs Linux or macOS."""
     servers = parse_peer_options(peers)
     try:
         me = parse_server_name(server)
@@ -108,7 +107,7 @@ def put(
     name: str,
     value: str,
 ) -> None:
-    """Write a value. When this ends with success, it is there for good."""
+    """Write a value. If the command succeeds, the value is committed."""
     security = load_tls_options(cert, key, ca, None, insecure=insecure)
     client = Client(
         parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
@@ -135,7 +134,7 @@ def get(
     deadline_s: float,
     name: str,
 ) -> None:
-    """Print a value, as of now; nothing, with exit code 1, if there is none."""
+    """Print the current value of a name; exit code 1 if it has none."""
     security = load_tls_options(cert, key, ca, None, insecure=insecure)
     client = Client(
         parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
@@ -163,10 +162,10 @@ def run_client_request(ask: Callable[[], Any]) -> None:
 @main.command()
 @click.argument("directory", type=DIRECTORY)
 @click.option("--servers", type=click.IntRange(1, 99), default=3, show_default=True)
-@click.option("--cluster", metavar="NAME", help="For servers and clients of this cluster alone.")
+@click.option("--cluster", metavar="NAME", help="Restrict the certificates to this cluster.")
 def certificates(directory: Path, servers: int, cluster: str | None) -> None:
-    """Make an authority and certificates to try things out with, for s1, s2 and so on, and for a
-    client. Needs trustme (`pip install 'ballotproof[live]'`); real ones come from your own."""
+    """Create a test CA, and certificates for s1, s2 and so on and for a client. Needs trustme (`pip
+    install 'ballotproof[live]'`). In production, use your own CA."""
     names = [format_server_name(n) for n in range(servers)] + [CLIENT]
     try:
         made = generate_certificates(directory, names, ClusterIdentity(cluster).name)

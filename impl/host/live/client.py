@@ -1,4 +1,5 @@
-"""A client of the servers: it asks who leads, and asks again until there is an answer."""
+"""A client of the minimal servers. It follows redirects to the leader, and retries until a
+deadline."""
 
 from __future__ import annotations
 
@@ -21,24 +22,24 @@ from .wire import NAME_LENGTH, VALUE_LENGTH, Answer, Call, read_frame
 __all__ = ["Client", "InvalidRequest", "NoAnswer"]
 
 ATTEMPT_S = 2.0
-"""How long one server may take, before another is asked."""
+"""How long one server may take before the client tries another."""
 PAUSE_S = 0.05
 
 
 class NoAnswer(Exception):
-    """In the given time nobody has answered. A value may have been written, or may be later. Or all
-    servers, one after the other, will not speak with this client, which no time would mend."""
+    """No server answered in time, so a write may or may not take effect. Also raised when every
+    server in turn rejects this client, since retrying cannot help."""
 
 
 class InvalidRequest(ValueError):
-    """What no server would take, told before one is asked."""
+    """A key or value that no server would accept; raised before anything is sent."""
 
 
 class Client:
-    """Has one call under way at a time. A value is written once, however often it has to be asked
-    for: each call has a number, and the state machine knows the last one.
+    """Makes one call at a time. A write is applied once however often it is retried, because calls
+    are numbered and the state machine remembers the last number.
 
-    **Errors** NoAnswer; InvalidRequest for a key or a value that is too long, or no text.
+    **Errors** NoAnswer; InvalidRequest for a key or value that is too long or is not valid text.
     """
 
     def __init__(
@@ -83,13 +84,13 @@ class Client:
                     if answer is not None:
                         return answer
                     await asyncio.sleep(PAUSE_S)
-                raise NoAnswer(f"no server speaks with this client; last: {self.last}")
+                raise NoAnswer(f"every server refuses this client; last: {self.last}")
         except TimeoutError:
             await self.close()
             raise NoAnswer(f"no answer in {self.deadline_s:g} s; last: {self.last}") from None
 
     async def try_one_server(self, call: Call) -> Answer | None:
-        """Ask one server; None if another has to be asked, or the same one later."""
+        """Send a call to one server. Return None if it must be retried, there or elsewhere."""
         at = format_server_name(self.target)
         refusals, self.refusals = self.refusals, 0
         try:
@@ -131,13 +132,13 @@ class Client:
             match await read_frame(reader):
                 case Answer() as answer:
                     if answer.number == call.number:
-                        return answer  # others are of calls that took too long
+                        return answer  # other answers belong to calls that timed out
                 case Refusal(why):
                     raise MalformedFrame(why)
                 case None:
                     raise ConnectionError("the connection was closed")
                 case other:
-                    raise MalformedFrame(f"{type(other).__name__} in the place of an answer")
+                    raise MalformedFrame(f"{type(other).__name__} instead of an answer")
 
     async def close(self) -> None:
         if self.connection is not None:
@@ -147,10 +148,10 @@ class Client:
 
 
 def validate_text(what: str, text: str, most: int) -> None:
-    """**Errors** InvalidRequest."""
+    """Check the length and the encoding of a key or value. **Errors** InvalidRequest."""
     if len(text) > most:
-        raise InvalidRequest(f"the {what} has {len(text):,} characters; {most:,} are the most")
+        raise InvalidRequest(f"the {what} has {len(text):,} characters; the limit is {most:,}")
     try:
         text.encode()
     except UnicodeEncodeError:
-        raise InvalidRequest(f"the {what} is no text in UTF-8") from None
+        raise InvalidRequest(f"the {what} is not valid UTF-8 text") from None

@@ -1,5 +1,5 @@
-"""What a Raft server that runs keeps on its disk: what the core must not forget, and the lines of
-its log that were to be written with it."""
+"""The durable state of a minimal server: the core's records, each with the trace lines of its
+step."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ __all__ = ["Disk", "StepRecord", "StoredState", "open_disk"]
 
 
 class StoredState(Struct, frozen=True):
-    """All that was stored. ``stamp`` is of the last step."""
+    """Everything that is stored. ``stamp`` belongs to the last step."""
 
     durable: records.Durable = records.Durable()
     stamp: TimestampedLines = TimestampedLines()
 
 
 class StepRecord(Struct, frozen=True):
-    """What one step stores."""
+    """The record that one step stores."""
 
     record: records.Record
     stamp: TimestampedLines
@@ -40,10 +40,10 @@ Disk = Kept[StoredState, StepRecord]
 
 
 def open_disk(directory: Path, identity: str, *, new: bool, owner: Owner | None = None) -> Disk:
-    """The disk of this server; ``new``: it has none yet, and never had one.
+    """Open the server's store, or create it if the server is ``new``.
 
-    **Errors** StorageFailure, Damaged; also if a server that is not new has no store, or if the
-    store is another server's, or of another cluster.
+    **Errors** StorageFailure, Damaged; also if the store is missing, or belongs to another server
+    or cluster.
     """
     files = RealFiles(directory)
     start = Kept.create if new else Kept.open

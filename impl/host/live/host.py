@@ -1,9 +1,8 @@
-"""The host of one core: it carries out what the core asks for, in the order in which that stands.
+"""Run one Raft core, and execute its effects in order.
 
-A step goes in this order: what must survive is stored and synced, with the lines of the log; the
-lines are written; messages leave, timers are set, the state machine and clients are told. A step is
-carried out as a whole before the next input is looked at, so a sync stops everything else for as
-long as it takes; there is nothing else that a server may do meanwhile.
+In each step the host first stores and syncs the durable record together with the trace lines. Then
+it writes those lines to the trace. Only then does it send messages, set timers, apply entries and
+answer clients. A step completes before the next input is handled, so a sync blocks the server.
 """
 
 from __future__ import annotations
@@ -39,17 +38,17 @@ __all__ = ["CONFIG", "Host"]
 log = logging.getLogger(__name__)
 
 CONFIG = replace(FIGURE_2, most_uncommitted=1_000)
-"""Figure 2; and a leader that gets nothing committed does not collect commands without end."""
+"""Figure 2, with a bound on the commands that a leader collects while it cannot commit."""
 
 Reply = Callable[[Answer], None]
 
 
 class Host:
-    """One server. ``send`` is the network: it may lose what it is given. ``tick`` is in seconds.
+    """The host of one server. ``send`` is the network, which may lose messages. ``tick`` is in
+    seconds.
 
-    **Errors** Whatever storing and writing raise, and ProtocolError, comes out of
-    :meth:`step_core` and
-    of what calls it; ``failed`` is told when a timer called it. The server must stop then.
+    **Errors** Storage errors and ProtocolError propagate from :meth:`step_core` and its callers;
+    during a timer they are passed to ``failed``. The server must then stop.
     """
 
     def __init__(
@@ -88,8 +87,8 @@ class Host:
 
     @property
     def now(self) -> int:
-        """In ticks. The loop's clock is monotonic (asyncio-eventloop, ``loop.time``): it does not
-        jump when somebody sets the machine's clock, and stands still while the machine sleeps."""
+        """The time in ticks. The loop's clock is monotonic (asyncio-eventloop, ``loop.time``): it
+        does not jump when the system clock is set, and it stops while the machine sleeps."""
         return int((self.loop.time() - self.began) / self.tick)
 
     def describe_step(
@@ -103,7 +102,8 @@ class Host:
         self.step_core(Receive(sender, packet.message, self.now))
 
     def handle_call(self, call: Call, reply: Reply) -> None:
-        """A client asks. It is answered once, or never: then it asks again."""
+        """Handle a client's call. It is answered at most once; without an answer the client
+        retries."""
         if call.name == "read":
             self.read_names += 1
             self.reads[self.read_names] = (call, reply)
@@ -114,7 +114,7 @@ class Host:
             self.step_core(Propose(data))
 
     def forget_client(self, reply: Reply) -> None:
-        """This client is gone."""
+        """Drop the pending calls of a client that has disconnected."""
         self.writes = {k: r for k, r in self.writes.items() if r != reply}
         self.reads = {k: (c, r) for k, (c, r) in self.reads.items() if r != reply}
 
@@ -134,8 +134,8 @@ class Host:
         self.propose_cluster_name()
 
     def propose_cluster_name(self) -> None:
-        """A leader that has applied all that was committed before it, and found no name there, has
-        one committed."""
+        """Propose a name for the cluster if this server leads, has applied all entries of earlier
+        terms, and has found no name among them."""
         core = self.core
         if (
             core.role is Role.LEADER
@@ -146,7 +146,7 @@ class Host:
             self.step_core(Propose(make_naming_command(self.belonging)))
 
     def adopt_cluster_name(self, cluster: str) -> None:
-        """**Errors** StorageFailure if the store is of another."""
+        """Record the cluster's name. **Errors** StorageFailure if the store has another one."""
         if self.disk.store.owner is not None:
             self.disk.store.belongs_to(cluster)
         self.belonging.name = cluster
@@ -154,7 +154,7 @@ class Host:
 
     # ------------------------------------------------------------------------------ effects
     def execute_effects(self, effects: Effects, stamp: TimestampedLines) -> None:
-        """One step stores one record at most, and before all else."""
+        """Execute the effects of one step. It has at most one Persist, which comes first."""
         for effect in effects:
             if isinstance(effect, Persist):
                 self.disk.persist(StepRecord(effect.record, stamp))
@@ -214,10 +214,10 @@ class Host:
             case Restored() | Rejected():
                 raise TypeError(f"{value!r} was not asked for")
             case _:
-                raise TypeError(f"{value!r} is nothing that Raft tells")
+                raise TypeError(f"{value!r} is not a value that Raft delivers")
 
     def stop(self) -> None:
-        """No timer goes off any more, and nothing is written. Once is enough."""
+        """Cancel all timers and close the files. Further calls have no effect."""
         if self.stopped:
             return
         self.stopped = True

@@ -1,16 +1,15 @@
-"""The log of one server, for ``ballotproof conform``: what it did, line by line, ordered among all
-servers by a logical clock.
+"""The trace of one server, for ``ballotproof conform``. A Lamport clock orders the lines of all
+servers.
 
-**Killed at any time** A step may be stored and not be written into the log, or be written and not
-be stored, unless care is taken; then what the server does next has no explanation. So the lines of
-a step that stores something are part of what it stores (:class:`TimestampedLines`), and they are
-written to
-the file after that, and before any message of the step leaves. Who starts again completes the file
-from the disk: a line that is cut off goes, and the lines of the last stored step that are missing
-are written. A step that stores nothing, and is not in the file, was seen by nobody.
+**Crash safety** If a step were stored but not logged, or logged but not stored, the server's later
+steps could not be validated. So the lines of a step that stores something are part of its record
+(:class:`TimestampedLines`). They are written to the file after the record is stored, and before any
+message of the step is sent. On restart the file is repaired from the store: a partial line is
+removed, and the missing lines of the last stored step are added. A step that stored nothing and is
+not in the file had no visible effect.
 
-The file is not synced. When the machine loses power, lines may be missing that are not those of the
-last step, and then the file is refused (:class:`IncompleteLog`): what it says is not what happened.
+The file is not synced. After a power failure it may lack lines from before the last step. It is
+then rejected (:class:`IncompleteLog`), because it no longer shows what happened.
 """
 
 from __future__ import annotations
@@ -31,7 +30,8 @@ Line = Mapping[str, Any]
 
 
 class LogFormat(Protocol):
-    """What a server writes of its steps: for Raft, :mod:`ballotproof.impl.refine.raft.live`."""
+    """Turns a server's steps into trace lines; for Raft, see
+    :mod:`ballotproof.impl.refine.raft.live`."""
 
     @property
     def head(self) -> Line: ...
@@ -40,13 +40,13 @@ class LogFormat(Protocol):
 
 
 class IncompleteLog(Exception):
-    """The log lacks lines of this server. It cannot be completed; another file, of a server with an
-    empty disk, or none."""
+    """The trace lacks lines of this server and cannot be repaired. Continue without a trace, or
+    start a new one with a server whose disk is empty."""
 
 
 class TimestampedLines(Struct, frozen=True):
-    """The lines of a stored step, the clock after them, and the clock after the line before them:
-    the file must have got that far."""
+    """The trace lines of a stored step. ``at`` is the clock after them. ``before`` is the clock
+    after the preceding line, which the file must contain."""
 
     at: int = 0
     before: int = 0
@@ -54,10 +54,10 @@ class TimestampedLines(Struct, frozen=True):
 
 
 class Journal:
-    """Opened with what was stored last. ``clock`` is at the last line, or the last message that was
-    heard, whichever is later.
+    """Writes the trace of a server; it is opened with the last stored step. ``clock`` is the time
+    of the last line or the last received message, whichever is later.
 
-    Without a file, time goes on and nothing is written.
+    Without a file the clock still advances, and nothing is written.
     """
 
     def __init__(
@@ -91,7 +91,7 @@ class Journal:
             raise IncompleteLog(
                 f"{path}: it ends at {last}, and lacks what this server did up to {stored.before}"
             )
-        os.ftruncate(self.file, len(whole))  # not before it is known to be a log of this server
+        os.ftruncate(self.file, len(whole))  # only now is it known to be this server's log
         if not found:
             self.append_lines([first.decode()])
         missing = [x for x in stored.lines if msgspec.json.decode(x)["at"] > last]
@@ -102,15 +102,15 @@ class Journal:
         try:
             return msgspec.json.decode(text, type=dict[str, Any])
         except msgspec.DecodeError as error:
-            raise IncompleteLog(f"{path}:{number}: this is no line of a log: {error}") from None
+            raise IncompleteLog(f"{path}:{number}: this is not a valid log line: {error}") from None
 
     # ------------------------------------------------------------------------------- a step
     def advance_clock(self, at: int) -> None:
-        """A message was sent at this time: whatever comes of it comes later."""
+        """Advance the clock to a message's send time, so that its effects get later timestamps."""
         self.clock = max(self.clock, at)
 
     def timestamp_step(self, x: Observed) -> TimestampedLines:
-        """The lines of a step, at the times that come next. ``write`` must follow."""
+        """Give the lines of a step the next timestamps. The caller must then call :meth:`write`."""
         before = self.last
         if self.lines is None:
             self.clock += 1
@@ -124,7 +124,7 @@ class Journal:
         return TimestampedLines(self.last, before, tuple(texts))
 
     def write(self, stamp: TimestampedLines) -> None:
-        """**Errors** OSError; then the server stops."""
+        """Append the lines of a step. **Errors** OSError; the server must then stop."""
         self.append_lines(stamp.lines)
 
     def append_lines(self, texts: Sequence[str]) -> None:

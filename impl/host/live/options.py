@@ -1,4 +1,5 @@
-"""What the commands have in common: options, and errors that say in a line what to type."""
+"""The options that the commands of ``ballotproof live`` share, and their one-line error
+messages."""
 
 from __future__ import annotations
 
@@ -34,33 +35,33 @@ F = TypeVar("F", bound=Callable[..., Any])
 EXAMPLES = {
     "peers": "--peer s1=HOST:PORT, once for each server of the cluster",
     "name": "a name such as colour",
-    "value": "a value; one with spaces stands in quotes",
-    "data": "--data DIRECTORY, where this server stores what it must not lose",
+    "value": "a value; one with spaces needs quotes",
+    "data": "--data DIRECTORY, the data directory of this server",
     "server": "--id s1, or which of the servers this is",
     "directory": "a directory for the files",
 }
 
 
 class InvalidUsage(click.ClickException):
-    """The command cannot be meant so."""
+    """The options are invalid or contradict each other."""
 
     exit_code = 64
 
 
 class CommandFailed(click.ClickException):
-    """It was begun, and had to be given up."""
+    """The command started, but could not finish."""
 
     exit_code = 1
 
 
 class CommandLineError(click.ClickException):
-    """There is no such command or option, or it is not written so."""
+    """The command line has an unknown or malformed command or option."""
 
     exit_code = click.UsageError.exit_code
 
 
 class OneLineErrorGroup(click.Group):
-    """Tells of a wrong command line in one line, and what to type instead."""
+    """Reports a usage error in one line, with a hint on what to type."""
 
     def invoke(self, ctx: click.Context) -> Any:
         try:
@@ -77,20 +78,20 @@ def _format_usage_error(error: click.UsageError) -> str:
                 return f"{text} Add {EXAMPLES[name]}."
         case click.NoSuchOption(option_name=option):
             if option[1:2].isdigit() or len(option) == 2:
-                return f"{text} A name or value that begins with - stands behind --: put -- x -5"
+                return f"{text} A name or value that begins with - goes after --: put -- x -5"
         case _ if "unexpected extra argument" in text:
-            return f"{text}. A name or value with spaces stands in quotes."
+            return f"{text}. A name or value with spaces needs quotes."
         case _:
             pass
     return text if error.ctx is None else f"{text} See `{error.ctx.command_path} --help`."
 
 
 def add_connection_options(f: F) -> F:
-    """What servers and clients have to know."""
+    """Add the options that both servers and clients need in order to connect."""
     for option in (
-        click.option("--cluster", metavar="NAME", help="Which cluster; refuse servers of others."),
-        click.option("--insecure", is_flag=True, help="Plain TCP, and nobody is checked."),
-        click.option("--ca", type=FILE, help="The authority that all certificates are from."),
+        click.option("--cluster", metavar="NAME", help="The cluster; reject all others."),
+        click.option("--insecure", is_flag=True, help="Plain TCP, without authentication."),
+        click.option("--ca", type=FILE, help="The CA that issued all certificates."),
         click.option("--key", type=FILE, help="The key of the certificate."),
         click.option("--cert", type=FILE, help="The certificate of this server or client."),
         click.option(
@@ -99,7 +100,7 @@ def add_connection_options(f: F) -> F:
             multiple=True,
             required=True,
             metavar="NAME=HOST:PORT",
-            help="Each server, this one too: s1, s2, and so on.",
+            help="Repeat for each server, including this one: s1, s2, and so on.",
         ),
     ):
         f = option(f)
@@ -116,7 +117,7 @@ def parse_peer_options(peers: tuple[str, ...]) -> tuple[Address, ...]:
 def load_tls_options(
     cert: Path | None, key: Path | None, ca: Path | None, server: str | None, *, insecure: bool
 ) -> TlsContexts:
-    """For server ``server``, or for a client."""
+    """Load the credentials of ``server``, or of a client if that is None."""
     if insecure:
         if (cert, key, ca) != (None, None, None):
             raise InvalidUsage("--insecure uses no --cert, --key and --ca")
@@ -137,7 +138,7 @@ def load_tls_options(
 
 
 def resolve_cluster_option(cluster: str | None, security: TlsContexts) -> ClusterIdentity:
-    """To the cluster that is named, or for which the certificate is."""
+    """Return the cluster that ``--cluster`` names, or else the one that the certificate names."""
     certificate = security.certificate
     names = frozenset[str]() if certificate is None else find_certified_clusters(certificate.names)
     try:

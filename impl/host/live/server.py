@@ -1,4 +1,4 @@
-"""A server that runs: a host, the ways to the other servers, and who connects to it."""
+"""A minimal Raft server: a host, its links to the other servers, and its incoming connections."""
 
 from __future__ import annotations
 
@@ -27,18 +27,18 @@ from .wire import Answer, Call, Packet, decode_frame, read_frame
 __all__ = ["Server"]
 
 IDLE_S = 600.0
-"""A client that asks nothing for so long is let go; it connects again when it does."""
+"""A client that is idle for this long is disconnected; it reconnects when needed."""
 
 MOST_UNREAD_BYTES = 8 << 20
-"""A client that leaves so much unread is let go."""
+"""A client that leaves this much unread is disconnected."""
 
 OTHERS = 0.25
-"""This part of all connections is never clients', so that servers find a place, too."""
+"""The fraction of the connection limit that is reserved for servers."""
 
 
 class Server:
-    """``run`` it; ``ready`` is set when it listens. ``sockets`` are those that it listens on, if
-    they were made before (:func:`..transport.sockets.listen`); it closes them."""
+    """Call :meth:`run`; ``ready`` is set once the server listens. ``sockets`` are listening sockets
+    made beforehand (:func:`..transport.sockets.listen`), which the server will close."""
 
     def __init__(
         self,
@@ -73,7 +73,7 @@ class Server:
         self.links[to].send(packet)
 
     def stop_with_error(self, error: Exception) -> None:
-        """Storing has failed, or the protocol is broken: :meth:`run` ends with this."""
+        """Make :meth:`run` end with this storage or protocol error."""
         self.host.stop()
         if not self.ended.done():
             self.ended.set_exception(error)
@@ -83,7 +83,8 @@ class Server:
             self.ended.set_result(None)
 
     async def run(self) -> None:
-        """Until it is stopped. **Errors** OSError if it cannot listen; what ``failed`` was told."""
+        """Serve until stopped. **Errors** OSError if it cannot listen; any storage or protocol
+        error."""
         links: list[asyncio.Future[None]] = []
         try:
             self.listener.open(listen(self.address) if self.sockets is None else self.sockets)
@@ -99,7 +100,8 @@ class Server:
 
     # -------------------------------------------------------------------------- connections
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
-        """Somebody has. **Errors** OSError, Malformed: the connection is closed."""
+        """Serve a server or a client. **Errors** OSError, MalformedFrame: the connection is
+        closed."""
         payload = await read_first_payload(reader)
         match None if payload is None else decode_frame(payload):
             case Hello(sender, version, cluster) as hello:
@@ -127,17 +129,18 @@ class Server:
             case None:
                 pass
             case other:
-                raise MalformedFrame(f"{type(other).__name__} is no beginning")
+                raise MalformedFrame(f"{type(other).__name__} cannot be the first frame")
 
     def on_peer_version(self, sender: NodeId, version: int) -> None:
-        """For a server that waits until all others are upgraded."""
+        """A hook for rolling upgrades, called with the version in each peer's Hello."""
 
     async def receive_packets(
         self, sender: NodeId, reader: StreamReader, writer: StreamWriter, watch: IdleWatchdog | None
     ) -> None:
-        """A frame that has arrived is read without a wait (asyncio-stream, as of ``drain``: it
-        "returns immediately"), and a step may take a sync. So timers and others get their turn
-        after each, or a burst of packets would be taken for a leader's silence."""
+        """Pass a peer's packets to the host, yielding to the event loop after each. Buffered frames
+        are read without suspending (asyncio-stream), and a step may take a sync. Without yielding,
+        a burst of packets would delay the leader's heartbeats on other connections and cause an
+        election."""
         while not self.ended.done():
             await asyncio.sleep(0)
             frame = await read_frame(reader)
@@ -179,7 +182,7 @@ class Server:
                     async with idle:
                         frame = await read_frame(reader)
                 except TimeoutError:
-                    if idle.expired():  # and not a machine that is gone, which is told
+                    if idle.expired():  # otherwise the peer is dead, which is logged
                         return
                     raise
                 match frame:
@@ -195,7 +198,7 @@ class Server:
             self.host.forget_client(reply)
 
     def run_or_stop(self, act: Callable[[], None]) -> None:
-        """Hand something to the host. Whatever goes wrong there ends the server."""
+        """Call into the host. Any error there stops the server."""
         try:
             act()
         except Exception as error:

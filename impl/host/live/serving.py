@@ -1,4 +1,4 @@
-"""One server as a process: everything that can be wrong is found before anything is made."""
+"""Run one minimal server as a process. All options are validated before any file is created."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def run(
     *,
     new: bool,
 ) -> None:
-    """Until it is told to end. **Errors** Wrong, Stopped."""
+    """Serve until SIGTERM or SIGINT. **Errors** InvalidUsage, CommandFailed."""
     name = format_server_name(me)
     if log is not None:
         validate_log_path(log, data, new=new)
@@ -63,7 +63,7 @@ def run(
 
 
 def validate_log_path(log: Path, data: Path, *, new: bool) -> None:
-    """**Errors** Wrong if this server cannot write its log there."""
+    """Check that this server can write its trace there. **Errors** InvalidUsage."""
     if new and log.exists() and log.stat().st_size:
         raise InvalidUsage(
             f"--log: {log} is not empty, and a new server begins a new log; name another file"
@@ -94,7 +94,7 @@ async def open_store_and_serve(
     server: Server
 
     def stop() -> None:
-        """The loop calls this in its turn, and it gets none before there is a server."""
+        """Stop the server. The event loop does not run until the server exists."""
         server.stop()
 
     for number in (signal.SIGTERM, signal.SIGINT):  # now, as opening the store may take a while
@@ -112,7 +112,7 @@ async def open_store_and_serve(
     await asyncio.wait({running, ready}, return_when=asyncio.FIRST_COMPLETED)
     if server.ready.is_set():
         how = "TLS" if security.is_enabled else "plain TCP, insecure"
-        with contextlib.suppress(OSError):  # nobody has to listen to this
+        with contextlib.suppress(OSError):  # standard output may be closed
             click.echo(f"{format_server_name(me)} listens on {addresses[me]} ({how})")
     ready.cancel()
     await running

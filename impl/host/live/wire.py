@@ -1,19 +1,7 @@
-"""What is said over a connection, and how it becomes bytes.
+"""The data frames of the minimal servers: Raft messages, and calls of clients with their answers.
 
-A frame is the length of what follows, four bytes with the most significant first, and then one
-value in MessagePack. Whoever opens a connection says first what for: a server says :class:`Hello`,
-hears :class:`Welcome`, and from then on sends packets; a client sends calls and hears answers.
-
-**Versions** Both say theirs in the greeting, and then speak the lower one. A field that one side
-does not know is skipped by msgspec, and one that is missing has its default, so a greeting can
-grow. Version 1 has no more than the sender and an empty welcome. Version 2 has beats
-(:mod:`..transport.watchdog`), says which cluster it is (:mod:`..transport.cluster_identity`), and
-why it refuses. Versions 3
-and 4 are those of :mod:`..cluster.peers`.
-
-Nothing that comes in is trusted to be well formed. What is not is :class:`MalformedFrame`, and
-closes
-the connection that it came over.
+A server starts a connection with a handshake (:mod:`..transport.frames`) and then sends packets. A
+client sends calls without a handshake. The class names are the tags on the wire.
 """
 
 from __future__ import annotations
@@ -48,27 +36,27 @@ __all__ = [
 ]
 
 NAME_BYTES, VALUE_BYTES = 1 << 10, 1 << 16
-"""How long keys and values may be; an entry with them fits into a frame by far."""
+"""The maximum sizes of keys and values; an entry with both fits easily into a frame."""
 
 NAME_LENGTH, VALUE_LENGTH = NAME_BYTES // 4, VALUE_BYTES // 4
-"""In characters, of which none has more than four bytes in UTF-8."""
+"""The same limits in characters, which take at most four bytes in UTF-8."""
 
 Key = Annotated[str, Meta(max_length=NAME_LENGTH)]
 Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
 
 
 class Packet(Struct, frozen=True, tag=True):
-    """A message of one server to another. ``at`` is the logical clock of the sender: the receiver
-    writes what it does with the message at a later time (L. Lamport, "Time, Clocks, and the
-    Ordering of Events in a Distributed System", CACM 1978)."""
+    """A Raft message. ``at`` is the sender's Lamport clock: the receiver logs its reaction with a
+    later timestamp (L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System",
+    CACM 1978)."""
 
     at: Natural
     message: Message
 
 
 class Call(Struct, frozen=True, tag=True, omit_defaults=True):
-    """A client asks: the command ``number`` of ``client`` if it writes, so that it is done once
-    however often it is asked for; a name for the answer if it reads."""
+    """A client's request. ``client`` and ``number`` identify a write, so that it is applied once
+    however often it is retried. For a read, ``number`` only identifies the answer."""
 
     client: Natural
     number: Natural
@@ -79,8 +67,8 @@ class Call(Struct, frozen=True, tag=True, omit_defaults=True):
 
 
 class Answer(Struct, frozen=True, tag=True):
-    """What came of a call; or nothing did, and ``refused`` says why: ``leader`` is then whom to
-    ask, as far as is known."""
+    """The result of a call. If ``refused`` gives a reason, the call had no effect, and ``leader``
+    is the server to try next, if known."""
 
     number: Natural
     value: str | None = None
@@ -94,7 +82,7 @@ _decoder: msgspec.msgpack.Decoder[Frame] = msgspec.msgpack.Decoder(Frame)
 
 
 async def read_frame(reader: StreamReader) -> Frame | None:
-    """The next frame; None at the end of the stream.
+    """Read the next frame; return None at the end of the stream.
 
     **Errors** MalformedFrame; OSError when the connection is lost.
     """
@@ -103,7 +91,7 @@ async def read_frame(reader: StreamReader) -> Frame | None:
 
 
 def decode_frame(data: bytes) -> Frame:
-    """**Errors** MalformedFrame."""
+    """Deserialise and validate the payload of a frame. **Errors** MalformedFrame."""
     frame = decode_payload(_decoder, data)
     match frame:
         case Packet(_, message):
@@ -116,7 +104,8 @@ def decode_frame(data: bytes) -> Frame:
 
 
 def validate_message(message: Message) -> None:
-    """**Errors** MalformedFrame for what Figure 2 has not, and for numbers that count nothing."""
+    """Reject negative numbers, and messages that Figure 2 of the Raft paper does not have.
+    **Errors** MalformedFrame."""
     numbers: tuple[int, ...]
     match message:
         case RequestVote(term, last_index, last_term, False):
@@ -132,13 +121,13 @@ def validate_message(message: Message) -> None:
         case AppendReply(term, _, match_, None, round_, True):
             numbers = (term, match_, round_)
         case _:
-            raise MalformedFrame(f"{type(message).__name__} is no message of Figure 2")
+            raise MalformedFrame(f"{type(message).__name__} is not a message of Figure 2")
     if min(numbers) < 0:
         raise MalformedFrame(f"{type(message).__name__} with a number below zero")
 
 
 def validate_entry(entry: Entry) -> int:
-    """The term of an entry of Figure 2."""
+    """Reject a membership change, which Figure 2 does not have, and return the entry's term."""
     if not (entry.payload is None or isinstance(entry.payload, bytes)):
         raise MalformedFrame("an entry changes the membership")
     return entry.term

@@ -1,9 +1,8 @@
-"""A key-value store that takes each command of a client once, however often it is in the log.
+"""A key-value state machine that applies each client command once, however often it is in the log.
 
-A command is *client, number, name, key, argument*. Of each client the store keeps the number of
-its last command and the answer to it, in the state that snapshots hold too, so that all copies
-agree on what was done already (D. Ongaro, thesis, section 6.3). A client has one command under way
-at a time.
+A command is *client, number, name, key, argument*. For each client the store keeps the number and
+the result of its last command. This is part of every snapshot, so all replicas agree on what is a
+duplicate (D. Ongaro, thesis, section 6.3). A client has one outstanding command at a time.
 """
 
 from __future__ import annotations
@@ -35,7 +34,7 @@ def decode_command(data: bytes) -> Command:
 
 
 class KeyValueStore:
-    """One copy."""
+    """One replica of the state machine."""
 
     __slots__ = ("applied", "sessions", "values")
 
@@ -45,7 +44,8 @@ class KeyValueStore:
         self.sessions: dict[int, tuple[int, Any]] = {}
 
     def apply(self, index: int, data: bytes | None) -> tuple[int, int, Any] | None:
-        """Do a command; whose it was, its number, and the answer. None if there is no command."""
+        """Apply a log entry and return its client, number and result; None if it is empty or
+        stale."""
         self.applied = index
         if data is None:
             return None
@@ -73,7 +73,7 @@ class KeyValueStore:
                 return True
 
     def snapshot(self) -> bytes:
-        """Everything, in an order that does not depend on the past."""
+        """Serialise the state in a canonical order."""
         return _encode((self.applied, sorted(self.values.items()), sorted(self.sessions.items())))
 
     def restore(self, data: bytes) -> None:

@@ -1,5 +1,5 @@
-"""The servers of :mod:`ballotproof.impl.cluster` in one process, with simulated time, network and
-disks. The seed decides everything.
+"""Deterministic simulation of the servers of :mod:`ballotproof.impl.cluster`, with simulated time,
+network and disks. The seed determines the whole run.
 
 >>> world = SimulatedCluster(seed=1)
 >>> world.call(0, "kv/put", key=b"a", value=b"b")["header"]["revision"]
@@ -32,12 +32,12 @@ __all__ = ["Reply", "SimulatedCluster", "WaitTimedOut"]
 
 
 class WaitTimedOut(Exception):
-    """What was waited for has not happened."""
+    """A condition did not become true in time."""
 
 
 @dataclass
 class Reply:
-    """What a client has got so far; ``then`` is called when that is all."""
+    """The response that a client has received so far; ``then`` is called when it is complete."""
 
     then: Callable[[Reply], None] | None = None
     status: int = 0
@@ -69,7 +69,8 @@ class Reply:
 
 @dataclass(eq=False)
 class SimulatedServer:
-    """Its clock runs at ``rate``, and is ``ahead``. It stands still until ``resumes``."""
+    """A running server. Its clock runs at ``rate`` with the offset ``ahead``. It is paused until
+    ``resumes``."""
 
     node: Node
     gateway: Gateway
@@ -81,9 +82,12 @@ class SimulatedServer:
 
 
 class SimulatedCluster(EventLoop[Callable[[], object]]):
-    """**Units** milliseconds. A frame takes ``delay`` and a sync ``sync``, each drawn between two
-    bounds. ``loss`` is the share of frames that are lost, and of those that come again much later.
-    Nothing passes from a to b while (a, b) is in ``cuts``."""
+    """A cluster in one process. **Units** milliseconds.
+
+    ``delay`` and ``sync`` are the bounds of the random duration of a message and of a sync.
+    ``loss`` is the fraction of frames that are lost, and also of those that are duplicated much
+    later. Nothing passes from a to b while (a, b) is in ``cuts``.
+    """
 
     def __init__(
         self,
@@ -131,7 +135,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
 
     # ------------------------------------------------------------------------------ servers
     def start(self, n: NodeId, rate: float = 1.0) -> None:
-        """From its disk; without one it is a server that joins."""
+        """Start a server from its disk; without a disk it starts as a joining server."""
         disk, chance = (
             self.disks.setdefault(n, DurableState(disk=n + 1)),
             Random(self.chance.random()),
@@ -148,13 +152,13 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self._wake(process, 0)
 
     def crash(self, n: NodeId) -> None:
-        """Power fails. What was being synced is on the disk, or not."""
+        """Simulate a power failure. A batch that was being synced may or may not survive."""
         process = self.up.pop(n)
         if process.storing is not None and self.chance.random() < 0.5:
             self._write(n, process.storing)
 
     def leader(self, group: int = 0) -> NodeId:
-        """Who leads in the highest term, once somebody does."""
+        """Wait until there is a leader, and return the one with the highest term."""
 
         def leaders() -> list[tuple[int, NodeId]]:
             found = ((p.node.replicas.get(group), n) for n, p in self.up.items())
@@ -165,7 +169,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
 
     # ------------------------------------------------------------------------------ clients
     def ask(self, n: NodeId, path: str, request: object, token: str = "") -> Reply:
-        """``request`` is the body, or is made JSON. A server that is down does not answer."""
+        """Send a request, as bytes or encoded as JSON. A server that is down does not answer."""
         reply = Reply()
         body = request if isinstance(request, bytes) else msgspec.json.encode(request)
         if n in self.up:
@@ -174,12 +178,12 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         return reply
 
     def call(self, n: NodeId, path: str, token: str = "", **request: object) -> Any:
-        """Ask, and wait for the answer."""
+        """Send a request and wait for the answer."""
         reply = self.ask(n, path, request, token)
         self.run_until(lambda: reply.closed)
         return reply.parts[-1]
 
-    # -------------------------------------------------------------------------------- turns
+    # ------------------------------------------------------------------------------ batches
     def _run_on_server(
         self, process: SimulatedServer, event: Callable[[], object], *, wake: bool = True
     ) -> None:

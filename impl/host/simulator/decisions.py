@@ -1,10 +1,9 @@
-"""Everything about a run that is not planned but left to chance: how long a message takes, whether
-it arrives at all or twice, how long a timer runs, which un-synced writes survive a crash and what
-they leave on a disk.
+"""The random decisions of a run: message delay, loss and duplication, timeouts, and what a crash
+leaves on a disk.
 
-Chance is one of three: drawn from a seed, drawn and written down, or read from what was written
-down. What is not written there is as usual: each message takes one tick, each timer runs as long as
-it may, shorter on servers with lower numbers; and so a run can be made simpler by forgetting.
+Decisions are drawn from a seed, drawn and recorded, or replayed from a recording. A decision that
+is missing from a recording gets a default: a message takes one tick, and a timer is shorter on
+servers with lower numbers. A run can therefore be shrunk by removing decisions.
 """
 
 from __future__ import annotations
@@ -21,10 +20,10 @@ __all__ = ["Decision", "RandomDecisions", "RecordedDecisions", "ReplayedDecision
 
 
 class Decision(Struct, frozen=True, tag=True):
-    """``kind`` of what was decided, between or at whom (``sender`` is ``to`` where it is about one
-    server), the how-manieth of its kind there, and what: for messages the times after which they
-    arrive, none if they are lost; for timers a time; for crashes how many un-synced records
-    survive, or a number that draws what a disk goes through."""
+    """One recorded decision: the ``number``-th of this ``kind`` between ``sender`` and ``to``,
+    which are equal if it concerns one server. ``what`` is the outcome. For a message it is the
+    delays of its copies, empty if it is lost; for a timer its duration; for a crash the number of
+    unsynced records that survive, or the seed of the disk's faults."""
 
     kind: str
     sender: NodeId
@@ -34,7 +33,7 @@ class Decision(Struct, frozen=True, tag=True):
 
 
 class RandomDecisions:
-    """Drawn from a seed."""
+    """Decisions drawn from a seed."""
 
     def __init__(self, seed: int, dose: FaultProfile) -> None:
         random = Random(seed)
@@ -44,7 +43,7 @@ class RandomDecisions:
         self.spread = dose.spread
 
     def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
-        """The ticks after which a message arrives, one for each copy."""
+        """Return a delay in ticks for each copy of a message that arrives."""
         draw = self.draw
         x = draw()
         if x >= self.noise:
@@ -54,20 +53,20 @@ class RandomDecisions:
         return (1 + int(draw() * self.spread), 1 + int(draw() * 10 * self.spread))
 
     def choose_timeout(self, node: NodeId, least: int, most: int) -> int:
-        """How long a timer runs."""
+        """Return the duration of a timer."""
         return least if least == most else least + int(self.draw() * (most - least + 1))
 
     def choose_surviving_records(self, node: NodeId, records: int) -> int:
-        """How many of the records that were not synced are there after a crash."""
+        """Return how many unsynced records survive a crash."""
         return int(self.draw() * (records + 1))
 
     def choose_crash_seed(self, node: NodeId) -> int:
-        """A number from which follows what a disk goes through in a crash."""
+        """Return the seed that determines what a crash does to a disk."""
         return int(self.draw() * (1 << 32))
 
 
 class RecordedDecisions(RandomDecisions):
-    """Drawn from a seed, and written down in ``decisions``."""
+    """Decisions drawn from a seed and recorded in ``decisions``."""
 
     def __init__(self, seed: int, dose: FaultProfile) -> None:
         super().__init__(seed, dose)
@@ -101,7 +100,7 @@ class RecordedDecisions(RandomDecisions):
 
 
 class ReplayedDecisions(RandomDecisions):
-    """What was written down, and as usual otherwise."""
+    """Decisions read from a recording, with defaults for those that are missing."""
 
     def __init__(self, decisions: Iterable[Decision]) -> None:
         self.known = {(d.kind, d.sender, d.to, d.number): d.what for d in decisions}

@@ -1,11 +1,11 @@
-"""Disks of simulated servers with what a host really keeps on them: the store, on the model of a
-disk that tears what is being written when power fails, and that rots.
+"""The disk of a simulated server: the real store on a file system model with torn writes and bit
+rot.
 
-What survives is what the store finds when it is opened again; the simulator only says what happens
-to the disk. When a host stops, or one of its operations has failed, either power fails, or the
-machine runs on, and the next process reads what is in memory: which may be on no disk, depending on
-the family of the file system. If the store relied on that, a later power failure would take away
-what its server has told others, and the simulator says so.
+The simulator only decides what happens to the disk; what survives is what the store finds when it
+reopens. When a host stops or an operation fails, either the power fails or only the process exits.
+In the second case the next process reads the page cache, which on some file systems holds data that
+is on no disk. If the store relied on such data, a later power failure would lose what the server
+has acknowledged, and the simulator reports that.
 """
 
 from __future__ import annotations
@@ -26,17 +26,17 @@ __all__ = ["SimulatedDisk"]
 SECTOR_BYTES = 64
 SEGMENT_BYTES = 600
 SNAPSHOT_BYTES = 1500
-"""Small, so that a short run has many of each."""
+"""These sizes are small, so that a short run has many sectors, segments and snapshots."""
 
 
 class SimulatedCrash(BaseException):
-    """In the middle of an operation; no host can catch it."""
+    """Interrupts an operation. It is a BaseException, so that no host catches it."""
 
 
 class SimulatedDisk:
-    """The disk of one server. ``kept`` is what its host works with. ``refused`` are the errors for
-    which it could not be opened the last time, before it could. ``ends`` counts how often power
-    failed, how often only the process ended, and how many operations have failed."""
+    """The disk of one server. The host uses ``kept``. ``refused`` lists the errors of the failed
+    attempts at the last reopening. ``ends`` counts power failures, process exits and failed
+    operations."""
 
     def __init__(self, form: Format[Any, Any], node: int, family: Family = Family.POSIX) -> None:
         self.form, self.identity = form, f"server {node}".encode()
@@ -56,14 +56,14 @@ class SimulatedDisk:
         self.files.family = family
 
     def schedule_fault(self, fault: Fault, operation: int, reading: bool) -> None:
-        """The operation of this number from now on fails, once."""
+        """Make the ``operation``-th operation from now fail, once."""
         if reading:
             self.files.read_faults[self.files.reads + operation] = fault
         else:
             self.files.faults[self.files.operations + operation] = fault
 
     def may_fail(self) -> bool:
-        """Whether an operation is still to fail that is not a reading one."""
+        """Return whether a write fault is still pending."""
         return any(number > self.files.operations for number in self.files.faults)
 
     def _create_store(self) -> Kept[Any, Any]:
@@ -86,9 +86,8 @@ class SimulatedDisk:
         )
 
     def _reopen_from_image(self, content: Image, drawn: Random) -> None:
-        """Files with this in them take the place of those that are there, and are opened. An
-        operation that is still to fail does so there as well; then the host does not start, power
-        fails once more, and it is tried again.
+        """Replace the files with this disk image, and open the store. Pending faults carry over; if
+        one prevents opening, the power fails again and opening is retried.
 
         **Errors** Damaged.
         """
@@ -109,9 +108,9 @@ class SimulatedDisk:
                 content = self.files.after_power_failure(drawn)
 
     def persist(self, records: Sequence[Any]) -> None:
-        """Store these together.
+        """Store and sync these records as one group.
 
-        **Errors** StorageFailure; then the host has to stop.
+        **Errors** StorageFailure; the host must then stop.
         """
         self.before = self.kept.store.last
         try:
@@ -124,28 +123,29 @@ class SimulatedDisk:
             raise
 
     def crash(self, writing: Sequence[Any], number: int) -> tuple[int, str]:
-        """The host does, while a group of records is being written, or nothing is, or after storing
-        that group has failed. How many of them are there after that, and how it ended. ``number``
-        draws all of that, also when it is and what is left of what was not synced; with 0 power
-        fails, and nothing was begun.
+        """Crash the host while it is idle, is writing a group of records, or has failed to store
+        them. Return how many of the records survive, and the kind of crash.
 
-        **Errors** Damaged, which would be a mistake of the store.
+        The seed ``number`` determines the kind, the moment and the fate of unsynced data. With 0,
+        the power fails before anything is written.
+
+        **Errors** Damaged, which would be a bug in the store.
         """
         if number % 2:
             return self.simulate_process_kill(writing, number), "the machine runs on"
         return self.simulate_power_failure(writing, number), "power fails"
 
     def simulate_power_failure(self, writing: Sequence[Any], number: int) -> int:
-        """As :meth:`crash`."""
+        """Crash as in :meth:`crash`, losing the page cache."""
         drawn, before = Random(number), self._write_partially(writing, number)
         self.ends["power failures"] += 1
         self._reopen_from_image(self.files.after_power_failure(drawn), drawn)
         return self.kept.store.last - before
 
     def simulate_process_kill(self, writing: Sequence[Any], number: int) -> int:
-        """As :meth:`crash`, and the next process works with what the system has in memory. It may
-        have failed to write some of that, and nobody was told. If the file system takes nothing any
-        more, somebody turns the machine off and on."""
+        """Crash as in :meth:`crash`, keeping the page cache. Writeback of some of it may have
+        failed unnoticed. If the file system no longer accepts writes, the machine is
+        power-cycled."""
         drawn, before = Random(number), self._write_partially(writing, number)
         self.ends["ends of processes"] += 1
         if drawn.random() < 0.5:
@@ -163,8 +163,8 @@ class SimulatedDisk:
         return self.kept.store.last - before
 
     def _write_partially(self, writing: Sequence[Any], number: int) -> int:
-        """Begin to write these, and come to some operation; the number of the last record before
-        them."""
+        """Start writing these records and stop at a random operation. Return the number of the last
+        record before them."""
         self.refused = []
         before = self.before if self.failed else self.kept.store.last
         if writing and number and not self.failed:
@@ -183,8 +183,8 @@ class SimulatedDisk:
         return before
 
     def flip_bit(self, number: int) -> bool:
-        """A bit flips while the server is off, and all that it had written is on the disk. Whether
-        the store refuses what is left; it is empty then, and knows that it was not."""
+        """Flip one bit while the server is off and all its data is on the disk. Return whether the
+        store detects the damage; the disk is then replaced by an empty one."""
         self.refused = []
         drawn = Random(number)
         contents = {name: bytes(file.data) for name, file in self.files.files.items()}
@@ -200,12 +200,12 @@ class SimulatedDisk:
         return False
 
     def replace_with_empty(self) -> None:
-        """Another disk takes its place, with nothing on it."""
+        """Replace the disk with an empty one."""
         self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=self.family)
         self.kept = self._create_store()
         self.failed, self.refused = False, []
 
 
 def shift_pending_faults(faults: dict[int, Fault], done: int) -> dict[int, Fault]:
-    """The faults that are still to come after so many operations, counted from there."""
+    """Return the faults that remain after ``done`` operations, renumbered from there."""
     return {number - done: fault for number, fault in faults.items() if number > done}

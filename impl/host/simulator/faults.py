@@ -1,7 +1,7 @@
-"""What goes wrong in a run, and what clients and operators do: planned beforehand, item by item.
+"""Fault plans: the faults, client calls and operator requests of a run, chosen before it starts.
 
-A plan and the decisions of :mod:`.decisions` determine a run, so that a run that fails can be taken
-again with fewer of them.
+A plan and the decisions of :mod:`.decisions` determine a run, so a failing run can be repeated with
+fewer of either.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ __all__ = [
 
 
 class Crash(Struct, frozen=True, tag=True):
-    """At this time a server stops; ``effects``: not before its next step that persists something,
-    and after so many effects of that. It starts again later. Its disk may be ``lost``, if the
-    protocol knows what to do then; or ``rot``, one bit of it, which the store will notice: then it
-    is lost as well.
+    """A server crashes, and restarts ``down`` ticks later. With ``effects``, the crash waits for
+    the next step that persists something, and happens after that many of its effects. The disk may
+    be ``lost``, if the protocol supports that. With ``rot`` one bit flips; if the store detects it,
+    the disk is lost too.
 
     **Units** ``at`` and ``down`` in ticks.
     """
@@ -39,8 +39,8 @@ class Crash(Struct, frozen=True, tag=True):
 
 
 class Cut(Struct, frozen=True, tag=True):
-    """No message of these senders reaches these servers meanwhile: one way. A partition is a pair
-    of cuts. **Units** ticks."""
+    """A one-way partition: no message from ``senders`` reaches ``receivers`` in this interval. A
+    full partition is a pair of cuts. **Units** ticks."""
 
     at: int
     until: int
@@ -49,7 +49,7 @@ class Cut(Struct, frozen=True, tag=True):
 
 
 class Pause(Struct, frozen=True, tag=True):
-    """The server does nothing meanwhile, and then all that has come. **Units** ticks."""
+    """A server stalls during this interval, and then handles all delayed input. **Units** ticks."""
 
     at: int
     until: int
@@ -57,7 +57,8 @@ class Pause(Struct, frozen=True, tag=True):
 
 
 class Skew(Struct, frozen=True, tag=True):
-    """A clock counts ``counts`` ticks while ``out_of`` go by, and begins at ``begin``."""
+    """A server's clock starts at ``begin``, and advances ``counts`` ticks for every ``out_of`` real
+    ones."""
 
     node: NodeId
     counts: int
@@ -66,8 +67,8 @@ class Skew(Struct, frozen=True, tag=True):
 
 
 class SyncFails(Struct, frozen=True, tag=True):
-    """The first sync of the server's disk after this time fails: its host stops, and is started
-    again by somebody after ``down`` ticks."""
+    """The server's first sync after this time fails. Its host stops, and restarts after ``down``
+    ticks."""
 
     at: int
     node: NodeId
@@ -75,11 +76,10 @@ class SyncFails(Struct, frozen=True, tag=True):
 
 
 class DiskFails(Struct, frozen=True, tag=True):
-    """From this time on, the operation of this number on the server's disk fails: in the middle of
-    what the store does, or, with ``reading``, or if nothing is stored until then, when the store is
-    opened the next time. The host stops, or does not start; somebody mends the disk, and it is
-    started after ``down`` ticks (or so many later). On a disk that is only what records add up to,
-    the next sync fails.
+    """The ``operation``-th disk operation after this time fails. It hits the running store, or the
+    next opening of the store if ``reading`` is set or nothing is stored until then. The host stops
+    or does not start, and starts ``down`` ticks later with a repaired disk. On a disk without a
+    real store, the next sync fails.
 
     **Units** ``at`` and ``down`` in ticks.
     """
@@ -93,16 +93,16 @@ class DiskFails(Struct, frozen=True, tag=True):
 
 
 class Volume(Struct, frozen=True, tag=True):
-    """The server's disk has a file system of this family, which decides what a failed sync leaves.
-    Without this it loses whatever any of them may."""
+    """The file system of a server's disk, which decides what a failed sync leaves. The default
+    loses whatever any of the file systems may lose."""
 
     node: NodeId
     family: Family
 
 
 class Call(Struct, frozen=True, tag=True):
-    """A client wants this: not before ``at``, and not before it is done with what it wanted before.
-    **Units** ticks."""
+    """A client's operation. It starts at ``at`` or when the client's previous one ends, whichever
+    is later. **Units** ticks."""
 
     at: int
     client: int
@@ -113,7 +113,7 @@ class Call(Struct, frozen=True, tag=True):
 
 
 class Ask(Struct, frozen=True, tag=True):
-    """An operator asks something of whoever leads then: ``what`` is a word of the protocol's."""
+    """An operator's request to the current leader; ``what`` is one of the program's ``words``."""
 
     at: int
     what: str
@@ -129,12 +129,11 @@ Plan = tuple[Item, ...]
 
 
 class FaultProfile(Struct, frozen=True):
-    """How much goes wrong. Numbers of things in a run, unless said otherwise.
+    """The amount of each kind of fault. Fields are counts per run, with these exceptions.
 
-    ``loss`` and ``copies`` are in thousandths of the messages, ``spread`` in ticks: a message takes
-    at least one tick, and at most so many. ``skew`` is in thousandths of the clock's rate. What
-    goes wrong for a while does so for ``longest`` ticks at most. ``disks`` are failing syncs, and
-    ``errors`` are other operations of disks that fail.
+    ``loss`` and ``copies`` are in thousandths of the messages, and ``skew`` in thousandths of the
+    clock rate. ``spread`` is the maximum message delay and ``longest`` the maximum duration of a
+    fault, in ticks. ``disks`` counts failing syncs, and ``errors`` other failing disk operations.
     """
 
     ticks: int = 3000
@@ -158,7 +157,7 @@ class FaultProfile(Struct, frozen=True):
     def generate_plan(
         self, nodes: tuple[NodeId, ...], random: Random, words: tuple[str, ...] = ()
     ) -> Plan:
-        """One such run, drawn."""
+        """Generate a random plan with these amounts."""
         items: list[Item] = []
         last = self.ticks * 2 // 3
 

@@ -1,4 +1,4 @@
-"""What of a failing run is needed for it to fail (delta debugging).
+"""Shrink a failing run by delta debugging.
 
 **Source** A. Zeller and R. Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE
 TSE 28(2), 2002), the algorithm ddmin.
@@ -17,10 +17,11 @@ T = TypeVar("T")
 def minimise(
     items: Sequence[T], fails: Callable[[Sequence[T]], bool], most_tries: int = 5000
 ) -> list[T]:
-    """A part of ``items``, in the same order, that fails too; if ``most_tries`` suffice, no single
-    item can be left out of it. ``fails`` must hold of all of them.
+    """Return a subsequence of ``items`` that still fails. If ``most_tries`` suffice, no single item
+    can be removed from it. ``fails`` must be true of the whole sequence.
 
-    **Cost** At worst as many calls of ``fails`` as the square of what remains; as a rule far fewer.
+    **Cost** In the worst case, a number of calls quadratic in the size of the result; usually far
+    fewer.
 
     >>> minimise(range(100), lambda some: {3, 50} <= set(some))
     [3, 50]

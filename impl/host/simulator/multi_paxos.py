@@ -1,4 +1,4 @@
-"""Multi-Paxos in the simulator, and what must never happen to it. Reads go through the log."""
+"""Multi-Paxos in the simulator, with its safety checks. Reads go through the log."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ __all__ = ["MultiPaxosProgram"]
 
 
 class MultiPaxosProgram:
-    """A cluster, for one run.
+    """A Multi-Paxos cluster, for one run.
 
-    ``spares`` are servers outside the first group; an operator may ask that one of all servers
-    joins the group or leaves it. ``compact_every``: entries are compacted whenever so many were
-    executed; 0: never. ``stored``: hosts keep records in stores.
+    ``spares`` are servers outside the initial group; an operator may ask any server to join or
+    leave. Entries are compacted after every ``compact_every`` executed ones, or never if that is 0.
+    With ``stored``, hosts keep their records in real stores.
     """
 
     words: tuple[str, ...] = ("join", "leave")
@@ -79,7 +79,8 @@ class MultiPaxosProgram:
         return None
 
     def asked(self, word: str, node: NodeId, core: Server) -> Input | None:
-        """Operators talk to the leader. A group keeps one member at least."""
+        """Return the input for an operator's request at the leader. A group keeps at least one
+        member."""
         if not core.is_leader:
             return None
         members = core.group_for_slot(core.last_executed + 1)
@@ -115,7 +116,7 @@ class MultiPaxosProgram:
             case Rejected():
                 pass
             case _:
-                raise TypeError(f"{value!r} is nothing that Multi-Paxos tells")
+                raise TypeError(f"{value!r} is not a value that Multi-Paxos delivers")
 
     def compact(self, host: Host, slot: Slot) -> None:
         every = self.compact_every

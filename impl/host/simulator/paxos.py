@@ -1,5 +1,5 @@
-"""Single-decree Paxos in the simulator, and what must never happen to it. Each call of a client
-proposes a value, and is answered with the one that was chosen."""
+"""Single-decree Paxos in the simulator, with its safety checks. Each client call proposes a value,
+and is answered with the chosen one."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ __all__ = ["PaxosProgram"]
 
 
 class PaxosProgram:
-    """A cluster, for one run. ``stored``: hosts keep records in stores."""
+    """A Paxos cluster, for one run. With ``stored``, hosts keep their records in real stores."""
 
     words: tuple[str, ...] = ()
 

@@ -1,4 +1,4 @@
-"""Raft in the simulator, and what must never happen to it."""
+"""Raft in the simulator, with its safety checks."""
 
 from __future__ import annotations
 
@@ -40,14 +40,15 @@ __all__ = ["RaftProgram"]
 EVERYTHING = Config()
 
 WORDS = ("transfer", "learner", "voter", "remove", "swap", "unreachable", "forget")
-"""What operators may ask for."""
+"""The requests that operators can make."""
 
 
 class RaftProgram:
-    """A cluster, for one run.
+    """A Raft cluster, for one run.
 
-    ``compact_every``: a snapshot is taken whenever so many entries were applied; 0: never.
-    ``words`` are what operators ask for. ``stored``: hosts keep records in stores.
+    A snapshot is taken after every ``compact_every`` applied entries, or never if that is 0.
+    ``words`` are the requests that operators make. With ``stored``, hosts keep their records in
+    real stores.
     """
 
     def __init__(
@@ -91,7 +92,7 @@ class RaftProgram:
         return after, effects
 
     def check_message_size(self, node: NodeId, m: Message) -> None:
-        """A message keeps to its limits, whatever waits to be sent."""
+        """Check that a message respects the configured size limits."""
         config = self.config
         if isinstance(m, AppendEntries):
             if len(m.entries) <= 1:
@@ -110,7 +111,7 @@ class RaftProgram:
         return Read(name, now)
 
     def asked(self, word: str, node: NodeId, core: Server) -> Input | None:
-        """Operators talk to the leader, except to make a server forget it."""
+        """Return the input for an operator's request. All but "forget" go to the leader."""
         if word == "forget":
             return ForgetLeader() if core.me == node else None
         if core.role is not Role.LEADER:
@@ -176,7 +177,7 @@ class RaftProgram:
             case Accepted() | Rejected():
                 pass
             case _:
-                raise TypeError(f"{value!r} is nothing that Raft tells")
+                raise TypeError(f"{value!r} is not a value that Raft delivers")
 
     # ------------------------------------------------------------------------- what must hold
     def watch(self, time: int, node: NodeId, before: Server, after: Server) -> None:
@@ -205,14 +206,15 @@ class RaftProgram:
         ):
             known = dict(before.progress)
             for n, p in after.progress:
-                # Of a server that has lost its disk, what was known is not true any more.
+                # The match index of a server that has lost its disk is no longer valid.
                 if p.counts and n in known and p.match < known[n].match:
                     raise Violation(f"server {node} forgets how far server {n} matches")
                 if p.next <= p.match:
                     raise Violation(f"server {node} would send server {n} what it has")
 
     def check_configurations(self, node: NodeId, before: Server, after: Server) -> None:
-        """The rules of chapter 4 of the thesis, as they show in one server."""
+        """Check the membership rules of chapter 4 of Ongaro's thesis, as far as one server shows
+        them."""
         latest = after.configurations[-1]
         if latest.index > after.log.last_index:
             raise Violation(f"server {node} goes by a configuration that is not in its log")
@@ -244,5 +246,5 @@ class RaftProgram:
 
 
 def list_applied_entries(program: RaftProgram) -> Sequence[Entry]:
-    """All that was applied anywhere, in order."""
+    """Return the entries that any server has applied, in order."""
     return [program.applied[n] for n in sorted(program.applied)]

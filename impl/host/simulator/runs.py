@@ -1,6 +1,7 @@
-"""A run for each number: which protocol, how many servers, which options, what goes wrong.
+"""Map each seed to a simulated run: its protocol, cluster size, options and faults.
 
-The kinds of runs take turns, so that some hundred runs in a row have tried each of them many times.
+Consecutive seeds cycle through the kinds of runs, so a few hundred seeds cover each kind many
+times.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ __all__ = ["CHANGING", "KINDS", "Kind", "Run", "calm", "run_of"]
 
 
 class Kind(Struct, frozen=True):
-    """``program`` makes a fresh cluster."""
+    """A kind of run. ``program`` creates a fresh cluster, and ``dose`` is its fault profile."""
 
     name: str
     program: Callable[[], Program]
@@ -118,8 +119,8 @@ KINDS: Sequence[Kind] = (
 
 
 class Run(Struct, frozen=True):
-    """One run: everything about it follows from ``seed`` and the kind, or from what was left of
-    that: a plan and decisions."""
+    """One run. It is determined by ``seed`` and its kind or, after shrinking, by a plan and
+    decisions."""
 
     seed: int
     kind: Kind
@@ -127,7 +128,7 @@ class Run(Struct, frozen=True):
     decisions: tuple[Decision, ...] | None = None
 
     def again(self, items: Sequence[Item | Decision]) -> Run:
-        """A run with these parts, and all else as usual."""
+        """Return a run with only these plan items and decisions, and defaults for the rest."""
         return Run(
             self.seed,
             self.kind,
@@ -136,7 +137,7 @@ class Run(Struct, frozen=True):
         )
 
     def noted(self) -> Run:
-        """The same run, with all its decisions written down."""
+        """Return the same run with all its decisions recorded."""
         chance = RecordedDecisions(self.seed, self.kind.dose)
         Simulator(self.kind.program(), self.plan, chance, self.kind.dose).run()
         return structs.replace(self, decisions=tuple(chance.decisions))
@@ -159,7 +160,7 @@ class Run(Struct, frozen=True):
 
 
 def run_of(seed: int, kind: Kind | None = None) -> Run:
-    """The run of this number."""
+    """Return the run of this seed."""
     kind = kind or KINDS[seed % len(KINDS)]
     program = kind.program()
     return Run(seed, kind, kind.dose.generate_plan(program.nodes, Random(seed), program.words))
@@ -176,11 +177,11 @@ CHANGING = Kind(
     FaultProfile(ticks=5000, longest=120, calls=10, cuts=12, crashes=8, asks=40),
 )
 LAST_FAULT = 2500
-"""By then everything in a calm run works again, and goes on doing so."""
+"""The time by which all faults of a calm run have ended."""
 
 
 def calm(seed: int, kind: Kind = CALM) -> Run:
-    """A run whose faults end, and in which a client calls after that."""
+    """Return a run for liveness tests: its faults end, and a client makes calls after that."""
     run = run_of(seed, kind)
     kept = tuple(
         x for x in run.plan if not isinstance(x, Call) and _fault_end_time(x) <= LAST_FAULT

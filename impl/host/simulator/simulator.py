@@ -1,21 +1,20 @@
-"""Whole clusters in one process: real cores, with a network, clocks, disks and clients that are
-made up. The same plan and the same chance give the same run, event by event.
+"""Deterministic simulation of protocol cores, with a simulated network, clocks, disks and clients.
+The same plan and the same random decisions give the same run, event by event.
 
-**The network** loses, repeats, delays and so reorders messages; links are cut for a while, one way
-or both. **Clocks** of servers run at different rates and begin at different times; a server may be
-paused. **Disks** take time to sync: what a core does meanwhile waits in order (group commit). In a
-crash, some of the records that were not synced survive, the earlier before the later; a sync may
-fail, and then the host stops. Where a program says how its records are stored, a real store does
-that, on a disk that tears what is being written when power fails, and may rot (:mod:`.disks`). Any
-of its operations may fail, as on a disk that is full or broken; then the host stops too, or does
-not start, until somebody has mended it.
-**Clients** call one operation after the other, try other servers when no answer comes, and give up
-in the end; what they saw is the history of the run.
+- **The network** loses, duplicates, delays and reorders messages. Links are cut for a while, in one
+  direction or both.
+- **Clocks** run at different rates and start at different times. A server may be paused.
+- **Disks** take time to sync, and later effects queue behind the sync (group commit). A prefix of
+  the unsynced records survives a crash. A sync may fail, which stops the host. If a program
+  declares a storage format, a real store is used, on a disk with torn writes and bit rot
+  (:mod:`.disks`). Any of its operations may fail; the host then stops, or does not start, until the
+  disk is repaired.
+- **Clients** make one call at a time, retry at other servers, and eventually give up. What they saw
+  is the history of the run.
 
-A step is what a core does with one input. It is *carried out* when all its effects are: that is
-when ``observe`` hears of it, in the order in which that happens. A step that was cut short by a
-crash is told with the number of its effects that were carried out; what a server did in vain, no
-record of it having survived, is not told at all.
+A step is a core's reaction to one input. ``observe`` is called when all effects of a step have been
+executed. A step that a crash interrupted is reported with the number of its executed effects. A
+step of which no record survived and which had no effect is not reported.
 """
 
 from __future__ import annotations
@@ -55,25 +54,26 @@ Event = tuple[int, int, Any, Any]
 """One of the codes above, the server or client that it concerns, and two arguments."""
 
 PATIENCE_TICKS = 150
-"""How long a client waits for an answer before it asks another server."""
+"""How long a client waits for an answer before it tries another server."""
 
 MOST_ATTEMPTS = 12
-"""It gives up after so many."""
+"""The number of attempts after which a client gives up."""
 
 
 class Violation(Exception):
-    """The cluster did what it must never do."""
+    """The cluster violated a safety property."""
 
 
 class DataLoss(Violation):
-    """A disk is not as its store had said that it is."""
+    """A disk does not hold what its store had acknowledged."""
 
 
 class Observed(Struct, frozen=True):
-    """A step of a server, told when it was carried out. ``given`` is None for a crash at rest.
+    """A step of a server, reported when its effects are executed. ``given`` is the input, or None
+    for a crash between steps. ``effects`` are all that the step asked for.
 
-    ``crashed`` is the number of effects that were carried out before a crash, and ``after`` then
-    is the server that starts again. ``effects`` are all that the step asked for.
+    If a crash interrupted the step, ``crashed`` is the number of executed effects, and ``after`` is
+    the server's state after recovery.
     """
 
     time: int
@@ -86,7 +86,8 @@ class Observed(Struct, frozen=True):
 
 
 class Operation(Struct):
-    """What a client saw; ``called`` and ``returned`` are places in the history."""
+    """One operation as a client saw it; ``called`` and ``returned`` are positions in the
+    history."""
 
     client: int
     name: str
@@ -98,44 +99,50 @@ class Operation(Struct):
 
 
 class Program(Protocol):
-    """What a protocol has to say of itself to be simulated."""
+    """The interface that a protocol implements in order to be simulated."""
 
     nodes: tuple[NodeId, ...]
     words: tuple[str, ...]
     form: Format[Any, Any] | None
-    """How records are stored; None: a disk is what they add up to."""
+    """The storage format of records. With None, the disk is modelled as their accumulated state."""
 
-    def blank(self) -> Any: ...
+    def blank(self) -> Any:
+        """Return the state of an empty disk."""
+        ...
 
-    def written(self, disk: Any, record: Any) -> Any: ...
+    def written(self, disk: Any, record: Any) -> Any:
+        """Return the state of a disk after one more record."""
+        ...
 
-    def recovered(self, node: NodeId, disk: Any, lost: bool) -> tuple[Any, Sequence[Any]]: ...
+    def recovered(self, node: NodeId, disk: Any, lost: bool) -> tuple[Any, Sequence[Any]]:
+        """Return a core that starts from this disk, and its first effects."""
+        ...
 
     def step(self, core: Any, given: Any) -> tuple[Any, Sequence[Any]]: ...
 
     def propose(self, data: bytes) -> Any: ...
 
     def read(self, name: int, now: int) -> Any | None:
-        """The input that asks for a read; None if reads go through the log."""
+        """Return the input that requests a read; None if reads go through the log."""
         ...
 
     def asked(self, word: str, node: NodeId, core: Any) -> Any | None:
-        """The input that an operator's word means to this server, if it is for it."""
+        """Return the input for an operator's request, or None if it is not for this server."""
         ...
 
     def delivered(self, host: Host, value: Any) -> None:
-        """A core told its host something: the state machine, or a client, is to hear of it."""
+        """Handle a Deliver effect: update the state machine, or answer a client."""
         ...
 
     def watch(self, time: int, node: NodeId, before: Any, after: Any) -> None:
-        """A step changed a server. **Errors** Violation."""
+        """Check safety after a step has changed a server. **Errors** Violation."""
         ...
 
 
 class Result(Struct):
-    """``events`` is the number of all things that happened to servers and clients; ``violation``
-    says what must never happen and did, ``lost`` whether it was a disk that did not hold what its
-    store had said. ``faults`` counts what real stores went through."""
+    """The outcome of a run. ``events`` counts all events at servers and clients. ``violation``
+    describes the violated property, if any, and ``lost`` tells whether it was a :class:`DataLoss`.
+    ``faults`` counts the faults of real stores."""
 
     events: int
     time: int
@@ -148,7 +155,7 @@ class Result(Struct):
 
 
 class Host:
-    """One server with its host."""
+    """One simulated server: its core, disk, clock and state machine."""
 
     __slots__ = (
         "app", "begin", "compacted", "core", "counts", "crash", "disk", "down", "fails", "life",
@@ -180,12 +187,12 @@ class Host:
         self.visible: Any = None
 
     def now(self) -> int:
-        """What this server's clock shows."""
+        """Return the time on this server's clock."""
         return self.begin + self.simulator.time * self.counts // self.out_of
 
     # -------------------------------------------------------------------------------- steps
     def give(self, given: Any) -> None:
-        """Hand the core one input."""
+        """Step the core with one input, and execute the effects."""
         simulator = self.simulator
         before = self.core
         try:
@@ -216,7 +223,7 @@ class Host:
                 simulator.tell(self, step, None)
 
     def queue_interrupted_step(self, step: tuple[Any, ...], done: int) -> None:
-        """Remember the step that a crash cuts short."""
+        """Record the step that a crash interrupts."""
         self.queue.append((*step, done))
 
     def execute_effects(self, effects: Sequence[Any]) -> None:
@@ -252,7 +259,7 @@ class Host:
 
     # --------------------------------------------------------------------------------- disk
     def may_fail(self) -> bool:
-        """Whether storing something may fail from now on."""
+        """Return whether a storage fault is pending."""
         return self.fails is not None or (self.store is not None and self.store.may_fail())
 
     def begin_sync(self) -> None:
@@ -262,7 +269,8 @@ class Host:
         simulator.push(due, SYNCED, self.node, self.life, None)
 
     def on_sync_complete(self) -> None:
-        """What was waiting for the sync is done, and the next one begins if it is needed."""
+        """Execute the effects that waited for the sync, and begin the next sync if one is
+        needed."""
         simulator = self.simulator
         if self.fails is not None:
             down = self.fails.down
@@ -313,7 +321,7 @@ class Host:
 
 
 class Client:
-    """Calls one operation after the other."""
+    """A simulated client, which makes one call at a time."""
 
     __slots__ = ("attempts", "calls", "current", "name", "number", "operation", "stamp", "target")
 
@@ -329,9 +337,10 @@ class Client:
 
 
 class Simulator(EventLoop[Event]):
-    """One run.
+    """Executes one run.
 
-    ``observe`` hears of each step. With ``journal`` the result says what happened, line by line.
+    ``observe`` is called for each step. With ``journal``, the result includes a line for each
+    event.
     """
 
     def __init__(
@@ -360,9 +369,11 @@ class Simulator(EventLoop[Event]):
 
     # --------------------------------------------------------------------------------- parts
     def push(self, time: int, code: int, node: int, a: Any, b: Any) -> int:
+        """Schedule an event and return its ID."""
         return self.schedule(time, (code, node, a, b))
 
     def note(self, form: str, *what: Any) -> None:
+        """Add a line to the journal, if there is one."""
         if self.journal is not None:
             self.journal.append(f"{self.time:>6}  {form % what}")
 
@@ -374,12 +385,13 @@ class Simulator(EventLoop[Event]):
             self.schedule(time + ticks, (MESSAGE, to, sender, message))
 
     def tell(self, host: Host, step: tuple[Any, ...], crashed: int | None) -> None:
+        """Report a step to ``observe``."""
         assert self.observe is not None
         given, before, after, effects = step[:4]
         self.observe(Observed(self.time, host.node, given, before, after, effects, crashed))
 
     def stop(self, host: Host, down: int, lost: bool, rot: bool = False) -> None:
-        """The server crashes: of what was not synced yet, some survives."""
+        """Crash a server. Some of its unsynced records survive."""
         self.note("server %d stops", host.node)
         queue, host.queue = host.queue, []
         records = sum(x.__class__ is Persist for x in queue)
@@ -439,8 +451,8 @@ class Simulator(EventLoop[Event]):
     def left(
         self, host: Host, disk: SimulatedDisk, writing: list[Any], lost: bool, rot: bool
     ) -> tuple[int, bool]:
-        """How many records that were being written survive on a disk, and whether the store
-        refuses it, if it is not lost anyway."""
+        """Crash a real store. Return how many of the records being written survive, and whether the
+        disk is lost or was rejected as damaged."""
         if lost:
             disk.replace_with_empty()
             return 0, True
@@ -467,6 +479,7 @@ class Simulator(EventLoop[Event]):
         cut: tuple[tuple[Any, ...], int] | None,
         core: Any,
     ) -> None:
+        """Report the steps that survived a crash, and then the crash itself."""
         for step in steps:
             self.tell(host, step, None)
             host.visible = step[2]
@@ -492,7 +505,7 @@ class Simulator(EventLoop[Event]):
             self.push(max(self.time + 1, call.at), CLIENT, client.name, None, None)
 
     def call(self, client: Client) -> None:
-        """Begin with the next operation."""
+        """Start the client's next operation."""
         call = client.current = client.calls.pop()
         self.place += 1
         argument = tuple(call.argument) if call.name == "cas" else call.argument
@@ -518,7 +531,8 @@ class Simulator(EventLoop[Event]):
         client.stamp = self.push(due, PATIENCE, client.name, None, None)
 
     def give_up(self, client: Client) -> None:
-        """Whether it happened is not known, so whoever goes on is another client."""
+        """Abandon an operation. Its outcome is unknown, so the remaining calls use a new client
+        ID."""
         self.note("client %d gives up", client.name)
         client.current = client.operation = None
         new = Client(client.name + 1000)
@@ -528,11 +542,12 @@ class Simulator(EventLoop[Event]):
         self.next_call(new)
 
     def answered(self, client: Client, number: int, ok: bool, what: Any) -> None:
+        """Handle a server's reply at a client."""
         if client.operation is None or number != client.number:
             return
         nodes = self.program.nodes
         if not ok:
-            if what in nodes:  # the next attempt goes to the one behind
+            if what in nodes:  # the next attempt increments the target first
                 client.target = nodes.index(what) - 1
             client.stamp = self.push(self.time + 10, PATIENCE, client.name, None, None)
             return
@@ -594,7 +609,7 @@ class Simulator(EventLoop[Event]):
                     if given is not None:
                         host.give(given)
             case _:
-                raise TypeError(f"{item!r} is no fault")
+                raise TypeError(f"{item!r} is not a fault")
 
     # --------------------------------------------------------------------------------- a run
     def begin(self) -> None:
@@ -624,7 +639,7 @@ class Simulator(EventLoop[Event]):
             self.next_call(client)
 
     def run(self) -> Result:
-        """Everything, until the time is over."""
+        """Execute the run to its end or to the first violation."""
         violation, lost = None, False
         try:
             self.begin()
@@ -682,6 +697,7 @@ class Simulator(EventLoop[Event]):
             host.give(b)
 
     def other(self, code: int, node: int, a: Any, b: Any, stamp: int) -> None:
+        """Dispatch a fault, a restart or a client's event, none of which a pause delays."""
         match code:
             case c if c == FAULT:
                 self.fault(a)

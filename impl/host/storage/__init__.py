@@ -1,1 +1,1 @@
-"""Stable storage: what a host does when a core says ``Persist``."""
+"""Stable storage: the write-ahead log to which a host writes a core's ``Persist`` effects."""

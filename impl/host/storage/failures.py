@@ -1,4 +1,4 @@
-"""What can be wrong with stable storage. After either of these a host stops."""
+"""The errors of stable storage. A host stops after any of them."""
 
 from __future__ import annotations
 
@@ -6,14 +6,13 @@ __all__ = ["Damaged", "DiskFull", "StorageFailure", "StoreMissing"]
 
 
 class StorageFailure(Exception):
-    """Storing did not succeed, and nobody knows what is on the disk now: a disk is full, or an
-    operation failed. The store takes nothing more. The remedy is to mend the disk and to start
-    again.
+    """A write failed, for example on a full disk, and the contents of the disk are unknown. The
+    store accepts nothing more. Repair the disk and restart the server.
 
-    Above all, a failed ``fsync`` is not tried again: the system may have marked the pages that it
-    could not write as clean, and the second call then succeeds without having stored anything. For
-    the same reason who starts again does not rely on what is read then: it may be in memory alone,
-    and is written anew (:mod:`.file_systems` has what each file system does, and the sources).
+    In particular, a failed ``fsync`` is never retried. The kernel may have marked the unwritten
+    pages as clean, so a second call would succeed without storing anything. For the same reason,
+    recovery rewrites what it reads, which may exist only in the page cache (:mod:`.file_systems`
+    lists the behaviour of each file system, with sources).
     """
 
 
@@ -22,9 +21,9 @@ class DiskFull(StorageFailure):
 
 
 class Damaged(Exception):
-    """What was stored once is not there any more, or not as it was. ``file`` and ``offset`` say
-    where. A server must not go on without it: it may have promised something. The remedy is to
-    take the server out of the cluster and to let it join again as a new one."""
+    """Stored data is missing or corrupt; ``file`` and ``offset`` say where. The server must not
+    continue, because it may have lost a promise. Remove it from the cluster and add it as a new
+    member."""
 
     def __init__(self, file: str, offset: int, what: str) -> None:
         super().__init__(f"{file}:{offset}: {what}")
@@ -32,7 +31,7 @@ class Damaged(Exception):
 
 
 class StoreMissing(Damaged):
-    """There is none in this directory, or it has lost the file that says whose it is."""
+    """The directory has no store, or the store has lost its identity file."""
 
     def __init__(self, place: str) -> None:
         super().__init__("identity", 0, "it is missing")

@@ -1,7 +1,7 @@
-"""What families of file systems do when a sync fails, or was never asked for.
+"""How file systems behave after a failed or missing ``fsync``.
 
-A failed ``fsync`` says that what was written may not be on the disk. It does not say what is read
-afterwards, nor what the next ``fsync`` will write. That is what families differ in:
+A failed ``fsync`` means that written data may not be on the disk. File systems differ in what is
+read afterwards, and in what the next ``fsync`` writes:
 
 ======  =====================  ==================  =======================  =================
 family  what is read then      the next sync       on the disk              names, unsynced
@@ -13,9 +13,9 @@ ZFS     what was written       writes it, later    each sector, old or new  the 
 APFS    either                 writes it, if read  each sector, old or new  any of them
 ======  =====================  ==================  =======================  =================
 
-**When the sync of a directory fails**, a file system cannot write its own records. Each of them
-takes no change then until it is mounted again: ext4 and Btrfs can still be read, XFS cannot, and a
-pool of ZFS waits to be cleared.
+**When the sync of a directory fails**, the file system cannot write its own metadata, and accepts
+no change until it is remounted. ext4 and Btrfs can still be read, XFS cannot, and a ZFS pool is
+suspended until it is cleared.
 
 **Sources** ext4, XFS, Btrfs: A. Rebello and others, "Can Applications Recover from fsync
 Failures?", USENIX ATC 2020, and the model that its authors published
@@ -36,7 +36,7 @@ __all__ = ["Family", "PagesAfterFailedSync"]
 
 
 class PagesAfterFailedSync(Enum):
-    """What becomes of the pages that a sync could not write."""
+    """What happens to the cached pages that a sync could not write."""
 
     CLEAN = "they keep what was written, and pass for stored"
     DROPPED = "what was there before is read again"
@@ -44,7 +44,7 @@ class PagesAfterFailedSync(Enum):
 
 
 class Family(Enum):
-    """``POSIX`` is none of them: it keeps what it must, and loses whatever any of them may."""
+    """A file system. ``POSIX`` is the worst case: it loses whatever any of the others may lose."""
 
     POSIX = "POSIX"
     EXT4 = "ext4"
@@ -55,16 +55,16 @@ class Family(Enum):
 
     @property
     def preserves_directory_order(self) -> bool:
-        """Whether of changes of names that were not synced the first ones survive."""
+        """Whether the unsynced directory changes that survive a crash are always a prefix."""
         return self in (Family.EXT4, Family.XFS, Family.ZFS)
 
     @property
     def is_readable_after_abort(self) -> bool:
-        """Whether it can be read after it could not write its own records."""
+        """Whether it can still be read after it failed to write its own metadata."""
         return self not in (Family.XFS, Family.ZFS)
 
     def pages_after_failed_sync(self, gone: bool) -> PagesAfterFailedSync:
-        """What a failed sync leaves; ``gone``: the device did not answer at all."""
+        """Return the fate of unwritten pages; ``gone`` means that the device did not respond."""
         match self:
             case Family.POSIX | Family.EXT4 | Family.XFS:
                 return PagesAfterFailedSync.CLEAN

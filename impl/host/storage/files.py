@@ -1,7 +1,7 @@
-"""A directory of files, with just the operations that stable storage is made of.
+"""The file system interface of the store, and its implementation on a real directory.
 
-Two things are told apart that are easily taken for one: what is in a file, made durable by
-``sync``, and under which names there are files, made durable by ``sync_names``.
+File contents and directory entries become durable separately: the former with ``sync``, the latter
+with ``sync_names``.
 """
 
 from __future__ import annotations
@@ -31,23 +31,23 @@ log = logging.getLogger(__name__)
 class Files(Protocol):
     """A flat directory.
 
-    **Errors** StorageFailure if an operation does not succeed as a whole; FileNotFoundError and
+    **Errors** StorageFailure if an operation does not complete; FileNotFoundError and
     FileExistsError for names.
     """
 
     @property
     def place(self) -> str:
-        """What people call it."""
+        """The directory's name in error messages."""
         ...
 
     def names(self) -> list[str]:
-        """All there are, in order."""
+        """Return the names of all files, sorted."""
         ...
 
     def read(self, name: str) -> bytes: ...
 
     def create(self, name: str) -> None:
-        """A new, empty file."""
+        """Create an empty file."""
         ...
 
     def append(self, name: str, data: bytes) -> None: ...
@@ -57,30 +57,30 @@ class Files(Protocol):
     def truncate(self, name: str, size: int) -> None: ...
 
     def sync(self, name: str) -> None:
-        """When this returns, what is in the file survives a loss of power."""
+        """Make the contents of a file durable."""
         ...
 
     def rename(self, old: str, new: str) -> None:
-        """At one instant; what had the new name before is gone."""
+        """Rename a file atomically, replacing any file with the new name."""
         ...
 
     def remove(self, name: str) -> None: ...
 
     def sync_names(self) -> None:
-        """When this returns, so do the names of files."""
+        """Make the directory entries durable."""
         ...
 
     def close(self) -> None: ...
 
 
 class RealFiles:
-    """A directory of the operating system, made if need be, for one process at a time. ``lock`` is
-    a file in it that holds nothing.
+    """A real directory, created if necessary, and locked for one process by the empty file
+    ``lock``.
 
-    If nothing is left at the end of what was made through this, ``close`` removes the lock and the
-    directories that it was made with, too.
+    If none of the files created through this object remains, ``close`` also removes the lock file
+    and the directories that it created.
 
-    **Errors** StorageFailure also if another process has it.
+    **Errors** StorageFailure, also if another process holds the lock.
     """
 
     def __init__(self, directory: Path) -> None:
@@ -160,7 +160,8 @@ class RealFiles:
         try:
             if not sync_to_disk(self._get_descriptor(name), times=False):
                 self._warn_once(
-                    "this volume does not know F_FULLFSYNC: what is synced may still be lost with "
+                    "this volume does not support F_FULLFSYNC: what is synced may still be lost "
+                    "with "
                     "power, from the cache of the drive"
                 )
         except OSError as error:
@@ -196,7 +197,7 @@ class RealFiles:
             raise self._wrap_os_error("", error) from error
 
     def close(self) -> None:
-        """Give the directory back."""
+        """Close all files and release the lock."""
         for name in list(self._open):
             self._close_descriptor(name)
         if self._lock_made and not self._made:
@@ -218,7 +219,7 @@ class RealFiles:
 
     def _close_descriptor(self, name: str) -> None:
         if name in self._open:
-            with suppress(OSError):  # close(2): errors of writing, and all that counts was synced
+            with suppress(OSError):  # close(2) reports write errors; all that matters was synced
                 os.close(self._open.pop(name))
 
     def _wrap_os_error(self, name: str, error: OSError) -> StorageFailure:
@@ -226,7 +227,8 @@ class RealFiles:
         return kind(f"{self.directory / name}: {error.strerror}")
 
     def _warn_once(self, what: str) -> None:
-        """Once, and at the start: a store syncs when it is made, and when it is opened."""
+        """Log a warning once. It appears at start-up, since a store syncs when created or
+        opened."""
         if what not in self._told:
             self._told.add(what)
             log.warning("%s: %s", self.directory, what)

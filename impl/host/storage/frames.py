@@ -1,9 +1,9 @@
-"""How records stand in a file: in frames, each with a checksum.
+"""The on-disk format of records: checksummed frames.
 
-A frame is *kind, number, count, before, length, checksum, payload*: four letters, then numbers in
-big-endian order. ``before`` is the checksum of the frame before it, so that a frame that was left
-over from another time fits nowhere. ``checksum`` covers all the rest: a CRC of 32 bits (zlib's),
-which notices every burst of up to 32 bits, and lets one in 2**32 of all other changes pass.
+A frame is *kind, number, count, before, length, checksum, payload*: four letters, then big-endian
+integers. ``before`` is the checksum of the previous frame, so that a stale frame fits nowhere in
+the chain. ``checksum`` is zlib's CRC-32 of all the rest. It detects every burst error of up to 32
+bits, and misses one in 2**32 of other changes.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ MOST_BYTES = (1 << 32) - 1
 
 
 class Frame(Struct, frozen=True):
-    """``number`` and ``count`` are of the records in it, ``end`` is the offset behind it."""
+    """A decoded frame with ``count`` records from ``number`` on; ``end`` is the offset after it."""
 
     kind: bytes
     number: int
@@ -49,9 +49,9 @@ class Frame(Struct, frozen=True):
 def encode_frame(
     kind: bytes, number: int, records: Sequence[bytes], before: int = 0
 ) -> tuple[bytes, int]:
-    """A frame with these records, as bytes, and its checksum.
+    """Return the bytes of a frame with these records, and its checksum.
 
-    **Errors** StorageFailure if they are too long for the four bytes that say so.
+    **Errors** StorageFailure if the length does not fit into four bytes.
     """
     parts: list[bytes] = []
     for record in records:
@@ -63,7 +63,8 @@ def encode_frame(
 def encode_frame_in_pieces(
     kind: bytes, number: int, record: bytes, piece_bytes: int
 ) -> Iterator[bytes]:
-    """The frame of one record, without a copy of the whole. **Errors** Likewise."""
+    """Yield the frame of one large record without copying it whole. **Errors** As
+    :func:`encode_frame`."""
     length = _encode_length(record)
     yield _encode_header(kind, number, 0, [length, record])[0] + length + record[:piece_bytes]
     for at in range(piece_bytes, len(record), piece_bytes):
@@ -75,11 +76,11 @@ def _encode_length(record: bytes) -> bytes:
 
 
 def _encode_header(kind: bytes, number: int, before: int, parts: list[bytes]) -> tuple[bytes, int]:
-    """``parts`` are lengths and records by turns."""
+    """Return a header and its checksum; ``parts`` alternate between lengths and records."""
     size, count = sum(map(len, parts)), len(parts) // 2
     if size > MOST_BYTES:
         raise StorageFailure(
-            f"{size:,} bytes are to be stored at once; {MOST_BYTES:,} are the most"
+            f"{size:,} bytes are to be stored at once; the limit is {MOST_BYTES:,}"
         )
     checksum = zlib.crc32(HEADER.pack(kind, number, count, before, size, 0))
     for part in parts:
@@ -88,7 +89,7 @@ def _encode_header(kind: bytes, number: int, before: int, parts: list[bytes]) ->
 
 
 def decode_frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:
-    """The whole, undamaged frame of this kind that begins here, if there is one."""
+    """Return the frame of this kind at an offset, or None if it is incomplete or corrupt."""
     if offset + HEADER_BYTES > len(data):
         return None
     found, number, count, before, length, checksum = HEADER.unpack_from(data, offset)
@@ -103,21 +104,20 @@ def decode_frame_at(data: bytes, offset: int, kind: bytes) -> Frame | None:
 
 
 def is_torn_write_of(data: bytes, whole: bytes) -> bool:
-    """Whether this may be left of a file in which ``whole`` was being written when power failed:
-    each byte is there, or is a zero, or the file ends before it."""
+    """Return whether ``data`` can be what a power failure left of writing ``whole``: each byte is
+    correct, zero, or beyond the end of the file."""
     return len(data) <= len(whole) and all(a in (0, b) for a, b in zip(data, whole, strict=False))
 
 
 def has_header_prefix(data: bytes, kind: bytes, number: int, count: int) -> bool:
-    """Whether this begins as a frame with this head does, or is what :func:`is_torn_write_of`
-    leaves of one.
-    What the head cannot say beforehand (lengths and checksums) is not looked at."""
+    """Return whether ``data`` starts with this header, or with a torn write of it. Lengths and
+    checksums, which are not known in advance, are ignored."""
     known = HEADER.pack(kind, number, count, 0, 0, 0)[: struct.calcsize(">4sQI")]
     return is_torn_write_of(data[: len(known)], known)
 
 
 def find_frames_after(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
-    """Every undamaged frame of this kind that begins anywhere behind an offset."""
+    """Yield every valid frame of this kind that starts anywhere after an offset."""
     while (offset := data.find(kind, offset + 1)) >= 0:
         frame = decode_frame_at(data, offset, kind)
         if frame is not None:
@@ -125,7 +125,7 @@ def find_frames_after(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
 
 
 def decode_records(frame: Frame) -> list[bytes]:
-    """The records in a frame, in order."""
+    """Return the records of a frame, in order."""
     found, offset = [], 0
     while offset < len(frame.payload):
         (length,) = LENGTH.unpack_from(frame.payload, offset)

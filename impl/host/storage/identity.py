@@ -1,5 +1,5 @@
-"""The file ``identity``: that there is a store, and whose. It is written last when a store is made,
-and always as a whole: under another name, synced, and renamed."""
+"""The file ``identity``, which marks a directory as a store and names its owner. It is written last
+when a store is created, and always atomically: under another name, synced, and renamed."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from .owner import Owner
 __all__ = ["read_identity", "remove_unfinished_store", "verify_owner", "write_identity"]
 
 BLANK_SYNCED = bytes(128)
-"""What is in ``synced`` before anything was."""
+"""The contents of the file ``synced`` before the first sync."""
 
 
 def write_identity(files: Files, identity: bytes, owner: Owner | None) -> None:
-    """All at once, with whatever other names have changed."""
+    """Write the file atomically. This also makes all earlier directory changes durable."""
     named = [] if owner is None or owner.cluster is None else [owner.server, owner.cluster]
     records = [identity, *(text.encode() for text in named)]
     if DRAFT_IDENTITY in files.names():  # of an attempt that was cut short
@@ -37,7 +37,7 @@ def write_identity(files: Files, identity: bytes, owner: Owner | None) -> None:
 
 
 def read_identity(files: Files) -> tuple[bytes, Owner | None]:
-    """**Errors** Damaged if there is none."""
+    """Return the identity and the owner. **Errors** Damaged if the file is missing or corrupt."""
     if "identity" not in files.names():
         raise StoreMissing(files.place)
     frame = decode_frame_at(files.read("identity"), 0, IDENTITY)
@@ -50,9 +50,9 @@ def read_identity(files: Files) -> tuple[bytes, Owner | None]:
 def verify_owner(
     files: Files, found: tuple[bytes, Owner | None], identity: bytes, owner: Owner | None
 ) -> Owner | None:
-    """Whose the store is, if that is who opens it.
+    """Check the stored identity and owner against the expected ones, and return the owner.
 
-    **Errors** StorageFailure if it is another's.
+    **Errors** StorageFailure if the store belongs to someone else.
     """
     stored, named = found
     if named is not None and owner is not None:
@@ -67,7 +67,7 @@ def verify_owner(
 
 
 def format_identity(identity: bytes) -> str:
-    """As a person would write it, if it is text."""
+    """Format an identity for a message, as text if it is valid UTF-8."""
     try:
         return f"“{identity.decode()}”"
     except UnicodeDecodeError:
@@ -75,12 +75,12 @@ def format_identity(identity: bytes) -> str:
 
 
 def remove_unfinished_store(files: Files) -> None:
-    """Remove what is left of a store that was being made when power failed, and nothing else.
+    """Remove the remains of a store whose creation was interrupted, and nothing else.
 
-    Its first segment had its name and all its bytes before there was any other file. So whatever
-    else has a name of the store's form, and no such segment beside it, is somebody else's.
+    The first segment is complete and durable before any other file is created. So a file with one
+    of the store's names, but without that segment beside it, belongs to someone else.
 
-    **Errors** StorageFailure if there is anything else under such a name.
+    **Errors** StorageFailure if there is such a file.
     """
     names = filter_store_names(files.names())
     if "identity" not in names:
@@ -104,8 +104,8 @@ def remove_unfinished_store(files: Files) -> None:
 
 
 def check_case_collision(files: Files) -> None:
-    """Where ``Identity`` is the same name as ``identity``, as on most disks of macOS and Windows,
-    the store's file would take its place."""
+    """Reject a file such as ``Identity`` on a case-insensitive file system, as is usual on macOS
+    and Windows, where the store would overwrite it."""
     try:
         files.read("identity")
     except FileNotFoundError:
@@ -115,8 +115,8 @@ def check_case_collision(files: Files) -> None:
 
 
 def remove_empty_store(files: Files) -> None:
-    """Remove the files of a store in which there is nothing. The first segment goes last: it says
-    whose the others are."""
+    """Remove the files of a store without records. The first segment is removed last, because it
+    identifies the others as ours."""
     names = filter_store_names(files.names())
     if "identity" in names:
         files.remove("identity")

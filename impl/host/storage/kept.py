@@ -1,7 +1,8 @@
-"""What one core must not forget, in a store: each record that it persists, and what they add up to.
+"""The durable state of one core: its typed records in a store, and the state that they accumulate
+to.
 
-A host opens this once, hands the state to the core's ``recovered``, and from then on gives it each
-record of a ``Persist``, in order. What follows the ``Persist`` waits for ``sync``, which makes the
+A host opens this once and passes the state to the core's recovery function. From then on it passes
+the record of each ``Persist`` effect, in order. Later effects wait for ``sync``, which makes the
 records of any number of steps durable at once (group commit).
 """
 
@@ -27,16 +28,15 @@ Record = TypeVar("Record")
 T = TypeVar("T")
 
 SNAPSHOT_BYTES = 4 * 1024 * 1024
-"""When records of so many bytes, and of as many as the state has, have come since the last
-snapshot, the state takes their place: all writing together is at most about twice that of the
-records."""
+"""A snapshot is taken when the records since the last one exceed both this size and the size of the
+state. Total writes are thus at most about twice the size of the records."""
 
 
 class Format(Generic[Durable, Record]):
-    """What records are to a core: what it begins with, and what it has after one more.
+    """The storage format of a core.
 
     ``blank`` is its state on an empty disk, ``record`` the class of its records, and ``written``
-    its own function.
+    the function that applies a record to a state.
     """
 
     def __init__(
@@ -48,29 +48,30 @@ class Format(Generic[Durable, Record]):
         self._encode = msgpack.Encoder().encode
 
     def packed(self, what: Durable | Record) -> bytes:
+        """Serialise a state or a record."""
         return self._encode(what)
 
     def record(self, data: bytes) -> Record:
-        """**Errors** ValueError if this is no such record, or one with something else in it."""
+        """Decode a record. **Errors** ValueError if it is invalid or has unknown fields."""
         return self._verify_round_trip(self._record.decode(data), data)
 
     def durable(self, data: bytes) -> Durable:
-        """**Errors** ValueError, likewise."""
+        """Decode a state. **Errors** ValueError, as for :meth:`record`."""
         return self._verify_round_trip(self._durable.decode(data), data)
 
     def _verify_round_trip(self, found: T, data: bytes) -> T:
-        """A decoder skips what it does not know, and a vote that is skipped is forgotten."""
+        """Reject data that does not re-encode to the same bytes. The decoder skips unknown fields,
+        and a skipped field could be a vote."""
         if self._encode(found) != data:
             raise ValueError("there is more in it than is read, or less")
         return found
 
 
 class Kept(Generic[Durable, Record]):
-    """The durable state of one core. ``state`` is after all records that were persisted, also those
-    that are not synced yet. If a host sets ``aside``, snapshots are written there, while records
-    go on.
+    """The durable state of one core. ``state`` includes all persisted records, also the unsynced
+    ones. If a host sets the executor ``aside``, snapshots are written there in the background.
 
-    **Errors** StorageFailure, as of the store; then the host stops.
+    **Errors** The store's StorageFailure; the host must then stop.
     """
 
     def __init__(
@@ -80,8 +81,8 @@ class Kept(Generic[Durable, Record]):
         found: Recovered,
         snapshot_bytes: int = SNAPSHOT_BYTES,
     ) -> None:
-        """**Errors** Damaged if what was stored is whole, and nothing that such a core stores: the
-        program has another version than the one that stored it."""
+        """**Errors** Damaged if the data is intact but not in this format, which means that another
+        version of the program wrote it."""
         self.form, self.store, self.snapshot_bytes = form, store, snapshot_bytes
         state = form.blank
         try:
@@ -108,7 +109,7 @@ class Kept(Generic[Durable, Record]):
         snapshot_bytes: int = SNAPSHOT_BYTES,
         owner: Owner | None = None,
     ) -> Kept[Durable, Record]:
-        """For a server that has never run. **Errors** StorageFailure if there is a store."""
+        """Create the store of a new server. **Errors** StorageFailure if one exists."""
         store = Store.create(files, identity, segment_bytes, owner)
         return cls(form, store, Recovered(0, None, ()), snapshot_bytes)
 
@@ -123,27 +124,28 @@ class Kept(Generic[Durable, Record]):
         snapshot_bytes: int = SNAPSHOT_BYTES,
         owner: Owner | None = None,
     ) -> Kept[Durable, Record]:
-        """For a server that has run before. **Errors** Damaged, StorageFailure."""
+        """Open the store of a server that has run before. **Errors** Damaged, StorageFailure."""
         store, found = Store.open(files, identity, segment_bytes, owner)
         return cls(form, store, found, snapshot_bytes)
 
     def persist(self, record: Record) -> None:
-        """Have a record stored with the next sync."""
+        """Queue a record for the next sync."""
         data = self.form.packed(record)
         self.store.append(data)
         self._bytes += len(data)
         self.state = self.form.written(self.state, record)
 
     def sync(self) -> None:
-        """Make everything durable that was persisted."""
+        """Make all persisted records durable."""
         self.store.sync()
         if self._bytes >= max(self.snapshot_bytes, self._state_bytes):
             self._take_snapshot()
 
     def rewrite(self, record: Record, meanwhile: Record) -> None:
-        """Persist a record that is most of the state, by writing the state alone, and not both.
+        """Persist a record that makes up most of the state by writing only a snapshot, not both.
 
-        ``meanwhile`` is synced in its place, and counts until the state is written (:meth:`wait`).
+        ``meanwhile`` is logged in its place, and applies until the snapshot is written
+        (:meth:`wait`).
         """
         state = self.form.written(self.state, record)
         self.persist(meanwhile)
@@ -151,7 +153,7 @@ class Kept(Generic[Durable, Record]):
         self._take_snapshot()
 
     def wait(self) -> None:
-        """Until no snapshot is being written."""
+        """Wait for the background snapshot, if there is one."""
         writing, self._writing = self._writing, None
         if writing is not None:
             writing.result()
@@ -173,5 +175,5 @@ class Kept(Generic[Durable, Record]):
             self.store.close()
 
     def discard(self) -> None:
-        """Instead of ``close``, if the server could not be started: undo ``create``."""
+        """Undo :meth:`create`; call this instead of :meth:`close` if the server could not start."""
         self.store.discard()

@@ -1,22 +1,21 @@
-"""A directory in memory that forgets what a real one may forget.
+"""An in-memory file system for crash testing, which guarantees no more than POSIX does.
 
-What POSIX promises is little, and this model promises no more. When power fails:
+After a power failure:
 
-- Of each file, what was there at its last ``sync`` is still there. Of what was written since, each
-  sector is there, or not, or only the first half of it, independently of the others; a file that
-  grew may have its new length without what was written, and reads as zeros there.
-- Of the names, those of the last ``sync_names`` are there. Of what was created, renamed and removed
-  since, some may have happened and some not, in whatever combination (which is more than most file
-  systems do; T. S. Pillai and others, "All File Systems Are Not Created Equal", OSDI 2014, found
-  such reorderings in several). A rename is at one instant.
+- Each file keeps its contents as of its last ``sync``. Each sector written since is present, absent
+  or half written, independently of the others. A file that grew may have its new length without the
+  data, and reads as zeros there.
+- The directory keeps its entries as of the last ``sync_names``. Any subset of the later creations,
+  renames and removals may have happened. That is worse than most file systems, but T. S. Pillai and
+  others found such reorderings in several ("All File Systems Are Not Created Equal", OSDI 2014). A
+  rename is atomic.
 
-When a process is killed nothing is lost; and nothing is more durable than before. The system may
-have tried to write some of it meanwhile, and failed, and whoever comes next is not told
-(:meth:`ModelledFiles.fail_writeback_silently`).
+Killing a process loses nothing, and makes nothing durable. Background writeback may have failed
+without the next process being told (:meth:`ModelledFiles.fail_writeback_silently`).
 
-Operations can be made to fail, by number, as a full disk, a short write or a broken medium would;
-what only reads is counted apart. What a failed sync leaves depends on the family of the file system
-(:mod:`.file_systems`): with some, what is read afterwards is on no disk.
+Operations can be made to fail by number, with a full disk, a short write or an I/O error; reads are
+numbered separately. The effect of a failed sync depends on the file system (:mod:`.file_systems`):
+on some, what is read afterwards is on no disk.
 """
 
 from __future__ import annotations
@@ -33,11 +32,11 @@ from .file_systems import Family, PagesAfterFailedSync
 __all__ = ["Family", "Fault", "Image", "ModelledFiles", "make_disk_image"]
 
 Image = tuple[tuple[str, bytes], ...]
-"""What is on a disk: names with what is in the files, in order of the names."""
+"""The contents of a disk: pairs of file name and data, sorted by name."""
 
 
 class Fault(Enum):
-    """How an operation goes wrong."""
+    """The ways in which an operation can fail."""
 
     FULL = "no space left on device"
     SHORT = "only a part was written, and no space left on device"
@@ -46,8 +45,7 @@ class Fault(Enum):
 
 
 class _WriteState(Enum):
-    """Of something that was written: whether the system still has to write it, has failed to and
-    forgotten it, or has stored it."""
+    """The state of a write: pending, lost after a failed writeback, or on the disk."""
 
     DIRTY = 0
     LOST = 1
@@ -55,26 +53,26 @@ class _WriteState(Enum):
 
 
 _Write = tuple[int, bytes | None, _WriteState]
-"""An offset, and what was written there; None: the file was cut there."""
+"""An offset, the data written there or None for a truncation, and the state of the write."""
 
 
 @dataclass(slots=True)
 class _File:
-    """``data`` is what can be read, ``durable`` what was on the disk when that was last known, and
-    ``written`` are the writes since."""
+    """``data`` is what a read returns, ``durable`` the last contents known to be on the disk, and
+    ``written`` the writes since then."""
 
     data: bytearray = field(default_factory=bytearray)
     durable: bytes = b""
     written: list[_Write] = field(default_factory=list)
 
     def mark_synced(self) -> None:
-        """All that is dirty is on the disk now. What was lost before is not."""
+        """Mark all dirty writes as stored. Writes that were lost earlier stay lost."""
         self.written = [(at, new, _state_after_sync(state)) for at, new, state in self.written]
         if all(state is _WriteState.STORED for _, _, state in self.written):
             self.durable, self.written = bytes(self.data), []
 
     def mark_sync_failed(self, pages: PagesAfterFailedSync) -> None:
-        """The system has failed to write what is dirty."""
+        """Apply a failed writeback to the dirty writes."""
         match pages:
             case PagesAfterFailedSync.CLEAN:
                 self.written = [
@@ -88,7 +86,7 @@ class _File:
 
 
 def _state_after_failed_sync(new: bytes | None, state: _WriteState) -> _WriteState:
-    """A cut is a change of the file system's own records, which it does not forget."""
+    """A dirty write is lost, but not a truncation, which is a metadata change."""
     return _WriteState.LOST if state is _WriteState.DIRTY and new is not None else state
 
 
@@ -98,7 +96,7 @@ def _state_after_sync(state: _WriteState) -> _WriteState:
 
 @dataclass(frozen=True, slots=True)
 class _DirectoryChange:
-    """Something that happened to names: ``old`` None is a creation, ``new`` None a removal."""
+    """A rename; or a creation if ``old`` is None, or a removal if ``new`` is None."""
 
     file: _File
     old: str | None
@@ -106,10 +104,10 @@ class _DirectoryChange:
 
 
 class ModelledFiles:
-    """Keeps to the interface of :class:`~.files.Files`.
+    """Implements :class:`~.files.Files` in memory.
 
-    ``before_change`` is called before each operation that changes something, with its name: this is
-    where a power failure may come.
+    ``before_change`` is called with the name of each modifying operation before it runs; a test can
+    inject a power failure there.
     """
 
     def __init__(
@@ -208,19 +206,19 @@ class ModelledFiles:
         self.renamed = []
 
     def close(self) -> None:
-        """Nothing to give back."""
+        """Do nothing: the model holds no resources."""
 
     def fail_writeback_silently(self) -> None:
-        """The system tries to write what was not synced, and fails. Linux tells whoever syncs the
-        file next, unless somebody else has heard it (fsync(2); ``errseq_t`` in the kernel's
-        documentation); here that has happened."""
+        """Fail the background writeback of all unsynced data. Linux reports this to the next sync
+        only if no one else has seen the error (fsync(2); ``errseq_t`` in the kernel's
+        documentation); here someone has."""
         for file in {id(f): f for f in self._iter_all_files()}.values():
             file.mark_sync_failed(self.family.pages_after_failed_sync(gone=False))
 
     def clear_zfs_suspension(self) -> None:
-        """A pool of ZFS that waited has its device back, and goes on with what is in memory."""
+        """Resume a suspended ZFS pool, which continues with the data in memory."""
         if self.family is not Family.ZFS:
-            raise ValueError("other file systems are mounted anew")
+            raise ValueError("other file systems must be remounted")
         self.stopped = False
 
     def _get_file(self, name: str) -> _File:
@@ -257,7 +255,7 @@ class ModelledFiles:
 
     # -------------------------------------------------------------------------------- crashes
     def after_power_failure(self, random: Random) -> Image:
-        """One of the disks that may be left, drawn."""
+        """Return a random one of the disk images that a power failure can leave."""
         if self.family.preserves_directory_order:
             some = self.renamed[: random.randint(0, len(self.renamed))]
         else:
@@ -289,7 +287,7 @@ class ModelledFiles:
         return data
 
     def after_every_power_failure(self) -> Iterator[Image]:
-        """All the disks that may be left, some of them more than once."""
+        """Yield every disk image that a power failure can leave, some of them more than once."""
         kept = {
             id(f): sorted(set(self._enumerate_contents_after_crash(f.durable, f.written)))
             for f in self._iter_all_files()
@@ -319,7 +317,7 @@ class ModelledFiles:
         return names
 
     def _enumerate_contents_after_crash(self, data: bytes, writes: list[_Write]) -> Iterator[bytes]:
-        """What may be left of writes to a file that had this data."""
+        """Yield all possible contents of a file that held ``data`` before these writes."""
         if not writes:
             yield data
             return
@@ -339,14 +337,14 @@ class ModelledFiles:
                 yield from self._enumerate_contents_after_crash(left + bytes(end - len(left)), rest)
 
     def _split_into_sectors(self, offset: int, new: bytes) -> list[tuple[int, bytes]]:
-        """What of a write goes to each sector, with where it begins."""
+        """Split a write into an offset and data for each sector."""
         size, end = self.sector_bytes, offset + len(new)
         cuts = [offset, *range(offset // size * size + size, end, size), end]
         return [(begin, new[begin - offset : stop - offset]) for begin, stop in pairwise(cuts)]
 
 
 def _apply_write(data: bytes, offset: int, new: bytes | None) -> bytes:
-    """What a file holds after the whole of a write, or a cut."""
+    """Return the contents of a file after a complete write or a truncation."""
     if new is None:
         return data[:offset]
     return data[:offset].ljust(offset, b"\0") + new + data[offset + len(new) :]
@@ -355,7 +353,7 @@ def _apply_write(data: bytes, offset: int, new: bytes | None) -> bytes:
 def _apply_partial_write(
     data: bytes, pieces: Sequence[tuple[int, bytes]], amounts: Sequence[int]
 ) -> bytes:
-    """What a file holds after so many halves of each piece were written."""
+    """Return the contents of a file after 0, 1 or 2 halves of each piece were written."""
     left = bytearray(data)
     for (begin, piece), amount in zip(pieces, amounts, strict=True):
         there = piece[: len(piece) * amount // 2]
@@ -366,5 +364,5 @@ def _apply_partial_write(
 
 
 def make_disk_image(content: Mapping[str, bytes]) -> Image:
-    """A disk with these files."""
+    """Return the image of a disk with these files."""
     return tuple(sorted(content.items()))

@@ -1,7 +1,7 @@
-"""What the file system below a store does not promise, as Linux tells it: a line each.
+"""Warn when the file system or its mount options weaken durability, as far as Linux reports them.
 
-A store goes on all the same; who runs it must know. Elsewhere than on Linux nothing is known of the
-file system beforehand, and what shows is that it does not know a command (:mod:`.system`).
+The store runs anyway, but the operator must know. Other systems report nothing in advance; there
+the store only notices unsupported system calls (:mod:`.system`).
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ the upper filesystem are omitted". ``checkpoint=disable`` and ``fsync_mode``: fi
 
 
 def find_mount(path: Path, mounts: str) -> Mount | None:
-    """What is mounted where this is. ``mounts`` is in the form of proc_pid_mountinfo(5)::
+    """Return the mount that contains a path. ``mounts`` has the format of proc_pid_mountinfo(5)::
 
         36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3 /dev/root rw,errors=continue
 
@@ -70,7 +70,7 @@ def find_mount(path: Path, mounts: str) -> Mount | None:
 
 
 def list_durability_warnings(directory: Path, mounts: Path = MOUNTS) -> list[str]:
-    """What may happen to files here though they were synced, for people."""
+    """Return a message for each way in which synced files in this directory can be lost."""
     try:
         text = mounts.read_text(encoding="utf-8", errors="surrogateescape")
     except OSError:

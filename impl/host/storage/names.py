@@ -1,8 +1,8 @@
-"""Which files in a directory are a store's own: by their names, and by how they begin.
+"""The names of a store's files, and how they are told from other files in the directory.
 
-A store may share its directory with whatever else is there: notes, logs, ``lost+found``. It looks
-at names of its own form only, and it changes or removes a file only if what is in it can have been
-written by a store. So a note that happens to be called like a segment is never taken for one.
+A store may share its directory with notes, logs or ``lost+found``. It considers only names of its
+own form, and changes or removes a file only if a store can have written its contents. A note that
+happens to be named like a segment is never mistaken for one.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ __all__ = [
 ]  # fmt: skip
 
 SEGMENT, GROUP, SNAPSHOT, SYNCED, IDENTITY = b"BPS1", b"BPG1", b"BPN1", b"BPY1", b"BPI1"
-"""How frames of each kind begin."""
+"""The magic bytes of each kind of frame."""
 
 DRAFT_IDENTITY = "identity.new"
 NUMBERED = re.compile(r"([0-9]{16})\.(log|snapshot|draft|copy)")
@@ -50,17 +50,17 @@ def draft_name(number: int) -> str:
 
 
 def copy_name(first: int) -> str:
-    """Of a segment that is being written anew."""
+    """Return the temporary name of a segment that is being rewritten."""
     return f"{first:016}.copy"
 
 
 def parse_record_number(name: str) -> int:
-    """The number in such a name."""
+    """Return the record number in the name of a segment or a snapshot."""
     return int(name[:16])
 
 
 def filter_store_names(names: Iterable[str]) -> list[str]:
-    """Those that have the form of a store's names, in order."""
+    """Return the names that have the form of a store's files, sorted."""
     fixed = ("synced", "identity", DRAFT_IDENTITY)
     return sorted([x for x in names if x in fixed or NUMBERED.fullmatch(x)])
 
@@ -74,8 +74,8 @@ def filter_snapshot_names(names: Iterable[str]) -> list[str]:
 
 
 def may_be_store_file(name: str, data: bytes) -> bool:
-    """Whether this may be left of a file that a store wrote under this name: power may have failed
-    before any sector of it was written, which reads as zeros, or as no file that is so long."""
+    """Return whether a store can have written this file. After a power failure, unwritten sectors
+    read as zeros, or the file is shorter."""
     if name == DRAFT_IDENTITY:
         return any(has_header_prefix(data, IDENTITY, 0, count) for count in (1, 3))
     if NUMBERED.fullmatch(name):

@@ -1,4 +1,4 @@
-"""Whose a store is: a server of a cluster, each by name."""
+"""The owner of a store: the names of its server and its cluster."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ __all__ = ["Owner", "new_cluster"]
 
 @dataclass(frozen=True, slots=True)
 class Owner:
-    """``cluster`` is None where nobody knows it yet: before a new server has heard of it, and in a
-    store that was made before clusters had names."""
+    """``cluster`` is None while it is unknown: before a new server has learned it, and in a store
+    from before clusters had names."""
 
     server: str
     cluster: str | None = None
@@ -20,12 +20,12 @@ class Owner:
         return f"server {self.server} of cluster {self.cluster or '(not known yet)'}"
 
     def agrees(self, other: Owner) -> bool:
-        """Whether they may be the same; what is not known may be anything."""
+        """Return whether two owners can be the same; an unknown cluster matches any."""
         return self.server == other.server and (
             self.cluster is None or other.cluster is None or self.cluster == other.cluster
         )
 
 
 def new_cluster() -> str:
-    """A name that no other cluster has: 16 hexadecimal digits, drawn."""
+    """Return a random, unique cluster name of 16 hexadecimal digits."""
     return secrets.token_hex(8)

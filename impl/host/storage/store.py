@@ -1,56 +1,53 @@
-"""A write-ahead log with snapshots: the durable state of one core, as records in the order in which
-they were persisted.
+"""A write-ahead log with snapshots, which holds the durable state of one core.
 
-What a record means is the core's affair: it says what a state is after it (``written``). A store
-gives back the last snapshot of such a state and the records since. So term, vote and a change of
-the log that belong together are one record, and no crash comes between them; and truncating the log
-of Raft is a record, too, not a change of what was written before.
+Records are opaque bytes; the core defines their meaning. On opening, a store returns the last
+snapshot and the records after it. A term, a vote and a log change that belong together are one
+record, so a crash cannot separate them. Truncating Raft's log is also a record, and never changes
+what was written before.
 
 **Files** of the directory:
 
-- ``NUMBER.log``, a segment: a frame that says which record comes first, then a frame for each group
-  of records that was committed together. A segment is never written to again once the next exists.
-  The last one may end in zeros (``reserving``), which recovery takes for a group that is torn.
-- ``NUMBER.snapshot``: the state after the record of this number. It is written under another name,
-  synced, and renamed; what it replaces is removed after that.
-- ``synced``: up to which record the log is known to be synced, in two slots by turns. It is written
-  after each sync, and is not synced itself: it comes too late at worst.
-- ``identity``: whose store this is, written last when a store is made. Where it is missing there is
-  no store, and a server that once had one is not taken for a new one (a server that forgot its vote
-  may vote twice).
+- ``NUMBER.log`` is a segment: a header frame with the number of its first record, then one frame
+  for each group commit. A segment is never written again once the next exists. The last one may end
+  in preallocated zeros (``reserving``), which recovery treats as a torn group.
+- ``NUMBER.snapshot`` is the state after that record. It is written under another name, synced and
+  renamed. The files that it replaces are removed afterwards.
+- ``synced`` holds the last record known to be synced, in two alternating slots. It is written after
+  each sync and is not synced itself, so at worst it is out of date.
+- ``identity`` names the owner, and is written last when a store is created. Without it there is no
+  store, so a server that has lost its store is not mistaken for a new one and cannot vote twice.
 
-Nothing else in the directory is looked at or changed (:mod:`.names`).
+No other file in the directory is read or changed (:mod:`.names`).
 
-**Whose it is** ``identity`` (bytes) says what is stored: opened with others, the store is refused.
-``owner`` (:class:`~.owner.Owner`) says for whom: a server of a cluster. ``create`` and ``open``
-take one, here and in :class:`~.kept.Kept`::
+**Ownership** ``identity`` (bytes) says what is stored, and ``owner`` (:class:`~.owner.Owner`) for
+which server and cluster. Opening fails if either differs. ``create`` and ``open`` take both, here
+and in :class:`~.kept.Kept`::
 
     kept = Kept.create(form, files, b"raft, s1 of 3", owner=Owner("s1", "blue"))
     kept = Kept.open(form, files, b"raft, s1 of 3", owner=Owner("s1", "red"))
     # StorageFailure: DIR belongs to server s1 of cluster blue, not to server s1 of cluster red
 
-:func:`~.owner.new_cluster` draws a name. With ``Owner("s1")`` the cluster may be any, and
-``kept.store.owner.cluster`` says which it is, or None; ``kept.store.belongs_to(cluster)`` stores it
-when it is heard of. A store that was made without an owner, as by earlier versions, takes on the
-first that it is opened with.
+:func:`~.owner.new_cluster` generates a name. ``Owner("s1")`` matches any cluster;
+``kept.store.owner.cluster`` is then the stored name or None, and ``kept.store.belongs_to(cluster)``
+stores the name once it is known. A store without an owner, as earlier versions made them, adopts
+the first owner that opens it.
 
-**A server that cannot be started** calls ``discard`` instead of ``close``: what ``create`` has made
-is gone then, directories too, and a store in which there is anything is only closed.
+**A server that fails to start** calls ``discard`` instead of ``close``. That removes everything
+that ``create`` made, including directories; a store with records is only closed.
 
-**Recovery** A frame that is not whole is either *torn*, because power failed while it was written,
-or *damaged*. Only what was never synced can be torn, and no record in it was acknowledged: it is
-cut off. Everything else is :class:`Damaged`, and refused. A group is known to have been synced if a
-later one exists, in this segment or as a later segment, because a group is written only when the
-one before is synced; or if ``synced`` says so. What no log on one disk can tell from a torn group
-is a damaged last one, when power also failed before ``synced`` reached the disk, which takes
-seconds (R. Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+**Recovery** An invalid frame is either *torn*, because power failed while it was written, or
+*damaged*. Only an unsynced frame can be torn; none of its records was acknowledged, so it is cut
+off. Anything else raises :class:`Damaged`. A group is known to be synced if ``synced`` says so, or
+if a later group or segment exists, because a group is written only after the previous one is
+synced. One case cannot be told from a torn write on a single disk: the last group is damaged, and
+power also failed in the seconds before ``synced`` reached the disk (R. Alagappan and others,
+"Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
 
-**What is read in recovery may be on no disk**: a sync may have failed before, or the system may
-have failed to write what was never synced; then it is in memory only, and counts as stored, so that
-another sync does nothing (:mod:`.file_systems`). Only the last segment can hold such bytes, for a
-next
-one is not begun unless all syncs before it succeeded. So that segment is written anew, into another
-file that is synced and takes its name, before anybody relies on what is in it.
+**Recovery may read data that is on no disk.** After a failed sync or a failed background writeback,
+pages can be in memory only and yet count as clean, so that another sync does nothing
+(:mod:`.file_systems`). Only the last segment can hold such bytes, because a new one is started only
+if all earlier syncs succeeded. Recovery therefore copies that segment to a new file, syncs it and
+renames it, before anything relies on its contents.
 """
 
 from __future__ import annotations
@@ -99,22 +96,23 @@ from .owner import Owner
 __all__ = ["Recovered", "Store"]
 
 SEGMENT_BYTES = 16 * 1024 * 1024
-"""A segment that has grown to this size is followed by another."""
+"""The size at which a new segment is started."""
 
 RESERVE_BYTES, RESERVE_SHARE = 1 << 20, 16
-"""The most zeros that are written ahead: so many, and one for so many bytes of the segment."""
+"""Preallocation is limited to this many bytes, and to one RESERVE_SHARE-th of the segment's
+size."""
 
 PIECE_BYTES = 4 << 20
-"""Of a snapshot between two syncs, so that a sync of the log never waits behind all of it."""
+"""A snapshot is synced in pieces of this size, so that a log sync never waits for all of it."""
 
 SLOT_BYTES = 64
-"""The slots of ``synced``; a frame without records fits into one."""
+"""The size of each slot of ``synced``, which holds a frame without records."""
 
 
 @dataclass(frozen=True, slots=True)
 class Recovered:
-    """What was found: the snapshot, taken after the record ``number`` (None and 0 if none was), and
-    the records since."""
+    """The contents of a store: the snapshot after record ``number`` (None and 0 if there is none),
+    and the later records."""
 
     number: int
     snapshot: bytes | None
@@ -136,15 +134,15 @@ class _Segment:
 
 @dataclass
 class Store:
-    """Open with :meth:`create` once, and with :meth:`open` ever after.
+    """A write-ahead log. Call :meth:`create` the first time, and :meth:`open` from then on.
 
-    **Order** ``append`` says what comes next, ``sync`` makes all of it durable at once (group
-    commit). What was appended and not synced may be lost, or not.
+    **Order** ``append`` queues a record, and ``sync`` makes all queued records durable at once
+    (group commit). Records that are not synced may or may not survive a crash.
 
-    ``reserving``: write zeros ahead of the log. Most syncs then change neither the size of the file
-    nor its blocks, and need no commit of the file system's own journal.
+    With ``reserving``, zeros are written ahead of the log. Most syncs then change neither the
+    file's size nor its blocks, and need no commit of the file system's journal.
 
-    **Errors** StorageFailure; the store is of no use after one.
+    **Errors** StorageFailure, after which the store is unusable.
     """
 
     files: Files
@@ -167,11 +165,11 @@ class Store:
         segment_bytes: int = SEGMENT_BYTES,
         owner: Owner | None = None,
     ) -> Store:
-        """A new, empty store for this owner, beside whatever else is in the directory. What is left
-        of an attempt that was cut short is removed.
+        """Create an empty store, beside any other files in the directory. The remains of an
+        interrupted attempt are removed.
 
-        **Errors** StorageFailure if there is a store already, or a part of one, or if somebody
-        else's file has a name that the store needs. Then nothing is changed.
+        **Errors** StorageFailure if all or part of a store exists, or another file has a name that
+        the store needs. Nothing is changed then.
         """
         remove_unfinished_store(files)
         store = cls(files, segment_bytes, identity=identity, owner=owner)
@@ -196,10 +194,9 @@ class Store:
         segment_bytes: int = SEGMENT_BYTES,
         owner: Owner | None = None,
     ) -> tuple[Store, Recovered]:
-        """The store that is there, and what is in it.
+        """Open an existing store, and return it with its contents.
 
-        **Errors** Damaged if there is none, or not the whole of it; StorageFailure if it is
-        another's.
+        **Errors** Damaged if it is missing or incomplete; StorageFailure if it has another owner.
         """
         whose = read_identity(files)
         store = cls(files, segment_bytes, identity, verify_owner(files, whose, identity, owner))
@@ -209,9 +206,9 @@ class Store:
         return store, found
 
     def belongs_to(self, cluster: str) -> None:
-        """The server has heard which cluster it is in: from now on the store carries that.
+        """Record the name of the cluster, once the server has learned it.
 
-        **Errors** StorageFailure if it is in another.
+        **Errors** StorageFailure if the store belongs to another cluster.
         """
         self._raise_if_failed()
         if self.owner is None:
@@ -233,13 +230,13 @@ class Store:
         return self._segment.last
 
     def append(self, record: bytes) -> int:
-        """Have a record stored with the next sync; its number."""
+        """Queue a record for the next sync, and return its number."""
         self._raise_if_failed()
         self._waiting.append(record)
         return self.last + len(self._waiting)
 
     def sync(self) -> None:
-        """Make everything durable that was appended."""
+        """Make all appended records durable."""
         self._raise_if_failed()
         if not self._waiting:
             return
@@ -260,12 +257,12 @@ class Store:
             raise self._mark_failed(error) from error
 
     def snapshot(self, state: bytes) -> None:
-        """Store the state after the last record that was appended, and forget the records up to
-        there."""
+        """Store the state after the last appended record, and remove the records that it
+        replaces."""
         self.write_snapshot(self.begin_snapshot(), state)
 
     def begin_snapshot(self) -> int:
-        """Sync, and let later records have a segment of their own; the number of the last one."""
+        """Sync, start a new segment for later records, and return the number of the last record."""
         self.sync()
         try:
             if self._segment.last >= self._segment.first:
@@ -275,8 +272,8 @@ class Store:
         return self.last
 
     def write_snapshot(self, number: int, state: bytes) -> None:
-        """The rest of :meth:`snapshot`. It touches no file that ``append`` and ``sync`` use, so
-        another thread may do it while they go on; but one snapshot at a time."""
+        """Finish what :meth:`begin_snapshot` began. This touches no file that ``append`` and
+        ``sync`` use, so it may run in another thread; but only one snapshot at a time."""
         name, draft = snapshot_name(number), draft_name(number)
         try:
             if name in self.files.names():
@@ -292,15 +289,14 @@ class Store:
             raise self._mark_failed(error) from error
 
     def close(self) -> None:
-        """Sync what is waiting, and close the files."""
+        """Sync the queued records and close the files."""
         if self._failed is None:
             self.sync()
         self.files.close()
 
     def discard(self) -> None:
-        """Undo :meth:`create`, for a server that could not be started, and close the files. What
-        was there before stays as it was. A store that was opened, or in which there is a record, is
-        only closed."""
+        """Undo :meth:`create` for a server that failed to start, and close the files. Other files
+        are left alone. A store that was opened, or that has a record, is only closed."""
         if self._new and not self.last and not self._waiting and self._failed is None:
             remove_empty_store(self.files)
         self.files.close()
@@ -324,8 +320,8 @@ class Store:
         self.files.overwrite(segment.name, segment.end, data)
 
     def _begin_segment(self, first: int, before: int) -> None:
-        """It has its name before anything is acknowledged that stands in it; and before that, the
-        one in front of it ends with its last group."""
+        """Start a segment. The previous one is first truncated to its last group, and the new
+        directory entry is durable before any record in it is acknowledged."""
         old = self._segment
         if old.reserved > old.end:
             self.files.truncate(old.name, old.end)
@@ -344,7 +340,7 @@ class Store:
         self.files.overwrite("synced", self._marks % 2 * SLOT_BYTES, data)
 
     def _remove_obsolete_files(self, number: int, names: Collection[str]) -> None:
-        """Remove what a snapshot has made superfluous, and drafts."""
+        """Remove temporary files, and the files that a snapshot replaces."""
         needed = max(x for x in filter_segment_names(names) if parse_record_number(x) <= number + 1)
         superfluous = [x for x in filter_segment_names(names) if x < needed]
         superfluous += [x for x in filter_snapshot_names(names) if parse_record_number(x) < number]
@@ -387,7 +383,7 @@ class Store:
         return Recovered(number, state, tuple(records[number + 1 - first :]))
 
     def _read_sync_marker(self, names: list[str]) -> int:
-        """Up to which record everything was synced for certain."""
+        """Return the number of the last record that is known to have been synced."""
         if "synced" not in names:
             raise Damaged("synced", 0, "the file is missing")
         data = self.files.read("synced")
@@ -408,8 +404,7 @@ class Store:
     def _read_segment(
         self, name: str, before: _Segment | None, synced: int, *, known_later: bool
     ) -> tuple[_Segment, list[bytes], bytes] | None:
-        """The records of a segment, and all that was read; None if it is one that holds nothing
-        yet, not even its head."""
+        """Return a segment with its records and its raw bytes; None if even its header is torn."""
         data = self.files.read(name)
         head = decode_frame_at(data, 0, SEGMENT)
         first = parse_record_number(name)
@@ -440,7 +435,7 @@ class Store:
         return segment, records, data
 
     def _make_recovery_durable(self, number: int, log: list[str], content: bytes) -> None:
-        """Make durable what was found, and nothing else: what is torn is left out."""
+        """Make exactly the recovered data durable, without any torn tail."""
         last = self._segment.name
         self.files.sync_names()  # before anything is removed that a new name makes superfluous
         self._rewrite_segment(last, content)
@@ -451,9 +446,9 @@ class Store:
         self._write_sync_marker()
 
     def _rewrite_segment(self, name: str, content: bytes) -> None:
-        """Another file with this takes the place of one. If there is no room for both, the bytes
-        are written once more where they are, which makes the system store them, too; but then they
-        are at stake, should the disk fail again."""
+        """Replace a segment with a fresh copy. If the disk has no room for both, overwrite it in
+        place. That also makes the kernel write the bytes, but puts them at risk if the disk fails
+        again."""
         copy = copy_name(parse_record_number(name))
         try:
             if copy in self.files.names():
@@ -477,11 +472,11 @@ def is_next_group(group: Frame, segment: _Segment) -> bool:
 
 
 def has_later_group(data: bytes, segment: _Segment) -> bool:
-    """Whether there is a whole group of later records than those of the one that should come next.
+    """Return whether the file has a valid group that comes after the next expected one.
 
-    Blocks of a file that were not written when power failed may hold what was there before, as the
-    groups of a segment that was removed (ext4 with data=writeback, admin-guide/ext4 of the kernel).
-    Those are of earlier records, or of the same ones.
+    After a power failure, unwritten blocks may hold old data, such as groups of a removed segment
+    (ext4 with data=writeback; the kernel's admin-guide/ext4). Those have earlier or equal record
+    numbers.
     """
     next_one = segment.last + 1
     return any(x.number > next_one for x in find_frames_after(data, segment.end, GROUP))

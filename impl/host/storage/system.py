@@ -1,6 +1,6 @@
-"""What the store asks of the operating system, and what the system says about it.
+"""The system calls that the store needs, and what the operating system guarantees about them.
 
-Each assumption stands here with its source, so that whoever ports the store finds them together.
+Each assumption is stated here with its source, so that a port of the store has one file to review.
 """
 
 from __future__ import annotations
@@ -35,21 +35,21 @@ F_FULLFSYNC (https://github.com/golang/go/issues/64215), some external drives EN
 
 
 def explain_unsupported_platform() -> str | None:
-    """Why nothing can be stored on this system, if that is so: to be told before anything else."""
+    """Return why the store cannot run on this platform, or None if it can."""
     if not UNIX:
         return (
-            "servers store what they must not lose with system calls that only Unix has (fcntl, "
+            "servers store their data with system calls that only Unix has (fcntl, "
             "pwrite). They run on Linux and macOS; on Windows, start them in WSL or a container"
         )
     return None
 
 
 def lock_file(path: Path) -> tuple[int, bool]:
-    """Lock this file, which is made if need be; a descriptor that holds the lock until it is
-    closed, and whether the file was made.
+    """Lock a file, creating it if necessary. Return a descriptor that holds the lock until it is
+    closed, and whether the file was created.
 
-    flock(2): who finds it locked gets EWOULDBLOCK; any other error is one, as ENOLCK on NFS without
-    a lock manager. Who had the lock before may have removed the file since it was opened here.
+    flock(2) gives EWOULDBLOCK if the file is locked. Any other error is a failure, such as ENOLCK
+    on NFS without a lock manager. The previous holder may have removed the file since we opened it.
 
     **Errors** StorageFailure.
     """
@@ -70,7 +70,7 @@ def lock_file(path: Path) -> tuple[int, bool]:
             pass
         except BlockingIOError as error:
             os.close(file)
-            raise StorageFailure(f"{path.parent}: another process works with it") from error
+            raise StorageFailure(f"{path.parent}: another process is using it") from error
         except OSError as error:
             if made:
                 path.unlink()
@@ -84,14 +84,14 @@ def lock_file(path: Path) -> tuple[int, bool]:
 
 
 def sync_to_disk(file: int, *, times: bool = True) -> bool:
-    """Sync a file; whether the drive was told to empty its own cache, too.
+    """Sync a file, and return whether the drive was also told to flush its cache.
 
     On Linux fsync(2) "includes writing through or flushing a disk cache if present". On macOS it
-    does not, and fcntl(2) has F_FULLFSYNC for that. Where a volume does not know that, fsync is all
-    there is. Any other error is a failure to store, after which a second call says nothing.
+    does not; fcntl(2) has F_FULLFSYNC for that, and fsync is the fallback on volumes that lack it.
+    Any other error is a storage failure, after which a second call proves nothing.
 
-    Without ``times`` it is fdatasync(2), which stores the size of the file, too, and leaves out
-    only what is not needed to read the data.
+    Without ``times`` this uses fdatasync(2), which stores the file's size but omits metadata that
+    is not needed to read the data.
     """
     full: int | None = getattr(fcntl, "F_FULLFSYNC", None)
     if full is not None:
@@ -107,9 +107,12 @@ def sync_to_disk(file: int, *, times: bool = True) -> bool:
 
 
 def sync_directory(path: Path) -> bool:
-    """Make the names in a directory durable: fsync(2), "an explicit fsync() on a file descriptor
-    for the directory is also needed". Whether the file system can do that; one that cannot says
-    EINVAL, and has nothing better to offer (PostgreSQL goes on then, too: ``fsync_fname_ext``)."""
+    """Make a directory's entries durable, and return whether the file system supports that.
+
+    fsync(2): "an explicit fsync() on a file descriptor for the directory is also needed". A file
+    system without support gives EINVAL and has no alternative (PostgreSQL also continues:
+    ``fsync_fname_ext``).
+    """
     directory = os.open(path, os.O_RDONLY)
     try:
         sync_to_disk(directory)
@@ -123,11 +126,11 @@ def sync_directory(path: Path) -> bool:
 
 
 def make_directory(path: Path) -> list[Path]:
-    """Make a directory, with those above it that are missing; which were made, the first one first.
+    """Create a directory and its missing ancestors, and return those created, outermost first.
 
-    Each has its own name synced before there is anything in it. So if this is cut short, the last
-    directory that is there may lack that; therefore its name is synced as well, if it can be: its
-    parent may be one that others may not read (open(2), EACCES), and stops nobody.
+    Each entry is synced before anything is put into the new directory. After an interrupted attempt
+    the deepest existing directory may be unsynced, so its entry is synced too. An unreadable parent
+    (open(2), EACCES) is not an error.
     """
     missing = []
     there = path.absolute()
@@ -141,7 +144,7 @@ def make_directory(path: Path) -> list[Path]:
         try:
             directory.mkdir()
         except FileExistsError:
-            continue  # somebody else makes it, too
+            continue  # another process created it at the same time
         made.append(directory)
         try:
             sync_directory(directory.parent)

@@ -1,5 +1,5 @@
-"""Servers, by name and by where they listen. The names are those of the specification: ``s1``,
-``s2``, and so on; to the cores these are the numbers from 0 on."""
+"""Server names and network addresses. The names ``s1``, ``s2``, ... are those of the specification;
+the cores number the same servers from 0."""
 
 from __future__ import annotations
 
@@ -27,14 +27,15 @@ def format_server_name(node: NodeId) -> str:
 
 
 def parse_server_name(name: str) -> NodeId:
-    """**Errors** ValueError."""
+    """Return the node ID of a name such as ``s1``. **Errors** ValueError."""
     if not re.fullmatch(r"s[1-9][0-9]{0,2}", name, re.ASCII):
-        raise ValueError(f"{name!r} is no server; they are s1, s2, and so on")
+        raise ValueError(f"{name!r} is not a server name; use s1, s2, and so on")
     return int(name[1:]) - 1
 
 
 def parse_peers(peers: Iterable[str]) -> tuple[Address, ...]:
-    """All servers, in order, of ``NAME=HOST:PORT`` each. **Errors** ValueError."""
+    """Return the addresses of all servers in order, given ``NAME=HOST:PORT`` for each. **Errors**
+    ValueError."""
     found: dict[NodeId, Address] = {}
     for peer in peers:
         name, equals, where = peer.partition("=")
@@ -57,8 +58,11 @@ def parse_peers(peers: Iterable[str]) -> tuple[Address, ...]:
 
 
 def parse_host(peer: str, host: str) -> str:
-    """An address of IPv6 stands in brackets, because the port would pass for a part of it (RFC
-    3986, section 3.2.2); without them it is taken if what is left of it is one.
+    """Validate a host name or address, and strip its brackets.
+
+    An IPv6 address is written in brackets, because the port would otherwise look like a part of it
+    (RFC 3986, section 3.2.2). Without brackets it is accepted if it is valid once the port is
+    removed.
 
     **Errors** ValueError.
     """
@@ -71,5 +75,5 @@ def parse_host(peer: str, host: str) -> str:
     try:  # as socket.getaddrinfo does, which has no OSError for it
         host.encode("idna")
     except UnicodeError:
-        raise ValueError(f"{host!r} is no name of a host") from None
+        raise ValueError(f"{host!r} is not a valid host name") from None
     return host

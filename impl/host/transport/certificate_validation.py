@@ -1,8 +1,8 @@
-"""Whether a certificate will do, found out before anybody refuses it.
+"""Validate our own certificate at start-up, before a peer rejects it.
 
-The ssl module reads no certificates; it judges them in a handshake. So the program shakes hands
-with itself, in memory, once in each role in which the certificate will be shown, with the files
-that it was given: what others will say is heard here first, and told with what to do about it.
+The ssl module cannot parse certificates; it only verifies them during a handshake. So this module
+runs an in-memory handshake with itself, once for each role in which the certificate will be
+presented, and reports any problem with advice on how to fix it.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from msgspec import Struct
 __all__ = ["Certificate", "InvalidCredentials", "load_ssl_context", "validate_certificate"]
 
 NOT_YET, EXPIRED, PURPOSE = 9, 10, 26
-"""What OpenSSL finds wrong: X509_V_ERR_... in openssl/x509_vfy.h, X509_STORE_CTX_get_error(3)."""
+"""OpenSSL's X509_V_ERR_... codes: openssl/x509_vfy.h, X509_STORE_CTX_get_error(3)."""
 
 NO_CHECK_TIME = 0x200000
 """X509_V_FLAG_NO_CHECK_TIME of the same header; the ssl module has no name for it."""
@@ -28,12 +28,12 @@ Passphrase = Callable[[], str] | None
 
 
 class InvalidCredentials(OSError):
-    """The files cannot be used, or others would refuse the certificate. Its text names the file and
-    says what to do."""
+    """The files are unusable, or peers would reject the certificate. The message names the file and
+    says how to fix it."""
 
 
 class Certificate(Struct, frozen=True):
-    """What matters of one that will do."""
+    """The DNS names and the expiry time of a valid certificate."""
 
     names: frozenset[str]
     until: datetime
@@ -46,7 +46,8 @@ class Certificate(Struct, frozen=True):
 def load_ssl_context(
     protocol: int, certificate: Path, key: Path, authority: Path, passphrase: Passphrase = None
 ) -> ssl.SSLContext:
-    """**Errors** InvalidCredentials."""
+    """Create a TLS 1.3 context that requires the peer's certificate. **Errors**
+    InvalidCredentials."""
     for path in (certificate, key, authority):
         try:
             path.open("rb").close()
@@ -67,13 +68,13 @@ def load_ssl_context(
         encrypted = True
         if passphrase is None:
             raise InvalidCredentials(
-                f"{key}: it has a passphrase, and there is nobody to ask for it; "
+                f"{key}: it has a passphrase, and there is no terminal to ask for it; "
                 "take it off with `openssl pkey -in OLD -out NEW`"
             )
         return passphrase()
 
     try:
-        # Without a function OpenSSL itself would ask, on the terminal, also where nobody is.
+        # Without a callback OpenSSL would prompt on the terminal, even if it is unattended.
         context.load_cert_chain(certificate, key, supply_passphrase)
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
@@ -95,17 +96,17 @@ def validate_certificate(
     name: str | None,
     passphrase: Passphrase = None,
 ) -> Certificate:
-    """What others will find in this certificate: of server ``name``, or of a client.
+    """Verify a certificate as peers will: for server ``name``, or for a client if that is None.
 
     **Errors** InvalidCredentials.
     """
     server = load_ssl_context(ssl.PROTOCOL_TLS_SERVER, certificate, key, authority, passphrase)
     client = load_ssl_context(ssl.PROTOCOL_TLS_CLIENT, certificate, key, authority, passphrase)
-    client.check_hostname = False  # which names there are is said better below
+    client.check_hostname = False  # the check below gives a better message
     client.set_ecdh_curve("prime256v1")  # a quick one: these handshakes never leave the process
 
     def present_certificate(*, by_client: bool) -> dict[str, Any]:
-        """The certificate as the other role takes it, which alone looks at what it is shown."""
+        """Return the certificate as the other role sees it; only that role verifies."""
         server.verify_mode = ssl.CERT_REQUIRED if by_client else ssl.CERT_NONE
         client.verify_mode = ssl.CERT_NONE if by_client else ssl.CERT_REQUIRED
         try:
@@ -127,7 +128,7 @@ def validate_certificate(
                     f"{why}, or without an extendedKeyUsage (a keyUsage needs digitalSignature)"
                 ) from None
             raise InvalidCredentials(
-                f"{certificate}: {authority} does not vouch for it: {error.verify_message}; have "
+                f"{certificate}: {authority} did not issue it: {error.verify_message}; have "
                 "it issued by that authority, and put all certificates between them into its file"
             ) from None
 
@@ -163,7 +164,7 @@ def _describe_invalid_dates(found: dict[str, Any]) -> str:
 def _handshake_in_memory(
     server: ssl.SSLContext, client: ssl.SSLContext, *, by_client: bool
 ) -> dict[str, Any]:
-    """Shake hands; what the side that looks finds in the certificate of the other."""
+    """Run a handshake, and return the peer certificate that the verifying side received."""
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
     listens = server.wrap_bio(to_server, to_client, server_side=True)
     connects = client.wrap_bio(to_client, to_server)

@@ -1,14 +1,13 @@
-"""Which cluster a server or a client belongs to.
+"""Keep servers and clients of different clusters apart.
 
-Servers of all clusters are called s1, s2 and so on, so a wrong address, or the directory of another
-server, would make two clusters one, and lose what both have promised. So a cluster has a name. Its
-stores carry it (:class:`~..storage.owner.Owner`), the greeting and the beats of each connection do,
-and certificates may.
+The servers of every cluster are called s1, s2 and so on. A wrong address, or another server's data
+directory, could therefore merge two clusters and break the promises of both. So each cluster has a
+name. Its stores record the name (:class:`~..storage.owner.Owner`), every handshake and heartbeat
+carries it, and certificates may contain it.
 
-**Where it comes from** ``--cluster`` or the certificate, if they say; else from the store. If none
-knows it, as in a cluster of earlier versions, the first leader draws a name and has it committed as
-a command like any other, so that all servers learn the same one, whoever else was leader meanwhile.
-What is not known yet agrees with everything.
+The name comes from ``--cluster`` or the certificate, or else from the store. If none of them has
+it, as in a cluster of an earlier version, the servers agree on one (:mod:`..live.cluster_naming`).
+An unknown name matches every name.
 """
 
 from __future__ import annotations
@@ -26,31 +25,33 @@ __all__ = [
 ]
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", re.ASCII)
-"""A label of a domain name (RFC 1035, section 2.3.1), so that a certificate can carry it."""
+"""A DNS label (RFC 1035, section 2.3.1), so that a certificate can contain it."""
 
 DOMAIN = ".ballotproof.internal"
-"""A certificate for cluster ``blue`` has the DNS name ``blue.ballotproof.internal``. No name below
-``internal`` is ever anybody's in the DNS (ICANN, resolution 2024.07.29.06)."""
+"""A certificate for cluster ``blue`` has the DNS name ``blue.ballotproof.internal``. Names below
+``internal`` are never delegated in the DNS (ICANN, resolution 2024.07.29.06)."""
 
 
 class ClusterMismatch(MalformedFrame):
-    """They are of two clusters."""
+    """The two sides belong to different clusters."""
 
 
 class ClusterIdentity:
-    """``name`` is None until it is known; ``heard`` is what another server has called it."""
+    """The name of our cluster. ``name`` is None until it is known; ``heard`` is the name that
+    another server has used."""
 
     def __init__(self, name: str | None = None) -> None:
         """**Errors** ValueError."""
         if name is not None and not NAME.fullmatch(name):
             raise ValueError(
-                f"{name!r} is no name of a cluster; it has small letters, digits and -, 63 at most"
+                f"{name!r} is not a valid cluster name; use lower-case letters, digits and -, "
+                "63 at most"
             )
         self.name = name
         self.heard: str | None = None
 
     def verify_peer(self, who: str, said: str | None, certificate: Iterable[str] = ()) -> None:
-        """``who`` says that it is of this cluster, and has a certificate with these DNS names.
+        """Check the cluster name that ``who`` has stated, and the DNS names of its certificate.
 
         **Errors** ClusterMismatch.
         """
@@ -65,5 +66,5 @@ class ClusterIdentity:
 
 
 def find_certified_clusters(names: Iterable[str]) -> frozenset[str]:
-    """The clusters that a certificate with these DNS names is for; none: it says nothing of it."""
+    """Return the clusters that a certificate's DNS names restrict it to; empty if unrestricted."""
     return frozenset(x.removesuffix(DOMAIN) for x in names if x.endswith(DOMAIN))

@@ -1,5 +1,5 @@
-"""An authority and certificates to try things out with, made by trustme. They are for tests and for
-one machine: the authority's key is thrown away, so that nobody can make further ones."""
+"""Generate a certificate authority and certificates with trustme, for tests and single-machine
+clusters. The authority's key is discarded, so no further certificates can be issued."""
 
 from __future__ import annotations
 
@@ -17,12 +17,14 @@ CLIENT = "client"
 def generate_certificates(
     directory: Path, names: list[str], cluster: str | None = None, hosts: Sequence[str] = ()
 ) -> list[Path]:
-    """``ca.pem``, and ``NAME.pem`` and ``NAME.key`` for each name; the files. They are for this
-    cluster, or for any; those of servers are for these ``hosts`` too.
+    """Write ``ca.pem``, and ``NAME.pem`` and ``NAME.key`` for each name, and return the paths.
+
+    The certificates are restricted to ``cluster`` if it is given. Those of servers are also valid
+    for ``hosts``.
 
     **Errors** ImportError without trustme; OSError.
     """
-    import trustme  # noqa: PLC0415 - for those who have it
+    import trustme  # noqa: PLC0415 - an optional dependency
 
     directory.mkdir(parents=True, exist_ok=True)
     authority = trustme.CA(organization_name="ballotproof, for tests")
@@ -34,7 +36,7 @@ def generate_certificates(
         also += [] if name == CLIENT else hosts
         issued = authority.issue_cert(name, *also, common_name=name)
         certificate.write_bytes(b"".join(x.bytes() for x in issued.cert_chain_pems))
-        key.unlink(missing_ok=True)  # a file that is there keeps its mode
+        key.unlink(missing_ok=True)  # an existing file would keep its permissions
         handle = os.open(key, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
         with os.fdopen(handle, "wb") as file:
             file.write(issued.private_key_pem.bytes())

@@ -1,4 +1,4 @@
-"""Errors of connections in words for whoever runs the servers."""
+"""Translate socket and TLS errors into messages for operators."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import ssl
 __all__ = ["describe_error"]
 
 ALERT = "_ALERT_"
-"""In the names of OpenSSL's errors that are the other side's alerts (RFC 8446, section 6.2)."""
+"""Marks the OpenSSL errors that are alerts from the peer (RFC 8446, section 6.2)."""
 
 ALERTS = {
     "unsupported certificate": "its extendedKeyUsage does not allow this use; "
@@ -20,12 +20,12 @@ ALERTS = {
 
 
 MOST_CHARACTERS = 500
-"""A frame may carry a megabyte of them."""
+"""The length at which a message is cut; a frame could carry a megabyte of text."""
 
 
 def describe_error(error: BaseException) -> str:
-    """In one line. What the other side has said may be part of it, and must not look like a line of
-    ours, or do something to a terminal."""
+    """Describe an error in one line. The text may come from the peer, so control characters are
+    replaced: it must not forge a log line or affect a terminal."""
     text = _translate_error(error)[:MOST_CHARACTERS]
     return "".join(x if x.isprintable() else "?" for x in text)
 

@@ -1,18 +1,17 @@
-"""The way to one other server: packets go, in order or not at all.
+"""An outgoing connection to another server, which reconnects by itself. Frames arrive in order or
+are lost.
 
-A connection that fails is made again, after a time that grows from try to try, and is drawn, so
-that servers do not all come at once. What was to be sent meanwhile is lost, but for the last
-packet: the protocol sends again what matters, and the last one may be a request for votes, with
-which everything goes on a whole timeout sooner.
+Reconnection uses exponential backoff with jitter. While there is no connection, only the latest
+frame is kept. The protocol resends what matters, and the latest frame may be a vote request, which
+saves a whole election timeout.
 
-**How soon** A dead connection is noticed within DEAD_S and a second by the system
-(:mod:`.sockets`), and within six seconds in any case (:mod:`.watchdog`). While there is no way, a
-try
-begins at most MOST_DELAY_S after the last one has failed, and fails after CONNECT_S; so the
-connection is there within two seconds after the network is.
+**Timing** The kernel detects a dead connection within DEAD_S plus a second (:mod:`.sockets`), and
+the watchdog within six seconds in any case (:mod:`.watchdog`). During an outage, an attempt starts
+at most MOST_DELAY_S after the last one failed, and fails after CONNECT_S. The connection is
+therefore back within two seconds of the network.
 
-Time is limited by ``asyncio.timeout`` throughout: ``asyncio.wait_for`` of Python 3.11 may swallow
-that it is cancelled.
+All timeouts use ``asyncio.timeout``, because ``asyncio.wait_for`` of Python 3.11 can swallow a
+cancellation.
 """
 
 from __future__ import annotations
@@ -51,25 +50,24 @@ __all__ = ["Link", "PeerRefused", "send_refusal_on_error"]
 log = logging.getLogger(__name__)
 
 MOST_WAITING = 256
-"""So many packets may wait for a connection that is there but slow."""
+"""The number of frames that may queue for a slow connection."""
 
 FIRST_DELAY_S, MOST_DELAY_S = 0.05, 0.5
 REFUSED_DELAY_S = 2.0
-"""Who was refused asks less often: only a person can help."""
+"""The longer maximum backoff after a refusal, which only an operator can resolve."""
 
 TIMEOUT_S = 5.0
-"""To be welcomed, and to get rid of packets when too many wait. ``drain`` waits only while more is
-in the buffer than its high-water mark (asyncio-stream, StreamWriter.drain), 64 KiB at first, and
-the system takes megabytes before that: so it holds back who sends too much to a slow reader, and
-does not notice one that is gone."""
+"""The timeout for the handshake and for draining the write buffer. ``drain`` blocks only while the
+buffer exceeds its high-water mark (asyncio-stream, StreamWriter.drain), initially 64 KiB, and the
+kernel accepts megabytes before that. So it gives backpressure, but does not detect a dead peer."""
 
 
 class PeerRefused(ConnectionError):
-    """The other server does not want this one, and says why."""
+    """The other server rejected this one; the message gives its reason."""
 
 
 class Link:
-    """From server ``me`` to server ``to``. ``version`` is what it greets with."""
+    """The connection from server ``me`` to server ``to``. ``version`` is sent in the handshake."""
 
     version = VERSION
 
@@ -88,7 +86,8 @@ class Link:
         self.chance = random.SystemRandom()
 
     def send(self, packet: Struct) -> None:
-        """Lost if too much waits; without a connection the last one alone is kept."""
+        """Queue a frame. It is dropped if the queue is full; without a connection it replaces the
+        queue."""
         if not self.connected:
             while not self.waiting.empty():
                 self.waiting.get_nowait()
@@ -96,7 +95,7 @@ class Link:
             self.waiting.put_nowait(packet)
 
     async def run(self) -> None:
-        """For as long as the server runs."""
+        """Connect, and reconnect after every failure, until cancelled."""
         delay = FIRST_DELAY_S
         said = ""
         while True:
@@ -135,8 +134,9 @@ class Link:
         return await open_streams(await self.way.connect(), context, format_server_name(self.to))
 
     async def handshake(self, reader: StreamReader, writer: StreamWriter) -> int:
-        """The version that both speak. Only who was welcomed knows that its certificate was
-        accepted: in TLS 1.3 the handshake ends here before the other side has looked at it."""
+        """Exchange Hello and Welcome, and return the common protocol version. Only Welcome shows
+        that our certificate was accepted: in TLS 1.3 our side finishes before the peer verifies
+        it."""
         self.belonging.verify_peer(format_server_name(self.to), None, get_peer_dns_names(writer))
         writer.write(encode_frame(Hello(self.me, self.version, self.belonging.name)))
         match await read_control_frame(reader):
@@ -148,12 +148,12 @@ class Link:
             case None:
                 raise PeerRefused("it refuses this server, and its log says why")
             case other:
-                raise MalformedFrame(f"{type(other).__name__} in the place of Welcome")
+                raise MalformedFrame(f"{type(other).__name__} instead of Welcome")
 
     async def exchange_frames(
         self, reader: StreamReader, writer: StreamWriter, version: int
     ) -> None:
-        """Until the other side has closed it. **Errors** OSError, Malformed."""
+        """Send frames and heartbeats until the peer closes. **Errors** OSError, MalformedFrame."""
         self.connected = True
 
         def send_heartbeat() -> None:
@@ -182,7 +182,7 @@ class Link:
                 case Refusal(why):
                     raise PeerRefused(f"it refuses this server: {why}")
                 case other:
-                    raise MalformedFrame(f"{type(other).__name__} in the place of a beat")
+                    raise MalformedFrame(f"{type(other).__name__} instead of a heartbeat")
 
     async def send_queued(self, writer: StreamWriter) -> None:
         while True:
@@ -193,8 +193,8 @@ class Link:
 
 @contextmanager
 def send_refusal_on_error(writer: StreamWriter) -> Iterator[None]:
-    """Tell the other side, too, why it is not heard. A server of version 1 knows no such frame, and
-    closes the connection because of that."""
+    """On MalformedFrame, send the peer the reason before re-raising. A server of version 1 does not
+    know the Refusal frame, and closes the connection when it receives one."""
     try:
         yield
     except MalformedFrame as error:

@@ -1,8 +1,5 @@
-"""Who connects is let in: the TLS handshake, and then ``handle``, each in a task of its own.
-
-What is served is nobody's business here: frames of servers and clients now, and whatever else is to
-have a port of its own.
-"""
+"""Accept TCP connections. Each gets its own task, which runs the TLS handshake and then a handler.
+The listener does not depend on the protocol that the handler speaks."""
 
 from __future__ import annotations
 
@@ -25,7 +22,7 @@ __all__ = ["Listener"]
 log = logging.getLogger(__name__)
 
 REST_S = 0.5
-"""After accept has failed: mostly for want of file descriptors, which others have to give back."""
+"""The pause after accept fails, usually because the process is out of file descriptors."""
 
 GONE = {
     getattr(errno, name, errno.ECONNABORTED)
@@ -34,16 +31,16 @@ GONE = {
         "EOPNOTSUPP", "ENETUNREACH",
     )
 }  # fmt: skip
-"""How accept(2) tells on Linux that the connection has failed already: they are no errors of ours,
-and to be treated "like EAGAIN"."""
+"""The errors with which accept(2) on Linux reports that the new connection has already failed. They
+are to be treated "like EAGAIN"."""
 
 Handle = Callable[[StreamReader, StreamWriter], Awaitable[None]]
 
 
 class Listener:
-    """``name`` is whose log this is in. ``handle`` raises OSError or Malformed to end a connection
-    with a complaint. There are ``most`` connections at once; who comes then waits in the system's
-    queue."""
+    """Accepts up to ``most`` connections at once; further ones wait in the kernel's backlog.
+    ``name`` is the server's name, for the log. ``handle`` raises OSError or MalformedFrame to close
+    a connection and log the reason."""
 
     def __init__(self, name: str, security: TlsContexts, handle: Handle, most: int) -> None:
         self.name, self.security, self.handle, self.most = name, security, handle, most
@@ -53,12 +50,12 @@ class Listener:
         self.connections: set[asyncio.Task[None]] = set()
 
     def open(self, sockets: Sequence[socket.socket]) -> None:
-        """Let in who connects to these, from now on."""
+        """Start accepting connections on these sockets."""
         self.sockets = sockets
         self.resume()
 
     async def close(self) -> None:
-        """Nobody is let in any more, and all connections are closed."""
+        """Stop accepting, and close all connections."""
         self.pause()
         for sock in self.sockets:
             sock.close()
@@ -84,7 +81,9 @@ class Listener:
         except OSError as error:
             if error.errno in GONE:
                 return
-            self.complaints.warn("accept", f"{self.name} lets nobody in: {describe_error(error)}")
+            self.complaints.warn(
+                "accept", f"{self.name} cannot accept connections: {describe_error(error)}"
+            )
             self.pause()
             self.loop.call_later(REST_S, self.resume)
             return
@@ -101,7 +100,7 @@ class Listener:
             self.resume()
 
     async def handle_connection(self, sock: socket.socket, peer: tuple[str, int]) -> None:
-        """**Errors** None but cancellation: whatever one connection brings, the others stay."""
+        """Serve one connection. Its errors are logged, and do not affect other connections."""
         try:
             enable_keepalive(sock)
             reader, writer = await open_streams(sock, self.security.server_context)

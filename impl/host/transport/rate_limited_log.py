@@ -1,4 +1,4 @@
-"""What goes wrong with others is told, and not again and again: who is refused asks again."""
+"""Log connection errors at a limited rate, since a rejected peer keeps retrying."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ MOST_KNOWN = 1_000
 
 
 class RateLimitedLog:
-    """Tells each complaint of each ``whom`` once a minute at most, with how often it was due."""
+    """Logs each pair of ``whom`` and text at most once a minute, with the number of repetitions."""
 
     def __init__(self, log: logging.Logger) -> None:
         self.log = log
@@ -28,4 +28,4 @@ class RateLimitedLog:
         if len(self.told) >= MOST_KNOWN:
             self.told.clear()
         self.told[whom, text] = now, 0
-        self.log.warning("%s%s", text, f" ({left_out} times more since then)" if left_out else "")
+        self.log.warning("%s%s", text, f" ({left_out} more times since then)" if left_out else "")

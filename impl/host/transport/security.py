@@ -1,13 +1,12 @@
-"""Who may speak: TLS with certificates on both sides, from an authority of the cluster's own.
+"""Mutual TLS, with certificates from the cluster's own certificate authority.
 
-A server's certificate names the server (``s1``), and it is looked at on both sides: who connects
-checks that the one it reaches is the one it wants, who is connected to checks that the sender of
-packets is the one it says. A client needs some certificate of that authority. Nothing older than
-TLS 1.3 is spoken.
+A server's certificate names the server (``s1``), and both sides verify it. The connecting side
+checks that it has reached the intended server, and the accepting side that the sender is who it
+claims to be. A client needs any certificate from that authority. TLS 1.3 is the minimum version.
 
-**Renewal** ``load_cert_chain`` reads files when it is called, and never again, so the files are
-looked at for each new connection, and read again when they have changed. Connections that are open
-stay: TLS looks at a certificate in the handshake only.
+**Renewal** ``load_cert_chain`` reads its files only once, so the files are checked for each new
+connection and reloaded if they have changed. Open connections are unaffected, because TLS verifies
+a certificate only in the handshake.
 """
 
 from __future__ import annotations
@@ -38,8 +37,7 @@ Stamp = tuple[tuple[int, int, int] | None, ...]
 
 
 class Credentials(Struct, frozen=True):
-    """Files in PEM: the certificate (with those between it and the authority), its key, and the
-    authority."""
+    """The PEM files of a certificate (with its intermediates), its key, and the authority."""
 
     certificate: Path
     key: Path
@@ -47,12 +45,13 @@ class Credentials(Struct, frozen=True):
 
 
 class TlsContexts:
-    """How connections are made. Without credentials they are plain, and nobody is checked.
+    """The SSL contexts for incoming and outgoing connections. Without credentials, connections are
+    plain TCP and unauthenticated.
 
-    ``name``: of the server whose certificate it is; None for a client's, of which less is asked.
-    ``passphrase`` is asked for once, if the key has one.
+    ``name`` is the server that owns the certificate, or None for a client, whose certificate has
+    fewer requirements. ``passphrase`` is called once, if the key is encrypted.
 
-    **Errors** Unfit, an OSError, if the files cannot be used or others would refuse them.
+    **Errors** InvalidCredentials, an OSError, if the files are unusable or peers would reject them.
     """
 
     def __init__(
@@ -75,18 +74,18 @@ class TlsContexts:
 
     @property
     def server_context(self) -> ssl.SSLContext | None:
-        """For the next connection of somebody else."""
+        """The context for the next incoming connection."""
         self.reload_if_changed()
         return None if self.contexts is None else self.contexts[0]
 
     @property
     def client_context(self) -> ssl.SSLContext | None:
-        """For the next connection to somebody else."""
+        """The context for the next outgoing connection."""
         self.reload_if_changed()
         return None if self.contexts is None else self.contexts[1]
 
     def load_credentials(self, credentials: Credentials) -> None:
-        """**Errors** Unfit; then all is as it was."""
+        """Validate and load the files. **Errors** InvalidCredentials; nothing changes then."""
         files = credentials.certificate, credentials.key, credentials.authority
         self.certificate = found = validate_certificate(*files, self.name, self.passphrase)
         self.contexts = (
@@ -97,8 +96,8 @@ class TlsContexts:
             log.warning("%s is valid until %s only", files[0], found.until)
 
     def reload_if_changed(self) -> None:
-        """Take what is in the files now. Whoever replaces them does so one by one, so that they may
-        not fit together for a moment."""
+        """Reload the files if they have changed. They are replaced one at a time and may briefly
+        not match; the old certificate stays in use until they do."""
         if self.credentials is None or (stamp := _stat_credentials(self.credentials)) == self.stamp:
             return
         self.stamp = stamp
@@ -106,11 +105,12 @@ class TlsContexts:
             self.load_credentials(self.credentials)
         except InvalidCredentials as error:
             log.warning(
-                "the certificate was changed and is not taken, the old one stays: %s", error
+                "the certificate was changed but is unusable, so the old one stays in use: %s",
+                error,
             )
         else:
             assert self.certificate is not None
-            log.info("a renewed certificate is taken, valid until %s", self.certificate.until)
+            log.info("loaded a renewed certificate, valid until %s", self.certificate.until)
 
 
 def _cache_passphrase(ask: Callable[[], str] | None) -> Callable[[], str] | None:
@@ -138,7 +138,7 @@ def _stat_credentials(credentials: Credentials) -> Stamp:
 
 
 def get_peer_dns_names(writer: StreamWriter) -> frozenset[str]:
-    """Whom the certificate of the other side names."""
+    """Return the DNS names in the peer's certificate."""
     certificate = writer.get_extra_info("peercert") or {}
     alternatives = certificate.get("subjectAltName", ())
     return frozenset(name.lower() for kind, name in alternatives if kind == "DNS")

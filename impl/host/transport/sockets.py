@@ -1,9 +1,8 @@
-"""TCP between servers, and from clients: where to listen, how to get somewhere, and how it is
-noticed that nobody is at the other end any more.
+"""TCP sockets: listening, connecting, and detecting a dead peer.
 
-Names are looked up for each connection, because a server may move, and are looked up beside
-everything else: getaddrinfo(3) blocks, for half a minute where no resolver answers (resolv.conf(5),
-``timeout`` and ``attempts``).
+Host names are resolved for each connection, because a server may move. Resolution runs in a thread,
+because getaddrinfo(3) blocks for half a minute if no resolver answers (resolv.conf(5), ``timeout``
+and ``attempts``).
 """
 
 from __future__ import annotations
@@ -22,20 +21,20 @@ from .address import Address
 __all__ = ["DEAD_S", "Dialer", "compute_connection_limit", "enable_keepalive", "listen"]
 
 DEAD_S = 1.5
-"""What was sent and not acknowledged for so long will not be: the connection is lost. TCP by itself
-waits for 15 minutes (tcp(7), ``tcp_retries2``), and longer after each try, so that after an outage
-nothing moves for as long again."""
+"""A connection counts as lost when data stays unacknowledged this long. By default TCP waits 15
+minutes (tcp(7), ``tcp_retries2``) with exponential backoff, so a connection would stall after an
+outage for as long as the outage lasted."""
 
 PROBE_S = 1
-"""A connection on which nothing is said is asked for a sign of life this often."""
+"""The interval of keepalive probes on an idle connection."""
 
 CONNECT_S = 1.2
-"""For one address. An unanswered SYN is repeated after a second (RFC 6298, section 2) and then ever
-later, so a new try is quicker than to wait on."""
+"""The connect timeout for one address. An unanswered SYN is retransmitted after a second (RFC 6298,
+section 2) and then with backoff, so a new attempt is quicker than waiting."""
 
 LOOK_UP_S, LOOK_UP_AGAIN_S = 5.0, 0.25
-"""How long is waited for the resolver, and how long where an address is known already: a later
-answer counts for the next connection."""
+"""How long to wait for the resolver, and how long if an address is already known. A later answer is
+used for the next connection."""
 
 MOST_CONNECTIONS = 10_000
 
@@ -43,9 +42,9 @@ BACKLOG = 100
 
 
 def compute_connection_limit() -> int:
-    """How many connections a server may have. The other half of the file descriptors is for its
-    store, which fails where it gets none (getrlimit(2), ``RLIMIT_NOFILE``: EMFILE), and for its
-    links."""
+    """Return how many connections a server may accept: half of its file descriptors. The rest are
+    for its outgoing links and its store, which fails without one (getrlimit(2), ``RLIMIT_NOFILE``:
+    EMFILE)."""
     import resource  # noqa: PLC0415 - "Availability: Unix", as are servers
 
     soft, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -57,13 +56,15 @@ Found = tuple[Any, ...]
 
 
 def enable_keepalive(sock: socket.socket) -> None:
-    """Let the system end this connection when the other machine is silent.
+    """Make the kernel close this connection when the other machine stops responding.
 
-    **Linux** tcp(7). ``TCP_USER_TIMEOUT`` bounds how long data may stay unacknowledged, and decides
-    in the place of ``TCP_KEEPCNT`` when probes stay unanswered.
-    **macOS** tcp(4); ``TCP_RXT_CONNDROPTIME``, in seconds, is in its <netinet/tcp.h> and has no
-    name in Python. An option that a system does not know is left out; then a link notices by itself
-    (:mod:`.watchdog`), later.
+    **Linux** tcp(7). ``TCP_USER_TIMEOUT`` bounds how long data may stay unacknowledged, and
+    overrides ``TCP_KEEPCNT`` when probes go unanswered.
+
+    **macOS** tcp(4). ``TCP_RXT_CONNDROPTIME``, in seconds, is in <netinet/tcp.h> and has no name in
+    Python.
+
+    Options that the system lacks are skipped; :mod:`.watchdog` then detects the failure, later.
     """
     tcp = socket.IPPROTO_TCP
     options = [
@@ -82,9 +83,9 @@ def enable_keepalive(sock: socket.socket) -> None:
 
 # ------------------------------------------------------------------------------------- listening
 def listen(at: Address) -> list[socket.socket]:
-    """Sockets that listen, one for each address that the name has.
+    """Return a listening socket for each address of the host.
 
-    **Errors** OSError, whose text says what to do.
+    **Errors** OSError, whose message says how to fix the problem.
     """
     try:
         rows = socket.getaddrinfo(
@@ -100,7 +101,7 @@ def listen(at: Address) -> list[socket.socket]:
         except OSError as error:
             refused = error
             if error.errno not in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT):
-                break  # those two: this machine has IPv4 only, say, and the name has both
+                break  # those two only mean that this machine lacks one address family
     else:
         if made:
             return made
@@ -141,7 +142,7 @@ def _explain_bind_error(at: Address, error: OSError) -> OSError:
 
 # ------------------------------------------------------------------------------------ connecting
 class Dialer:
-    """To one server, wherever its name leads."""
+    """Opens TCP connections to one server, resolving its name each time."""
 
     def __init__(self, at: Address) -> None:
         self.at = at
@@ -150,11 +151,11 @@ class Dialer:
         self.turn = 0
 
     async def connect(self) -> socket.socket:
-        """Over the addresses in the order in which getaddrinfo(3) has them, the best one first (RFC
-        6724). But who has no time for all of them goes on with the next one later, and an address
-        that was reached is tried first again.
+        """Try the addresses in the order of getaddrinfo(3), best first (RFC 6724). If this is
+        cancelled, the next call continues with the next address. An address that worked is tried
+        first the next time.
 
-        **Errors** OSError, of the last address that was tried.
+        **Errors** The OSError of the last address tried.
         """
         failure = OSError(f"{self.at}: it has no address")
         found = await self.resolve()
@@ -173,14 +174,14 @@ class Dialer:
         raise failure
 
     async def resolve(self) -> list[Found]:
-        """What the name stands for now; where nobody can say, what it stood for last."""
+        """Resolve the name; if that fails, return the addresses that it had before."""
         with contextlib.suppress(socket.gaierror):
             return _get_addresses(self.at, socket.AI_NUMERICHOST)
         self.take_resolver_answer()
         if self.asked is None:
             loop = asyncio.get_running_loop()
             self.asked = loop.create_future()
-            # A thread that nobody waits for at the end, unlike those of the loop's own executor.
+            # A daemon thread does not delay the exit, unlike those of the loop's executor.
             threading.Thread(
                 target=_resolve_in_thread, args=(self.at, loop, self.asked), daemon=True
             ).start()
@@ -191,7 +192,7 @@ class Dialer:
         return self.known
 
     def take_resolver_answer(self) -> str:
-        """Take on what the resolver has answered, or say why there is nothing new."""
+        """Store the resolver's answer and return "", or return why there is no answer."""
         if self.asked is None or not self.asked.done():
             return "the resolver does not answer"
         answer, self.asked = self.asked.result(), None
@@ -202,10 +203,11 @@ class Dialer:
 
 
 async def _connect_to_address(row: Found) -> socket.socket:
-    """Where nobody listens on a port of this machine, the system may give that port to the one who
-    connects, who then reaches itself (RFC 9293, section 3.5, simultaneous initiation).
+    """Connect to one address, rejecting a connection to ourselves. If nothing listens on a local
+    port, the kernel may assign that same port to the connecting socket (RFC 9293, section 3.5,
+    simultaneous initiation).
 
-    **Errors** OSError, also if this machine has no such addresses (EAFNOSUPPORT).
+    **Errors** OSError, also if the address family is not supported (EAFNOSUPPORT).
     """
     family, kind, protocol, _, where = row
     sock = socket.socket(family, kind, protocol)
@@ -234,5 +236,5 @@ def _resolve_in_thread(
         found = _get_addresses(at)
     except OSError as error:
         found = error
-    with contextlib.suppress(RuntimeError):  # the loop has ended meanwhile
+    with contextlib.suppress(RuntimeError):  # the loop is already closed
         loop.call_soon_threadsafe(asked.set_result, found)

@@ -1,7 +1,6 @@
-"""A connection that was made becomes a pair of streams, with TLS or without.
+"""Wrap a connected socket in asyncio streams, with or without TLS.
 
-A listener of asyncio's own tells its program nothing of a handshake that failed. So sockets are
-accepted by us.
+asyncio's own server does not report failed handshakes, so we accept the sockets ourselves.
 """
 
 from __future__ import annotations
@@ -22,10 +21,10 @@ HANDSHAKE_S = 5.0
 async def open_streams(
     sock: socket.socket, context: ssl.SSLContext | None, to: str | None = None
 ) -> tuple[StreamReader, StreamWriter]:
-    """Streams over a connected socket, which is theirs from now on. ``to``: whose certificate the
-    other side must show; None if the other side has connected.
+    """Return streams that take ownership of a connected socket. ``to`` is the name that the peer's
+    certificate must have, or None for an incoming connection.
 
-    **Errors** OSError; an SSLError says why the handshake failed, on both sides.
+    **Errors** OSError; on both sides an SSLError says why the handshake failed.
     """
     loop = asyncio.get_running_loop()
     reader = StreamReader(loop=loop)
@@ -50,7 +49,7 @@ async def open_streams(
 
 
 async def close_stream(writer: StreamWriter) -> None:
-    """Close it, and do not wait for a farewell that does not come."""
+    """Close a stream, and abort it if the peer does not respond within a second."""
     writer.close()
     with suppress(OSError):
         try:

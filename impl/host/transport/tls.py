@@ -1,8 +1,8 @@
-"""TLS between a plain transport and a protocol. OpenSSL does all of it; this only carries bytes.
+"""A TLS layer between an asyncio transport and a protocol. It only moves bytes to and from OpenSSL.
 
-The event loops have such a layer, with two drawbacks. When a handshake fails they drop the alert in
-which OpenSSL tells the other side why (python/cpython#98078). And they read until OpenSSL raises
-that there is no more, which is a third of what a small request costs.
+The event loops have such a layer, with two drawbacks. When a handshake fails they drop the alert
+that tells the peer why (python/cpython#98078). And they read until OpenSSL raises an exception,
+which is a third of the cost of a small request.
 """
 
 from __future__ import annotations
@@ -15,19 +15,19 @@ from typing import Any, cast
 __all__ = ["TlsTransport"]
 
 RECORD_BYTES = 1 << 14
-"""The most that a record holds (RFC 8446, section 5.1), so a read leaves nothing of one behind."""
+"""The maximum size of a TLS record (RFC 8446, section 5.1), so one read consumes a whole record."""
 PIECE_BYTES = 1 << 16
-"""Encrypted at once. OpenSSL's buffer stays as large as it ever was."""
+"""The most that is encrypted at once, because OpenSSL's buffer never shrinks."""
 
 LINGER_S, CLOSE_S = 1.0, 30.0
-"""How long the other side may take to read why it was refused, and all that it was sent."""
+"""How long the peer may take to read an alert, and to read all data before a normal close."""
 
 
 class TlsTransport(asyncio.Protocol, asyncio.Transport):
     """The protocol of a plain transport, and the transport of ``protocol`` after the handshake.
 
-    ``to``: whose certificate the other side must show; None if the other side has connected.
-    ``settled`` is set when it is ``secure``, or has ended with an ``error``.
+    ``to`` is the name that the peer's certificate must have, or None for an incoming connection.
+    ``settled`` is set once the connection is ``secure`` or has ended with an ``error``.
     """
 
     def __init__(self, protocol: asyncio.Protocol, context: ssl.SSLContext, to: str | None) -> None:
@@ -97,14 +97,14 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
 
     # ----------------------------------------------------------------------- as a transport
     def write(self, data: bytes | bytearray | memoryview[Any]) -> None:
-        """What is written to a connection that has ended is lost."""
+        """Encrypt and send data. Data written to a closed connection is dropped."""
         if len(data) > PIECE_BYTES:
             for at in range(0, len(data), PIECE_BYTES):
                 self.write(memoryview(data)[at : at + PIECE_BYTES])
         elif not (self.closing or self.error or self.plain.is_closing()):
             try:
                 self.session.write(data)
-            except ssl.SSLError as error:  # as in the middle of the other side's change of keys
+            except ssl.SSLError as error:  # for example during the peer's key update
                 self.error = error
                 self.abort()
             else:
@@ -112,14 +112,14 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
 
     def close(self) -> None:
         if not self.is_closing():
-            with suppress(ssl.SSLError):  # it would wait for the other side's farewell
+            with suppress(ssl.SSLError):  # it would wait for the peer's close_notify
                 self.session.unwrap()
             self.plain.write(self.outgoing.read())
             self._linger(CLOSE_S)
 
     def _linger(self, seconds: float) -> None:
-        """Read on until the other side closes: closing a socket with unread data resets the
-        connection, and what was sent before may never be seen (RFC 2525, section 2.17)."""
+        """Keep reading until the peer closes. Closing a socket with unread data resets the
+        connection, and the peer may then lose what we sent (RFC 2525, section 2.17)."""
         if not self.is_closing():
             self.closing = True
             self.timer = asyncio.get_running_loop().call_later(seconds, self.abort)

@@ -1,12 +1,11 @@
-"""Whether the other side of a connection is still there, asked above TCP.
+"""Detect a dead peer with application-level heartbeats.
 
-The system notices a machine that is gone (:mod:`.sockets`). It does not notice a process that
-stands still, because the system goes on to acknowledge for it, nor a machine on the way that does,
-and not every system can be told to look. So who has connected says :class:`~..live.wire.Beat` every
-second, and is answered.
+The kernel detects a machine that is gone (:mod:`.sockets`). It does not detect a stalled process or
+a middlebox, for which acknowledgements continue, and not every system has the socket options. So
+the connecting side sends a :class:`~.frames.Beat` every second, and the other side echoes it.
 
-Time is counted in turns of this process, and not by a clock: whoever was stopped itself, by a slow
-disk or a debugger, finds all that came meanwhile unread, and must not take that for silence.
+Time is counted in timer ticks of this process, not by a clock. A process that was itself stalled,
+by a slow disk or a debugger, has unread input and must not mistake that for silence.
 """
 
 from __future__ import annotations
@@ -22,8 +21,8 @@ SILENT_BEATS = 5
 
 
 class IdleWatchdog:
-    """Ends a connection on which nothing is ``heard`` for a while; ``over`` says that it has.
-    ``beat`` is done every second."""
+    """Aborts a connection unless :meth:`reset` is called regularly; ``over`` tells that it did. It
+    calls ``beat`` every second."""
 
     def __init__(self, writer: StreamWriter, beat: Callable[[], None] | None = None) -> None:
         self.writer, self.beat = writer, beat
@@ -48,7 +47,8 @@ class IdleWatchdog:
         return self
 
     def __exit__(self, *_: object) -> None:
-        """**Errors** TimeoutError, in the place of what comes of a connection that was ended."""
+        """**Errors** TimeoutError if the watchdog aborted the connection; it replaces any other
+        error."""
         self.timer.cancel()
         if self.over:
-            raise TimeoutError(f"nothing was heard for {SILENT_BEATS * BEAT_S:g} s") from None
+            raise TimeoutError(f"nothing was received for {SILENT_BEATS * BEAT_S:g} s") from None

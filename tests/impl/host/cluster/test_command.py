@@ -117,7 +117,7 @@ def test_the_reference_has_each_setting_with_its_default():
         (r"\Z", "[raft]\nelection_ms = 100", "three times heartbeat_ms"),
         (r"\Z", "[limits]\nwatches = -1", "`limits.watches`"),
         ("certs/s1", "certs/s2", "it is not that of s1"),
-        (r"\A", 'trace = "node2.toml"\n', "has something else in it; name another file"),
+        (r"\A", 'trace = "node2.toml"\n', "is not a trace; name another file"),
     ],
 )
 def test_a_wrong_configuration_is_told_and_makes_nothing(tmp_path, old, new, said):
@@ -145,7 +145,7 @@ def test_a_folder_or_a_port_of_somebody_else_is_left_alone(tmp_path):
     (tmp_path / "notes.txt").write_text("mine")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         for folder, said in (
-            (tmp_path, "has other things in it"),
+            (tmp_path, "is not empty"),
             (tmp_path / "new", "another program listens"),
         ):
             words = ["serve", "--nodes=1", f"--dir={folder}", f"--port={taken.getsockname()[1]}"]

@@ -123,7 +123,7 @@ READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
         (POST + b"A: " + b"b" * 400_000, [400], b"headers have more"),
         (b"GET /v3/kv/put HTTP/1.1\r\n\r\n", [405], b"Not Allowed"),
         (b"GET /health?x HTTP/1.0\r\n\r\n", [200], b'"true"'),
-        (b"hello\r\n\r\n", [400], b"no request of HTTP"),
+        (b"hello\r\n\r\n", [400], b"not a valid HTTP"),
     ],
     ids=range(11),
 )
@@ -154,7 +154,7 @@ def test_the_dashboard_asks_for_metrics_that_there_are(cluster):
 @pytest.mark.parametrize(
     ("certificate", "hello", "why"),
     [
-        ("client", frames.Hello(1, 4), "s2, it says; its certificate names client"),
+        ("client", frames.Hello(1, 4), "it claims to be s2, but its certificate names client"),
         ("s2", frames.Hello(1, 4, "other"), "s2 is of cluster other"),
         ("s2", frames.Hello(1, 2), "s2 is not upgraded yet"),
     ],
@@ -309,7 +309,7 @@ def test_a_backup_becomes_a_new_cluster(tmp_path):
             typed(old, *words)
         typed(old, "backup", file)
         assert file.stat().st_mode & 0o77 == 0
-        assert "is there already" in typed(old, "backup", file, code=64)
+        assert "already exists" in typed(old, "backup", file, code=64)
     assert "another name" in typed(old, "restore", file, "--config", old.files[0], code=64)
     new = Threaded(tmp_path / "new")
     with ExitStack() as stack:

@@ -207,7 +207,7 @@ def test_what_the_command_says(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     assert code == 1
     assert "s1 belongs to server s1 of cluster blue, not to server s1 of cluster red" in output
     code, output = serve("--insecure", "--data=new", "--new", "--cluster=Red Hats")
-    assert (code, "'Red Hats' is no name of a cluster" in output) == (64, True), output
+    assert (code, "'Red Hats' is not a valid cluster name" in output) == (64, True), output
     assert CliRunner().invoke(main, ["certificates", "certs", "--cluster=blue"]).exit_code == 0
     files = ["--cert=certs/s1.pem", "--key=certs/s1.key", "--ca=certs/ca.pem"]
     code, output = serve(*files, "--data=s1", "--cluster=red")

@@ -115,7 +115,7 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
         stored.close()
     for altered, said in (
         (b"{}\n" + whole, "a log of something else"),
-        (whole + b"{\n", "4: this is no line"),
+        (whole + b"{\n", "4: this is not a valid log line"),
     ):
         log.write_bytes(altered)
         stored = open_disk(tmp_path / "disk", "s1", new=False)

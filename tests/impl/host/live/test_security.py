@@ -78,7 +78,7 @@ def test_files_that_do_not_belong_together(tmp_path: Path) -> None:
         (Credentials(pem, folder / "s2.key", ca), "s2.key: it is the key of another certificate"),
         (Credentials(pem, key, key), "s1.key: there is no certificate in PEM in it"),
         (Credentials(key, key, ca), "there must be a certificate and its key, both in PEM"),
-        (Credentials(pem, key, other.folder / "ca.pem"), "does not vouch for it"),
+        (Credentials(pem, key, other.folder / "ca.pem"), "did not issue it"),
     ):
         with pytest.raises(InvalidCredentials, match=said):
             TlsContexts(credentials, "s1")
@@ -89,7 +89,7 @@ def test_a_key_with_a_passphrase(tmp_path: Path) -> None:
     authority = Authority(tmp_path / "ours")
     authority.issue("s1", passphrase=b"open sesame")
     credentials = Credentials(*files(authority.folder, "s1"))
-    with pytest.raises(InvalidCredentials, match="there is nobody to ask for it"):
+    with pytest.raises(InvalidCredentials, match="there is no terminal to ask for it"):
         TlsContexts(credentials, "s1")
     with pytest.raises(InvalidCredentials, match="the passphrase is wrong"):
         TlsContexts(credentials, "s1", lambda: "sesame")
@@ -162,7 +162,7 @@ def test_each_refusal_is_told_on_both_sides(
         (
             TlsContexts(None),
             "s1 closes the connection from 127.0.0.1: the other side speaks no TLS",
-            "s2 closes the connection from 127.0.0.1: this is TLS, and there is none here",
+            "s2 closes the connection from 127.0.0.1: this is TLS, but this side uses plain TCP",
         ),
     ):
         asyncio.run(run(stranger, mine, theirs))
@@ -201,11 +201,11 @@ def test_renewed_files_are_taken_up(tmp_path: Path, caplog: pytest.LogCaptureFix
         new = (folder / "s1.key").read_bytes()
         authority.write("s1.key", old)
         assert await number() == first
-        assert "is not taken, the old one stays" in caplog.text
+        assert "is unusable, so the old one stays" in caplog.text
         authority.write("s1.key", new)
         second = await number()
         assert second != first
-        assert "a renewed certificate is taken, valid until " in caplog.text
+        assert "loaded a renewed certificate, valid until " in caplog.text
         authority.issue("s1", ["s2"])
         assert await number() == second
         await cluster.stop_all()

@@ -65,11 +65,11 @@ async def closed_by_the_other(cluster: Cluster, security: TlsContexts, data: byt
 
 MALFORMED = [
     (b"\xff" * 4, "a frame of 4294967295 bytes"),
-    (b"\x00\x00\x00\x02\xc1\xc1", "this is no frame"),
-    (encode_frame(Welcome()), "Welcome is no beginning"),
+    (b"\x00\x00\x00\x02\xc1\xc1", "invalid frame"),
+    (encode_frame(Welcome()), "Welcome cannot be the first frame"),
     (encode_frame(Hello(0)), "there is no other server s1"),
     (encode_frame(Hello(7)), "there is no other server s8"),
-    (encode_frame(Hello(1)), "s2, it says; its certificate names client"),
+    (encode_frame(Hello(1)), "it claims to be s2, but its certificate names client"),
     (encode_frame(Call(1, 1, "read", "x")) + encode_frame(Welcome()), "Welcome among calls"),
 ]
 

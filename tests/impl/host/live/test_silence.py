@@ -76,7 +76,7 @@ def test_a_server_that_is_reached_and_says_nothing(caplog: pytest.LogCaptureFixt
 
     async def run() -> None:
         async with linked(silent):
-            await until(caplog, "s1 to s2: nothing was heard for ")
+            await until(caplog, "s1 to s2: nothing was received for ")
             over.set()
 
     asyncio.run(run())
@@ -119,7 +119,7 @@ def test_a_server_that_connects_and_says_nothing_more(
         reader, writer = await asyncio.open_connection(at.host, at.port)
         writer.write(encode_frame(Hello(1, VERSION)))
         assert await read_frame(reader) == Welcome(VERSION)
-        await until(caplog, "s1 closes the connection from 127.0.0.1: nothing was heard for ")
+        await until(caplog, "s1 closes the connection from 127.0.0.1: nothing was received for ")
         async with asyncio.timeout(DEADLINE_S):
             with contextlib.suppress(ConnectionResetError):
                 assert await reader.read() == b""
@@ -321,7 +321,7 @@ def test_no_file_descriptor_is_left(tmp_path: Path, caplog: pytest.LogCaptureFix
             os.close(next_one)
             resource.setrlimit(resource.RLIMIT_NOFILE, (next_one, limits[1]))
             try:
-                await until(caplog, "s1 lets nobody in: Too many open files")
+                await until(caplog, "s1 cannot accept connections: Too many open files")
                 assert await client.read("x") == "1"
             finally:
                 resource.setrlimit(resource.RLIMIT_NOFILE, limits)

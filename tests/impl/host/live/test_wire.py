@@ -124,22 +124,22 @@ def test_a_frame_with_a_changed_byte(frame: Frame, data: st.DataObject) -> None:
 @pytest.mark.parametrize(
     ("frame", "said"),
     [
-        ([1, 2], "no frame"),
-        ({"type": "Hello", "sender": -1}, "no frame"),
-        ({"type": "Call", "client": 1, "number": 1, "name": "erase", "key": "x"}, "no frame"),
-        (Call(1, 1, "read", "x" * 1000), "no frame"),
+        ([1, 2], "invalid frame"),
+        ({"type": "Hello", "sender": -1}, "invalid frame"),
+        ({"type": "Call", "client": 1, "number": 1, "name": "erase", "key": "x"}, "invalid frame"),
+        (Call(1, 1, "read", "x" * 1000), "invalid frame"),
         (Call(1, 1, "write", "x"), "no value"),
-        (Packet(1, PreVote(1, 0, 0)), "PreVote is no message of Figure 2"),
-        (Packet(1, TimeoutNow(1)), "TimeoutNow is no message of Figure 2"),
-        (Packet(1, RequestVote(1, 0, 0, handed_over=True)), "no message of Figure 2"),
+        (Packet(1, PreVote(1, 0, 0)), "PreVote is not a message of Figure 2"),
+        (Packet(1, TimeoutNow(1)), "TimeoutNow is not a message of Figure 2"),
+        (Packet(1, RequestVote(1, 0, 0, handed_over=True)), "not a message of Figure 2"),
         (Packet(1, RequestVote(1, -1, 0)), "below zero"),
         (Packet(1, VoteReply(-1, True)), "below zero"),
         (Packet(1, AppendEntries(1, -1, 0, (), 0)), "below zero"),
         (Packet(1, AppendEntries(1, 0, 0, (Entry(-1, b""),), 0)), "below zero"),
         (Packet(1, AppendEntries(1, 0, 0, (Entry(1, b""),) * 2, 0)), "several entries"),
         (Packet(1, AppendEntries(1, 0, 0, (Entry(1, Configuration((0,))),), 0)), "membership"),
-        (Packet(1, AppendReply(1, False, 0, Refused(1, 0, 0))), "no message of Figure 2"),
-        (Packet(1, AppendReply(1, True, 0, counts=False)), "no message of Figure 2"),
+        (Packet(1, AppendReply(1, False, 0, Refused(1, 0, 0))), "not a message of Figure 2"),
+        (Packet(1, AppendReply(1, True, 0, counts=False)), "not a message of Figure 2"),
     ],
 )
 def test_what_no_server_says(frame: object, said: str) -> None:
@@ -148,9 +148,9 @@ def test_what_no_server_says(frame: object, said: str) -> None:
 
 
 def test_nothing_is_read_of_a_frame_that_is_too_long() -> None:
-    with pytest.raises(MalformedFrame, match="are the most"):
+    with pytest.raises(MalformedFrame, match="the limit is"):
         heard((FRAME_BYTES + 1).to_bytes(4, "big"))
-    with pytest.raises(ValueError, match="are the most"):
+    with pytest.raises(ValueError, match="the limit is"):
         encode_frame(Packet(1, AppendEntries(1, 0, 0, (Entry(1, b"x" * FRAME_BYTES),), 0)))
 
 
@@ -195,7 +195,7 @@ def test_version_1_and_this_one_understand_each_other() -> None:
     ("data", "said"),
     [
         (b"GET / HTTP/1.1\r\n\r\n", "this is HTTP"),
-        (b"\x16\x03\x01\x02\x00\x01", "this is TLS, and there is none here"),
+        (b"\x16\x03\x01\x02\x00\x01", "this is TLS, but this side uses plain TCP"),
         (b"SSH-2.0-OpenSSH_9.2\r\n", "this is SSH"),
     ],
 )

@@ -69,7 +69,7 @@ def test_kill_9_loses_nothing_that_was_acknowledged(tmp_path: Path) -> None:
 
 def test_one_process_at_a_time(tmp_path: Path) -> None:
     first = RealFiles(tmp_path)
-    with pytest.raises(StorageFailure, match="another process works with it"):
+    with pytest.raises(StorageFailure, match="another process is using it"):
         RealFiles(tmp_path)
     first.close()
     RealFiles(tmp_path).close()

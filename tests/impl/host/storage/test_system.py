@@ -135,7 +135,7 @@ def test_a_lock_that_was_removed_meanwhile_is_none(
     monkeypatch.setattr(fcntl, "flock", late)
     found = RealFiles(tmp_path)
     assert len(removed) == 2
-    with pytest.raises(StorageFailure, match="another process works with it"):
+    with pytest.raises(StorageFailure, match="another process is using it"):
         RealFiles(tmp_path)
     found.close()
 
@@ -185,7 +185,7 @@ def test_macos_volumes_that_cannot_do_that_are_synced_and_told_of(
     store.close()
     assert mac.calls.replace("Fs", "") == ""
     (told,) = [x.getMessage() for x in caplog.records]
-    assert told.startswith(f"{tmp_path}: this volume does not know F_FULLFSYNC")
+    assert told.startswith(f"{tmp_path}: this volume does not support F_FULLFSYNC")
 
 
 def test_macos_a_real_error_is_not_followed_by_a_sync_that_succeeds(
