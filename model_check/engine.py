@@ -1,4 +1,4 @@
-"""The engines that can run a model. They must agree; each can be asked for by name."""
+"""The engines that can run a model. They must agree, and ``--engine`` selects each by name."""
 
 from __future__ import annotations
 
@@ -18,16 +18,17 @@ __all__ = ["Engine", "system_of", "universe_of"]
 
 
 class Engine(Enum):
-    """How the text of a specification is run."""
+    """How a specification is executed."""
 
     AUTO = "auto"
-    """The default: interpret, and native from where it pays, if it can run the model."""
+    """The default: start with interpret, and switch to native if that pays and can run the model.
+    """
     INTERPRET = "interpret"
-    """Through the IR."""
+    """Interpret the IR, or for TLA+ use the evaluator."""
     NATIVE = "native"
-    """Compiled, breadth first only; what is found is run again by the interpreter."""
+    """Compile to native code; breadth first only. The interpreter replays what it finds."""
     PYTHON = "python"
-    """As the Python it is: slow, and the definition of what it means."""
+    """Run the specification as plain Python. This is slow, and defines its meaning."""
 
 
 @overload
@@ -61,10 +62,10 @@ def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSyst
 
 
 def universe_of(model: Model) -> Universe:
-    """The elements of a model.
+    """Return the elements and constants of a model.
 
-    **Errors** SpecError with the mistakes of the model and those of its protocol, which would else
-    be told only when the model is right.
+    **Errors** SpecError with the errors of the model together with those of its protocol, which
+    would otherwise be reported only after the model is corrected.
     """
     try:
         return model.universe()

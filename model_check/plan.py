@@ -123,6 +123,6 @@ def refuse_fingerprints_for_liveness(plan: Plan, liveness: Sequence[str]) -> Non
     """**Errors** UsageError if these properties need states that the search would not keep."""
     if liveness and plan.resources.fingerprint is not None:
         raise UsageError(
-            f"{liveness[0]} speaks of the long run, which is judged on all states as a whole; "
-            "leave out --fingerprint, or choose other claims with --property"
+            f"{liveness[0]} is a liveness property, which needs whole states; "
+            "leave out --fingerprint, or choose other properties with --property"
         )

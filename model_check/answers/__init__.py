@@ -1,1 +1,1 @@
-"""Verdicts and counterexamples, and how they look to people and to programs."""
+"""Verdicts and counterexamples, and their presentation as text, JSON and HTML."""

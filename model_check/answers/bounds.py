@@ -1,6 +1,6 @@
-"""For which instance a verdict speaks: sizes, quorums, constants, network, restarts, limits.
+"""The instance for which a verdict holds: sizes, quorums, constants, network, restarts and limits.
 
-A verdict is never wider than the check that made it, so every text and document names these.
+A verdict covers no more than the check that produced it, so every report states these bounds.
 """
 
 from __future__ import annotations
@@ -22,15 +22,15 @@ __all__ = ["Bounds", "bounds_of", "claims_of_long_run"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Bounds:
-    """An instance in words. Names are those of the specification, in order of first occurrence.
+    """A printable description of an instance, with the specification's names in order of
+    occurrence.
 
-    ``lengths`` and ``integers`` are the model's own: the longest sequence in a state, and the least
-    and the greatest int there. ``constraints`` are predicates that bound the search; ``ignored``
-    are assumptions that are false of the instance, which was checked all the same; ``fairness`` is
-    what was assumed of behaviours in the long run; ``steps`` is the greatest number of steps that
-    were looked at, if not all were; ``only`` lists the properties that were checked
-    when not all of them were; ``never_restarted`` says that volatile fields were never lost;
-    ``restrictions`` are what the protocol declares with ``restrict``; ``deadlock`` says that
+    ``lengths`` and ``integers`` are the model's limits on sequence lengths and on integers.
+    ``constraints`` are predicates that bound the search. ``ignored`` are assumptions that are false
+    of the instance, which was checked all the same. ``fairness`` is what liveness properties
+    assume. ``steps`` is the bound of a bounded check. ``only`` lists the checked properties if not
+    all were checked. ``never_restarted`` means that volatile fields were never lost.
+    ``restrictions`` are what the protocol declares with ``restrict``. ``deadlock`` means that
     deadlock was checked.
     """
 
@@ -51,7 +51,7 @@ class Bounds:
     deadlock: bool = False
 
     def phrases(self) -> list[str]:
-        """Each bound as a phrase."""
+        """Return each bound as a phrase."""
         said = [", ".join(f"{sort}={size}" for sort, size in self.sizes)] if self.sizes else []
         said += [f"{sort}: {sets}" for sort, sets in self.quorums]
         said += [f"{name}={value}" for name, value in self.constants]
@@ -84,7 +84,7 @@ class Bounds:
 
 
 def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> Bounds:
-    """The bounds of a model, as its universe has them."""
+    """Return the bounds of a model, with the sizes and constants of its universe."""
     sizes, quorums = [], []
     for sort, members in universe.elements.items():
         if issubclass(sort, SubsetOf):
@@ -115,7 +115,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
 
 
 def fairness_phrases(assumed: Iterable[str]) -> list[str]:
-    """Assumptions of one kind as one phrase.
+    """Join the fairness assumptions of each strength into one phrase.
 
     >>> fairness_phrases(["weak fairness of each ask(c)", "weak fairness of release"])
     ['weak fairness of each ask(c), release']
@@ -128,13 +128,13 @@ def fairness_phrases(assumed: Iterable[str]) -> list[str]:
 
 
 def claims_of_long_run(model: Model) -> list[str]:
-    """The claims about the long run that are checked; only these depend on fairness."""
+    """Return the names of the selected liveness properties. Only these depend on fairness."""
     names = [name for form in Form for name in methods_of(model.protocol, form.value)]
     return [x for x in names if model.properties is None or x in model.properties]
 
 
 def _sets(members: Iterable[SubsetOf[object]], base: Sequence[object]) -> str:
-    """A quorum system in words, if it is all sets, or all of one size; else set by set."""
+    """Describe a quorum system: in words if it has all sets or all of one size, else set by set."""
     sets = [q.members for q in members]
     size = min(map(len, sets))
     if set(sets) == {frozenset(c) for c in itertools.combinations(base, size)}:

@@ -1,9 +1,9 @@
-"""Who did what to whom in a behaviour: what a drawing of it shows.
+"""Extract a message sequence chart from a behaviour: its nodes, events and messages.
 
-A *node* is an element of the sort that keys most maps of the state; what cannot be put down to a
-node stands in a column of its own. A *message* is a record put into a network, set or bag: by the
-node it names as its source, or else by the node that takes the step. It is *received* by a step
-that takes it as an argument.
+A *node* is an element of the sort that keys most maps of the state. Whatever belongs to no node has
+a column of its own. A *message* is a record that is added to a network, set or bag. Its sender is
+the node that it names as its source, or else the node that takes the step. It is *received* by a
+step that takes it as an argument.
 """
 
 from __future__ import annotations
@@ -21,17 +21,17 @@ from .rendering import copies_in, in_order, is_record, parts_of, render_call
 __all__ = ["NOBODY", "Chart", "Event", "Message"]
 
 NOBODY = "elsewhere"
-"""The name of the column for what happens at no node: a clock that ticks, a leader that is no part
-of the state."""
+"""The name of the column for events at no node, such as a clock that ticks, or a leader that is not
+part of the state."""
 
 SOURCES = ("source", "sender", "src")
 DESTINATIONS = ("dest", "destination", "receiver", "dst", "to")
 NODES = ("acceptor", "server", "node", "replica", "voter", "candidate", "leader", "proposer")
-"""Fields by which a record names a node, in the words of the field; the first found counts."""
+"""The field names by which a record refers to a node; the first that is found counts."""
 
 MESSAGE_FIELDS = ("sent", "messages", "network", "net")
 FAULTS = ("lose", "duplicate")
-"""The steps that the network model adds: nobody takes them."""
+"""The actions that the network model adds. No node takes them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class Message:
     record: Any
 
     def label(self) -> str:
-        """The message as it stands at its arrow, which says already from whom to whom it goes."""
+        """Return the label of the message's arrow, without the sender and the receiver."""
         said = {SOURCES: self.source, DESTINATIONS: self.dest}
         rest = [
             value
@@ -54,7 +54,7 @@ class Message:
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """A step as the chart sees it: at whom, what came in, and what went out."""
+    """A step with the node that takes it, and the messages that it receives and sends."""
 
     step: Step
     node: Sort | None
@@ -67,9 +67,9 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class Chart:
-    nodes: tuple[Sort | None, ...]  # None: whoever is no node
+    nodes: tuple[Sort | None, ...]  # None is the column for events at no node
     events: tuple[Event, ...]
-    for_ever: str  # how the behaviour goes on, if that is said
+    for_ever: str  # how a lasso continues; empty for a finite behaviour
 
     @classmethod
     def of(cls, behaviour: Behaviour) -> Chart | None:
@@ -86,10 +86,10 @@ class Chart:
 
 
 def node_sort(behaviour: Behaviour) -> type[Sort] | None:
-    """The sort whose elements are the nodes: it keys most maps, and orders do not count.
+    """Return the sort of the nodes: the one that keys most maps, not counting ordered sorts.
 
-    Among equals the one that comes first. Without maps, the sort of what the records call
-    ``source``, ``acceptor`` and the like.
+    Ties go to the first. Without maps, it is the sort of record fields such as ``source`` and
+    ``acceptor``.
     """
     votes: Counter[type[Sort]] = Counter()
     for value in behaviour.initial.values():
@@ -108,8 +108,8 @@ def node_sort(behaviour: Behaviour) -> type[Sort] | None:
 
 
 def message_fields(behaviour: Behaviour) -> tuple[str, ...]:
-    """The fields that hold messages: the networks; else the sets and bags that records are received
-    from, or whose name says so; else every set and bag of records."""
+    """Return the fields that hold messages. These are the networks; else the sets and bags that
+    records are received from, or whose names say so; else every set and bag of records."""
     networks = [n for n, v in behaviour.initial.items() if isinstance(v, Network)]
     if networks:
         return tuple(networks)
@@ -136,7 +136,7 @@ class Reader:
     fields: tuple[str, ...]
 
     def nodes(self, behaviour: Behaviour, events: Sequence[Event]) -> list[Sort]:
-        """Every node: the keys of the maps, and those that steps name."""
+        """Return every node: the keys of the maps, and the nodes that steps name."""
         found: set[Sort] = set()
         for value in behaviour.initial.values():
             if isinstance(value, Map):

@@ -1,7 +1,7 @@
-"""A behaviour: an initial state and the named actions taken from it; and one that breaks a claim.
+"""Behaviours and counterexamples: the one trace type for both input languages.
 
-States are Python objects by field name, as the specification has them, so that a behaviour can be
-printed, drawn, written as ITF and run again without the engine that found it.
+A state maps variable names to values of the model's language, so a behaviour can be printed, drawn,
+written as ITF and replayed without the engine that found it.
 """
 
 from __future__ import annotations
@@ -57,17 +57,17 @@ class Step:
     notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
 
     def call(self) -> str:
-        """The step as it is called: ``promise(a1, Prepare(b0))``."""
+        """Return the action with its arguments: ``promise(a1, Prepare(b0))``."""
         return self.notation.call(self.action, self.arguments.values())
 
 
 @dataclass(frozen=True, slots=True)
 class Behaviour:
-    """A path of named actions; with ``loop``, one that goes on for ever.
+    """An initial state and a sequence of steps; with ``loop``, an infinite behaviour (a lasso).
 
-    The last step then leads to the state with this number, the initial one being 0, and from there
-    everything comes again. If that is the last state by itself, the behaviour stops there.
-    If a TLA+ ALIAS has replaced the states that are shown, ``unaliased`` has the real ones.
+    The last step of a lasso leads back to the state with the number ``loop``; the initial state is
+    0. If ``loop`` is the number of the last state, the behaviour stops there. If a TLA+ ALIAS has
+    replaced the states that are shown, ``unaliased`` has the real ones.
     """
 
     initial: State
@@ -78,11 +78,11 @@ class Behaviour:
 
     @property
     def stops(self) -> bool:
-        """Whether it does nothing for ever after its last step."""
+        """Whether the behaviour stutters for ever after its last step."""
         return self.loop == len(self.steps)
 
     def for_ever(self) -> str:
-        """How it goes on after its last step; empty if that is not said."""
+        """Say how a lasso continues after its last step; empty for a finite behaviour."""
         if self.loop is None:
             return ""
         if self.stops:
@@ -90,7 +90,7 @@ class Behaviour:
         return f"back to step {self.loop + 1}, and so on for ever"
 
     def _repr_pretty_(self, printer: Any, cycle: bool) -> None:
-        """How Hypothesis and IPython show it."""
+        """Print the behaviour in Hypothesis and IPython."""
         printer.text("\n".join(["", *self.text()]))
 
     def states(self) -> list[State]:
@@ -105,7 +105,7 @@ class Behaviour:
         return self.steps[-1].state if self.steps else self.initial
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """Numbered steps, each with only what it changed; the initial state whole."""
+        """Return the whole initial state, then the numbered steps, each with what it changed."""
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]
@@ -133,9 +133,9 @@ def _painted(line: str, paint: Paint) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A property, as its author stated it: where, and in which words.
+    """A violated property, with its docstring and its place in the source.
 
-    ``because`` says which values make it false of the state or step at hand, as far as is known.
+    ``because`` says which values make it false of the last state or step, as far as that is known.
     """
 
     kind: Kind
@@ -147,11 +147,12 @@ class Claim:
     """Whether a refinement is a mapping, and not the initial predicate of a TLA+ PROPERTY."""
 
     def with_reasons(self, *reasons: str) -> Claim:
-        """The claim with more of what makes it false."""
+        """Return the property with further reasons why it is false."""
         return replace(self, because=(*self.because, *reasons))
 
     def with_images(self, *images: State) -> Claim:
-        """A refinement, with what the mapping makes of the last step, or of the initial state."""
+        """Return a refinement with the image of the last step, or of the initial state, as its
+        reason."""
         lines = ["there it would be"]
         first, *rest = images
         if rest:
@@ -164,15 +165,15 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Counterexample:
-    """A behaviour whose last state (or last step) breaks a claim, or which goes on for ever and
-    never meets one; None when what must be reachable is not, which no single behaviour shows."""
+    """A violated property and a behaviour that violates it: in its last state, in its last step, or
+    as a lasso. The behaviour is None if a ``@reachable`` property is never reached."""
 
     claim: Claim
     behaviour: Behaviour | None
 
     @property
     def steps(self) -> int:
-        """How many steps it takes, or takes before it begins to repeat itself."""
+        """The number of steps; of a lasso, those before its cycle."""
         if self.behaviour is None:
             return 0
         loop = self.behaviour.loop
@@ -180,18 +181,18 @@ class Counterexample:
 
     @property
     def cycle(self) -> int | None:
-        """How many steps are repeated for ever, if it goes on for ever."""
+        """The number of steps in the cycle of a lasso; None for a finite behaviour."""
         if self.behaviour is None or self.behaviour.loop is None:
             return None
         return len(self.behaviour.steps) - self.behaviour.loop
 
     def text(self, paint: Paint = PLAIN) -> list[str]:
-        """The steps, then which claim is broken and why."""
+        """Return the steps, followed by the violated property and the reasons."""
         steps = [] if self.behaviour is None else [*self.behaviour.text(paint), ""]
         return [*steps, *self.verdict_lines(paint)]
 
     def verdict_lines(self, paint: Paint = PLAIN) -> list[str]:
-        """Which claim is broken, where, and with which values."""
+        """Say which property is violated, where, and with which values."""
         claim = self.claim
         steps = self.steps
         after = f"after {steps} step{'s' * (steps != 1)}" if steps else "in the initial state"
@@ -228,7 +229,7 @@ class Counterexample:
 
 
 def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:
-    """A path of opaque states as one that people can read."""
+    """Convert a path of opaque states to a printable behaviour."""
     if isinstance(system, Presentation):
         return _presented_behaviour(system, system, path, loop)
     return Behaviour(

@@ -1,7 +1,7 @@
-"""What changed between two states: structural, down to the entry, element or index that differs.
+"""A structural diff of two states, down to the entry, element or index that differs.
 
-Every change is one line, ``place: old -> new`` for a value that was replaced and ``place: + x`` or
-``place: - x`` for what came into or went out of a collection.
+Every change is one line: ``place: old -> new`` for a replaced value, and ``place: + x`` or ``place:
+- x`` for an element that was added to or removed from a collection.
 """
 
 from __future__ import annotations
@@ -17,16 +17,16 @@ __all__ = ["changes", "differences", "initial_lines"]
 
 COLLECTIONS = (Set, frozenset, Bag, Network)
 WHOLE = 32
-"""A record that is shown in at most so many characters is shown whole: its parts say less."""
+"""A record of at most this many characters is printed whole, and not field by field."""
 
 
 def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
-    """The lines that turn one state into the other, field by field in order of declaration."""
+    """Return the changes from one state to another, field by field in order of declaration."""
     return [line for name in after for line in changes(name, before.get(name), after[name])]
 
 
 def changes(place: str, old: Any, new: Any) -> Iterator[str]:
-    """The changes at one place; nothing when the values are equal."""
+    """Yield the changes at one place; nothing if the values are equal."""
     if type(old) is type(new) and old == new:
         return
     match old, new:
@@ -59,15 +59,15 @@ def _elements(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Ite
 
 
 def _copies(moved: int, now: int) -> str:
-    """How many copies moved and are there now, said only where there is more than one."""
+    """Say how many copies were added or removed and how many there are now, where it is not one."""
     times = f" x{moved}" if moved > 1 else ""
     return f"{times} (now {now})" if now > 1 else times
 
 
 def _sequence(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterator[str]:
-    """Elements replaced in place, then those cut off or appended at the end.
+    """Yield the elements that were replaced, and then those removed or appended at the end.
 
-    A queue loses its head: that is one line and not a shift of every element.
+    Removing the head of a queue is one line, and not a shift of every element.
     """
     if old and old[1:] == new:
         yield f"{place}: - [0] {render(old[0])}"
@@ -81,7 +81,7 @@ def _sequence(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterato
 
 
 def initial_lines(state: Mapping[str, Any]) -> list[str]:
-    """A whole state, one line for each field; a map with one value everywhere says so once."""
+    """Return a whole state, one line for each field. A constant map shows its value once."""
     return [f"{name} = {_whole(value)}" for name, value in state.items()]
 
 

@@ -1,9 +1,9 @@
-"""The answer as one JSON document, for programs: ``ballotproof check --json``.
+"""The JSON output of ``ballotproof check --json`` and related commands.
 
-What was seen of a model is written as :class:`Evidence` has it, which says what each field means.
-Fields are only added within a version, never renamed, removed or given another meaning; a reader
-should ignore those that it does not know. **Units** are part of the names: ``seconds``,
-``states_per_s``; ``depth`` counts states, initial states being at depth 1.
+The fields of a model's search are those of :class:`Evidence`, which documents them. Within a
+version, fields are only added, and never renamed, removed or given another meaning. A reader should
+ignore unknown fields. **Units** are part of the names: ``seconds``, ``states_per_s``. ``depth``
+counts states, with initial states at depth 1.
 """
 
 from __future__ import annotations
@@ -59,19 +59,19 @@ VERSION = 1
 
 
 class ErrorAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """A mistake. ``place`` is ``file:line:column``, both counted from 1."""
+    """An error. ``place`` is ``file:line:column``, both counted from 1."""
 
     code: str
-    """``BP...`` for a mistake in a specification, else ``usage`` or ``internal``."""
+    """``BP...`` or ``TLA...`` for an error in a specification, else ``usage`` or ``internal``."""
     message: str
     advice: str = ""
     place: str | None = None
     more: list[ErrorAnswer] = []
-    """The other mistakes of the same text."""
+    """The other errors in the same file."""
 
 
 class BoundsAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """For which instance the verdict speaks."""
+    """The instance for which the verdict holds."""
 
     text: str
     sizes: dict[str, int]
@@ -93,22 +93,22 @@ class ViolationAnswer(msgspec.Struct, frozen=True, kw_only=True):
     because: list[str]
     steps: int
     cycle: int | None = None
-    """How many steps are repeated for ever after those; 0 if none is, null if that is no matter."""
+    """The number of steps in the cycle of a lasso: 0 if it stops, null for a finite behaviour."""
     trace: msgspec.Raw | None
     """An ITF document, or null when no behaviour shows the violation."""
 
 
 class FingerprintAnswer(msgspec.Struct, frozen=True, kw_only=True):
-    """How states were told apart where fingerprints were asked for."""
+    """How a search with ``--fingerprint`` distinguished states."""
 
     bits: int | None
-    """Of a fingerprint; null where states took no more than one and were kept."""
+    """The size of a fingerprint; null if states were no larger, and were stored whole."""
     omission_below: float
-    """The probability that a state was omitted is below this; 0 where states were kept."""
+    """An upper bound on the probability that a state was omitted; 0 if states were stored whole."""
     key_bytes: int
-    """Bytes of a state."""
+    """The size of a state."""
     seed: str
-    """As ``--fingerprint-seed`` takes it."""
+    """The seed, as ``--fingerprint-seed`` takes it."""
     text: str
 
 
@@ -123,7 +123,7 @@ class ModelAnswer(msgspec.Struct, frozen=True, kw_only=True):
     verdict: str
     exit_code: int
     why: str | None = None
-    """Why a verdict is unknown; which assumption is false."""
+    """The reason for an unknown verdict, or the name of the false assumption."""
     expected: str | None = None
     as_expected: bool | None = None
     """Null when nothing was expected, or when the verdict cannot tell."""
@@ -168,12 +168,12 @@ class ReplayAnswer(msgspec.Struct, frozen=True, kw_only=True):
     real: bool
     states: list[ReplayedAnswer]
     loop: int | None = None
-    """The number of the state from which everything comes again, if the behaviour goes on for
-    ever; if it stops, that of its last state."""
+    """The number of the state at which the cycle of a lasso begins; if the lasso stops, that of its
+    last state."""
     long_run: list[str] = []
-    """Claims about the long run that the behaviour breaks."""
+    """The liveness properties that the behaviour violates."""
     unfair: list[str] = []
-    """Assumptions of fairness that it does not keep."""
+    """The fairness assumptions that it violates."""
 
     def encode(self) -> bytes:
         return _indented(self)
@@ -199,7 +199,7 @@ class ListAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def listed_answer(found: Sequence[Found]) -> bytes:
-    """The models there are, as a document."""
+    """Encode the output of ``list --json``."""
     models = [
         ListedModel(
             module=f.module,
@@ -230,7 +230,7 @@ def why_of(verdict: Verdict) -> str | None:
 
 
 def error_of(error: BaseException) -> ErrorAnswer:
-    """A mistake as data."""
+    """Convert an error for the JSON output."""
     match error:
         case SpecError():
             place = None if error.span is None else str(error.span)
@@ -247,7 +247,7 @@ def error_of(error: BaseException) -> ErrorAnswer:
 
 
 def fingerprint_answer(fingerprint: Fingerprint | None) -> FingerprintAnswer | None:
-    """How states were told apart, as data."""
+    """Convert the fingerprint statistics for the JSON output."""
     if fingerprint is None:
         return None
     return FingerprintAnswer(
@@ -260,7 +260,7 @@ def fingerprint_answer(fingerprint: Fingerprint | None) -> FingerprintAnswer | N
 
 
 def failed_answer(found: Found | FoundModule, error: BaseException, code: ExitCode) -> ModelAnswer:
-    """A model that could not be checked."""
+    """Return the entry of a model that could not be checked."""
     return ModelAnswer(
         module=found.module,
         model=found.model.name,
@@ -273,7 +273,7 @@ def failed_answer(found: Found | FoundModule, error: BaseException, code: ExitCo
 
 
 def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
-    """A model that was checked."""
+    """Return the entry of a model that was checked."""
     verdict = outcome.verdict
     evidence = verdict.evidence
     violations = []
@@ -297,7 +297,7 @@ def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
 
 
 def _fields(answer: ModelAnswer) -> Mapping[str, object]:
-    """A model as it stands in the document: what is said of it, and all that was seen."""
+    """Flatten a model's entry and its evidence into one JSON object."""
     said = msgspec.structs.asdict(answer)
     evidence = said.pop("evidence")
     if evidence is None:
@@ -331,7 +331,7 @@ SEEN = tuple(f for f in fields(Evidence) if f.name not in ("versions", "remarks"
 
 
 def bounds_answer(bounds: Bounds) -> BoundsAnswer:
-    """An instance as data."""
+    """Convert the bounds for the JSON output."""
     return BoundsAnswer(
         text=str(bounds),
         sizes=dict(bounds.sizes),
@@ -361,7 +361,7 @@ def violation_answer(broken: Counterexample, trace: msgspec.Raw | None) -> Viola
 
 
 def first_trace(found: Found, verdict: Verdict) -> Document | None:
-    """The first counterexample that has a behaviour, as a file."""
+    """Return the first counterexample that has a behaviour, as an ITF document."""
     traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
     return next(filter(None, traces), None)
 
@@ -394,7 +394,7 @@ def answer_of(
     models: Sequence[ModelAnswer] = (),
     error: BaseException | None = None,
 ) -> bytes:
-    """The document, indented for people."""
+    """Encode the whole document, indented."""
     made = Answer(
         command=command,
         tool=dict(tool),

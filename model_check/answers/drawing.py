@@ -1,8 +1,9 @@
-"""A counterexample as a drawing (SVG) and as a page (HTML): each complete in itself, with nothing
-to load. The page has a player; who runs no scripts sees the drawing there.
+"""Draw a counterexample as a self-contained SVG file or HTML page.
 
-A column for each node, time downward; a solid arrow where a message is received, a dashed one where
-it is sent. Beside each step stands what it changed. All text is the author's, and stays text.
+The page has an interactive player, and shows the drawing in its place if scripts are disabled. The
+drawing has a column for each node, with time running downward. A solid arrow marks a received
+message, and a dashed arrow a sent one. Each step is listed with what it changed. All text from the
+specification is escaped.
 """
 
 from __future__ import annotations
@@ -43,13 +44,13 @@ STYLE = """\
 
 
 def page(title: str, behaviour: Behaviour | None, text: str, story: Story | None = None) -> str:
-    """An HTML page, with the story of the behaviour to step through."""
+    """Return an HTML page with a player for the behaviour, and the text report."""
     figure = _player(behaviour, story, "step")
     return document(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
 
 
 def document(title: str, content: str, *, bad: bool = False) -> str:
-    """A whole page around HTML."""
+    """Wrap HTML content in a complete page."""
     mark = ' class="bad"' if bad else ""
     return f"""\
 <!DOCTYPE html>
@@ -75,7 +76,7 @@ h1 {{ overflow-wrap: anywhere; }}
 
 
 def part(title: str, behaviour: Behaviour | None, text: str, story: Story | None = None) -> str:
-    """The same as a part of a page that is there, such as a notebook."""
+    """Return the same as :func:`page` as an HTML fragment, for a notebook."""
     return (
         f'<div class="ballotproof"><style>{STYLE}</style><p><strong>{escape(title)}</strong></p>'
         f"{_player(behaviour, story)}<details><summary>details</summary><pre>{escape(text)}</pre>"
@@ -92,12 +93,12 @@ def _player(behaviour: Behaviour | None, story: Story | None, name: str = "") ->
 
 
 def svg(behaviour: Behaviour) -> str:
-    """The drawing; a file by itself."""
+    """Return the drawing as a complete SVG file."""
     return _Drawing(behaviour).text()
 
 
 class _Drawing:
-    """Where things are, in pixels."""
+    """Lays out the SVG. All positions are in pixels."""
 
     def __init__(self, behaviour: Behaviour) -> None:
         self.behaviour = behaviour
@@ -155,7 +156,7 @@ class _Drawing:
         self.parts.append(f'<text class="{kind}" x="{x:g}" y="{y:g}"{anchor}>{escape(text)}</text>')
 
     def say(self, y: int, call: str, changes: Sequence[str]) -> int:
-        """The words of a step; where the last of them stands."""
+        """Write a step and its changes, and return the position of the last line."""
         self.put(self.words, y, call, "call")
         for change in changes:
             y += LINE
@@ -164,7 +165,7 @@ class _Drawing:
         return y
 
     def draw(self, event: Event, y: int) -> int:
-        """What happens at whom, and which messages come and go; where the last of it stands."""
+        """Draw an event with its messages, and return the position of its end."""
         at = self.nodes.index(event.node) if event.node in self.nodes else None
         for number, message in enumerate(event.received):
             if number:
@@ -179,14 +180,14 @@ class _Drawing:
             else:
                 self.parts.append(f'<circle class="event" cx="{self.x(at)}" cy="{y}" r="5"/>')
         for message in event.sent:
-            # What is sent to nobody in particular stands in the words of the step.
+            # A broadcast has no arrow; it appears in the text of the step.
             if message.dest not in (None, message.source):
                 y += LINE
                 self.arrow(message, y, "way sent")
         return y + 4
 
     def arrow(self, message: Message, y: int, kind: str) -> None:
-        """From the sender to the receiver; a short one where there is no other sender."""
+        """Draw an arrow from sender to receiver; a short one if there is no other sender."""
         start = self.nodes.index(message.source) if message.source in self.nodes else None
         end = None if message.dest is None else self.nodes.index(message.dest)
         if end is None:

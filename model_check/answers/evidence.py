@@ -1,4 +1,4 @@
-"""What a verdict rests on: the instance, the search, and what it saw."""
+"""The evidence for a verdict: the instance, the kind of search, and its statistics."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ __all__ = ["ActionCoverage", "DeadAction", "Evidence", "Property", "Remarks", "v
 
 @dataclass(frozen=True, slots=True)
 class Property:
-    """A claim that was checked."""
+    """A property that was checked."""
 
     kind: Kind
     name: str
@@ -28,8 +28,8 @@ class Property:
 class ActionCoverage:
     """How often an action was taken.
 
-    **Units** ``transitions`` counts steps, one for each choice of parameters; ``enabled_in`` the
-    states in which it could be taken; ``discovered`` the states first met by it.
+    **Units** ``transitions`` counts steps, one for each choice of arguments; ``enabled_in`` counts
+    the states that enable it, and ``discovered`` the new states that it found.
     """
 
     name: str
@@ -40,10 +40,9 @@ class ActionCoverage:
 
 @dataclass(frozen=True, slots=True)
 class DeadAction:
-    """An action that was never enabled, and how far its guards got.
+    """An action that was never enabled, with counts for its guards.
 
-    ``requires`` were counted over ``states`` of the states; the first that never held is the one
-    to look at.
+    The ``requires`` were counted over ``states`` states. The first that never held is the cause.
     """
 
     name: str
@@ -52,7 +51,7 @@ class DeadAction:
 
     @property
     def blocking(self) -> RequireCount | None:
-        """The first guard that was asked and never held."""
+        """The first guard that was evaluated and never held."""
         return next((r for r in self.requires if r.asked and not r.held), None)
 
 
@@ -74,32 +73,34 @@ class Remarks:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Evidence:
-    """What a verdict rests on: the instance, the search, and what it saw.
+    """The instance, the kind of search, and its statistics.
 
-    **Units** ``transitions`` counts one step for each action and choice of parameters, out of each
-    expanded state; it is no property of the model and differs between tools. ``depth`` counts
-    states, initial states being at depth 1; it is None when the search does not measure it.
-    ``outside`` counts the states one step beyond the constraint: checked, but not among ``states``.
-    With ``permutations``, states that so many exchanges of elements make of each other count once:
-    states, transitions and the counts of actions are those of one state of each orbit.
-    ``memory_bytes`` is what the whole process needed at most; 0 when that was not measured.
-    ``disk_bytes`` is the size of the states on disk, where they did not fit into memory.
-    ``checkpoint`` is the directory from which the search can be taken up again, ``stopped_by`` what
-    the system said when it refused to go on. ``fingerprint`` says how states were told apart, if
-    fingerprints were asked for: then a state may be omitted.
-    ``engine`` names the engines that have done the work, ``engine_note`` says why another has not.
-    ``outside_at_least``: not all states beyond the constraint were kept and counted.
-    ``at_least``: walks met more states than were kept; counts of states are lower bounds.
-    ``found_by_walk`` is the number of the random walk that broke a claim. ``gates`` is the size of
-    the formula of a bounded check, which visits no states. ``unjudged`` are claims that were not
-    looked at: about the long run, because not every state was, or of a kind that a bounded check
-    cannot judge. ``warnings`` are what is written and had no effect, as the front end and the
-    engine tell it. ``not_seen`` counts the blocks of the text that are reached from none of the
-    states which were looked at, where these were not all. ``growing`` says in lines what seems to
-    have no bound, so that the search would not end. ``cut_off``: a constraint allows no state
-    but the initial ones. ``cross_checked`` counts the states on which translation validation has
-    compared the engine with plain Python, or with the evaluator of TLA+; ``not_cross_checked`` are
-    the formulas that it has left out.
+    **Counts** ``transitions`` counts one step for each action and choice of arguments out of each
+    expanded state; it is not a property of the model, and differs between tools. ``depth`` counts
+    states, with initial states at depth 1; it is None if the search does not measure it.
+    ``outside`` counts the states one step outside the constraint, which are checked but not among
+    ``states``. With ``outside_at_least``, not all of those were stored and counted. With
+    ``at_least``, walks met more states than were stored, so state counts are lower bounds.
+    ``permutations`` is the order of the symmetry group: with it, all counts are of one state of
+    each orbit. ``gates`` is the size of the formula of a bounded check, which visits no states.
+
+    **Resources** ``memory_bytes`` is the peak of the whole process, or 0 if it was not measured.
+    ``disk_bytes`` is the size of the states that did not fit into memory. ``checkpoint`` is the
+    directory from which the search can be resumed. ``stopped_by`` is the operating system's message
+    if it refused something. ``fingerprint`` is set if fingerprints were requested, in which case a
+    state may have been omitted.
+
+    **Engines** ``engine`` names the engines that did the work, and ``engine_note`` says why another
+    did not. ``found_by_walk`` is the number of the random walk that found a violation.
+    ``cross_checked`` counts the states on which translation validation compared the engine with
+    plain Python, or with the TLA+ evaluator; ``not_cross_checked`` are the formulas that it left
+    out.
+
+    **Warnings** ``unjudged`` are the properties that were not checked: liveness after an incomplete
+    search, and kinds that a bounded check does not support. ``warnings`` name parts of the
+    specification that had no effect. ``not_seen`` counts the blocks that a sample of the states did
+    not reach. ``growing`` has lines about variables that seem unbounded, so that the search would
+    not end. With ``cut_off``, a constraint allows only the initial states.
     """
 
     model: str
@@ -154,13 +155,13 @@ class Evidence:
 
     @property
     def claims_nothing(self) -> bool:
-        """Whether there was nothing to judge, so that no verdict says anything of the protocol."""
+        """Whether the model has no property, so that the verdict is vacuous."""
         return not self.properties and not self.unjudged
 
     @property
     def is_vacuous(self) -> bool:
-        """Whether part of the model said or did nothing, as far as a complete search can tell;
-        or is of a kind that a bounded check cannot judge."""
+        """Whether a complete search shows that a part of the model had no effect, or a bounded
+        check had to leave a property out."""
         if self.gates is not None:
             return bool(self.warnings or self.unjudged)
         silent = self.dead or self.vacuous or self.warnings or self.claims_nothing
@@ -168,5 +169,5 @@ class Evidence:
 
 
 def versions() -> Mapping[str, str]:
-    """What made the verdict."""
+    """Return the versions of the software that produced the verdict."""
     return {"ballotproof": __version__, "python": sys.version.split()[0]}

@@ -1,7 +1,7 @@
-"""What a model was expected to yield, against what it did yield.
+"""Compare a verdict with the result that the model expects.
 
-A known bug is a model too: that it is refuted, by the shortest counterexample of so many steps, is
-its success. A verdict that was expected counts as success only where the model says so.
+A known bug is a model too: it passes if it is refuted by a shortest counterexample of the expected
+length. A violation counts as success only where the model expects it.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ __all__ = ["Outcome", "outcome_of", "shown_expectation"]
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """A verdict beside what was expected.
+    """A verdict compared with the expectation.
 
-    ``as_expected`` is None when nothing was expected, or when the verdict cannot tell: it is
-    unknown, or it counts states and only a number of orbits was expected;
-    ``differences`` say in sentences why it is False.
+    ``as_expected`` is None if nothing was expected, or if the verdict cannot tell: it is unknown,
+    or it counts states where only a number of orbits was expected. If it is False, ``differences``
+    say why.
     """
 
     verdict: Verdict
@@ -48,11 +48,11 @@ def outcome_of(
     shortest: bool = True,
     strict: bool = False,
 ) -> Outcome:
-    """Judge a verdict. ``shortest`` says that the search measures depths and finds the shortest
-    counterexamples, so that these figures can be compared.
+    """Compare a verdict with the expectation, and choose the exit code.
 
-    A wrong verdict has the code of that verdict, which is the more serious of the two facts; a
-    model that holds against expectation, or has other figures, has ``UNEXPECTED``.
+    ``shortest`` means that the search measures depths and finds shortest counterexamples, so that
+    these figures can be compared. An unexpected violation has the exit code of that violation. A
+    model that unexpectedly holds, or has other figures, has ``UNEXPECTED``.
     """
     code = code_of(verdict, strict=strict)
     if expect is None or isinstance(verdict, Unknown):
@@ -71,7 +71,7 @@ def outcome_of(
 def _compare(
     verdict: Verdict, expect: expected.Expectation, shortest: bool
 ) -> tuple[bool, list[str]]:
-    """Whether the verdict is of the expected kind, and every difference in a sentence."""
+    """Return whether the verdict is of the expected kind, and a sentence for each difference."""
     other = [f"should be: {shown_expectation(expect)}"]
     match expect:
         case expected.Holds(_, depth):
@@ -116,7 +116,7 @@ def _lacks_orbits(verdict: Verdict, expect: expected.Expectation) -> bool:
 
 
 def _states(expect: expected.Holds, evidence: Evidence) -> list[str]:
-    """A difference in the number of states, or of orbits if it is they that were counted."""
+    """Describe a difference in the number of states, or of orbits if those were counted."""
     if evidence.permutations is None:
         return _figure("number of states", expect.states, evidence.states)
     wanted = expect.states if expect.orbits is None else expect.orbits
@@ -130,7 +130,7 @@ def _figure(what: str, wanted: int | None, found: int | None) -> list[str]:
 
 
 def shown_expectation(expect: expected.Expectation) -> str:
-    """An expectation in words: ``agreement violated in 7 steps``."""
+    """Format an expectation: ``agreement violated in 7 steps``."""
 
     def steps(count: int | None) -> str:
         return "" if count is None else f" in {count} step{'s' * (count != 1)}"

@@ -1,7 +1,7 @@
-"""Why a property is false: the values of its variables that make it so, found by running its text.
+"""Explain a violated property by finding the bindings and the subexpression that make it false.
 
-Best effort, and only for people: a property that is no nesting of all, any, and, or, not, implies
-and helpers is explained by itself. The verdict never depends on what is said here.
+This is a best effort for the reader. It looks inside all, any, and, or, not, implies and helper
+methods, and quotes anything else whole. The verdict never depends on it.
 """
 
 from __future__ import annotations
@@ -29,16 +29,16 @@ KINDS = {
     Kind.REACHABLE: "reachable",
     Kind.REFINEMENT: "refines",
 }
-"""Kinds of claims whose methods are marked with one word; that of LIVENESS has several."""
+"""The decorator of each kind of property. Liveness has several, and is not listed."""
 NUMBER = re.compile(r" \([A-Z]{1,2}\d+\)")
 DEEPEST = 12
-"""Levels of helpers and connectives that an explanation goes down at most."""
+"""An explanation descends through at most this many helpers and connectives."""
 
 
 def claim_of(
     model: Model, universe: Universe, kind: Kind, name: str, behaviour: Behaviour | None
 ) -> Claim:
-    """A broken property with its docstring, its place, and the values that make it false."""
+    """Return a violated property with its docstring, its place, and the values that violate it."""
     if kind is Kind.DEADLOCK:
         return Claim(kind, name, because=_deadlock_advice(model))
     words = [form.value for form in Form] if kind is Kind.LIVENESS else [KINDS[kind]]
@@ -66,8 +66,8 @@ def _deadlock_advice(model: Model) -> tuple[str, ...]:
 
 
 def first_sentences(method: Callable[..., Any]) -> str:
-    """The first paragraph of a docstring, on one line. The numbers of our own claims, ``(P1)``, are
-    for the index of the manual."""
+    """Return the first paragraph of a docstring on one line, without the catalogue numbers, such as
+    ``(P1)``, that shipped specifications carry for the manual."""
     text = " ".join((inspect.getdoc(method) or "").split("\n\n")[0].split())
     ours = method.__module__.partition(".")[0] == __name__.partition(".")[0]
     return NUMBER.sub("", text) if ours else text
@@ -80,8 +80,8 @@ def why_false(
     state: Mapping[str, Any],
     after: Mapping[str, Any] | None = None,
 ) -> tuple[str, ...]:
-    """Lines such as ``v = v1, w = v2`` and ``v == w`` for a property that is false of a state (or
-    of the step to ``after``). Empty when nothing useful can be said."""
+    """Return lines such as ``v = v1, w = v2`` and ``v == w`` for a property that is false of a
+    state, or of the step to ``after``. Empty if no explanation is found."""
     try:
         with universe:
             names = list(inspect.signature(method).parameters)
@@ -99,7 +99,7 @@ def _state(protocol: type[Protocol], values: Mapping[str, Any]) -> Protocol:
 
 
 class _Explanation:
-    """Goes down from a false expression to the smallest false part, collecting what is bound."""
+    """Descends from a false expression to its smallest false part, and collects the bindings."""
 
     def __init__(self, protocol: type[Protocol]) -> None:
         self.protocol = protocol
@@ -118,7 +118,7 @@ class _Explanation:
     def in_method(
         self, method: Callable[..., Any], scope: dict[str, Any], *, value: bool
     ) -> str | None:
-        """The body of a property or helper, if it is a return after plain assignments."""
+        """Explain the body of a property or helper, if it is a return after plain assignments."""
         written = method_ast(method)
         *before, last = written.body[ast.get_docstring(written) is not None :]
         if not isinstance(last, ast.Return) or last.value is None:
@@ -135,7 +135,7 @@ class _Explanation:
     def down(
         self, e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any], *, value: bool
     ) -> str | None:
-        """The smallest part of ``e`` that makes it ``value``, which it is."""
+        """Return the smallest part of ``e`` that accounts for its ``value``."""
         self.levels += 1
         if self.levels > DEEPEST:
             return self.shown(e, value)
@@ -190,7 +190,7 @@ class _Explanation:
         *,
         value: bool,
     ) -> dict[str, Any]:
-        """The scope with the least binding for which the generated expression is ``value``."""
+        """Return the scope with the least binding that gives the generated expression ``value``."""
         names = [
             name.id
             for part in generator.generators
@@ -214,7 +214,7 @@ class _Explanation:
 
 
 def _run(e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any]) -> Any:
-    """The value of an expression of the specification, where its names are in scope.
+    """Evaluate an expression of the specification in a scope.
 
     The names become parameters of a function, so that comprehensions see them too.
     """

@@ -1,4 +1,4 @@
-"""What a word that nobody knows was probably meant to be."""
+""" "Did you mean" suggestions for misspelt names."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ __all__ = ["hint_for", "instead"]
 
 
 def instead(word: str, known: Iterable[str]) -> str:
-    """The known word that is nearest, as a question; all of them if none is near.
+    """Suggest the nearest known word, or list all of them if none is near.
 
     >>> instead("sate", ["step", "with", "state"])
     'did you mean `state`?'
@@ -25,6 +25,6 @@ def instead(word: str, known: Iterable[str]) -> str:
 
 
 def hint_for(word: str, known: Sequence[str], otherwise: str = "there are") -> str:
-    """The same for a name on the command line, where it stands without backquotes."""
+    """Like :func:`instead`, for a name on the command line, which is shown without backquotes."""
     near = get_close_matches(word, known, n=1)
     return f"did you mean {near[0]}?" if near else f"{otherwise} {', '.join(known)}"

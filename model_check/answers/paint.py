@@ -1,4 +1,4 @@
-"""Colour, where there is a terminal that shows it and nobody asked for none."""
+"""ANSI colours for terminal output."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ CODES = {
     "open": "\x1b[33m",
     "dim": "\x1b[2m",
 }
-"""Roles, not colours: what a text is decides how it looks."""
+"""The escape code of each role that a text can have."""
 
 
 class Paint:
-    """Gives text the look of its role. Without colour the text stays as it is.
+    """Colours a text by its role. Without colour, it returns the text unchanged.
 
     >>> Paint(colour=False)("bad", "violated")
     'violated'

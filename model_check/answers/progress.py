@@ -1,6 +1,6 @@
-"""What a long search is doing: on a terminal a line that changes, elsewhere a line now and then.
+"""Progress reports of a long search: a changing line on a terminal, periodic lines elsewhere.
 
-It goes to the error stream, so that the answer on the output stream stays clean.
+They go to stderr, so that stdout has only the result.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ EVERY_IN_CI_S = 30.0
 STILL_GROWING = 1.1
 NO_END_IN_SIGHT = 0.95
 MORE_LEVELS = 10_000
-"""So many levels ahead an estimate looks at most."""
+"""An estimate looks at most this many levels ahead."""
 
 
 class Progress:
@@ -44,17 +44,17 @@ class Progress:
         self._last_s = 0.0
         self._phase = ""
         self._shown = False
-        self._warned: tuple[str, ...] = ()  # of what grows
+        self._warned: tuple[str, ...] = ()  # the last warning of unbounded growth
 
     def phase(self, name: str) -> None:
-        """What begins now; shown at once on a terminal."""
+        """Start a new phase, which a terminal shows at once."""
         self._phase = name
         self._last_s = self._clock()
         if self._terminal and not self._quiet:
             self._write(name, "reading the specification")
 
     def report(self, so_far: Exploration) -> None:
-        """To be called often; writes when it is time to."""
+        """Write the progress if it is due. Call this often."""
         if so_far.growing and not self._quiet and so_far.growing != self._warned:
             self._warned = so_far.growing
             self.clear()
@@ -64,7 +64,7 @@ class Progress:
         self.text(lambda: progress_text(so_far))
 
     def text(self, figures: Callable[[], str]) -> None:
-        """The same with other figures, which are asked for when it is time to write."""
+        """Like :meth:`report`, with a text that ``figures`` computes only when it is due."""
         now = self._clock()
         if self._quiet or now - self._last_s < self._every_s:
             return
@@ -83,7 +83,7 @@ class Progress:
             import shutil  # noqa: PLC0415  # only on a terminal
 
             width = shutil.get_terminal_size().columns - 1
-            # A long name gives way to the figures: its end tells models apart.
+            # A long name is cut at the front, since its end distinguishes models.
             room = max(12, width - len(figures) - 2)
             name = phase if len(phase) <= room else "…" + phase[-room + 1 :]
             self._stream.write("\r\x1b[K" + f"{name}: {figures}"[:width])
@@ -94,7 +94,7 @@ class Progress:
 
 
 def progress_text(so_far: Exploration) -> str:
-    """One line: how far, how fast, how much longer."""
+    """Format the counts, the speed and the estimated time left as one line."""
     if so_far.waiting:
         return so_far.waiting
     rate = so_far.states / so_far.seconds if so_far.seconds > 0 else 0.0
@@ -113,7 +113,7 @@ def progress_text(so_far: Exploration) -> str:
 
 
 def left_text(so_far: Exploration) -> str:
-    """The time left as a range, or unknown while the frontier grows."""
+    """Format the time left as a range, or "unknown" while the frontier grows."""
     states = remaining_states(so_far.levels, so_far.frontier)
     expanded = so_far.states - so_far.frontier
     if states is None or expanded <= 0 or so_far.seconds <= 0:
@@ -123,13 +123,13 @@ def left_text(so_far: Exploration) -> str:
 
 
 def remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | None:
-    """How many states are still to be expanded, as a range: those of the frontier and those that
-    later levels will add. None while the levels still grow, or when there are too few.
+    """Estimate a range for the number of states still to be expanded, in the frontier and in later
+    levels. None while the levels still grow, or if there are too few.
 
-    State spaces swell and shrink again, about as a bell does: from one level to the next sizes
-    change by a factor ``r``, and ``r`` itself by a factor ``c`` below 1. At the low end both go on
-    as they did over the last levels; at the high end ``r`` falls half as fast. An estimate is
-    ventured from just before the peak on.
+    Level sizes roughly follow a bell curve: from one level to the next they change by a factor
+    ``r``, and ``r`` itself changes by a factor ``c`` below 1. The low estimate continues both as
+    over the last levels, and the high one lets ``r`` fall half as fast. Estimates begin just before
+    the peak.
     """
     sizes = [float(size) for size in levels[-6:]]
     if len(sizes) < 6 or frontier < len(levels) / 10:  # deep and thin: no bell
@@ -152,8 +152,7 @@ def remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | 
 
 
 def _series(size: float, r: float, c: float) -> float:
-    """The sum of the sizes after ``size`` when each is ``r`` times the one before and ``r`` itself
-    shrinks by ``c``."""
+    """Sum the sizes after ``size``; each is ``r`` times the last, and ``r`` shrinks by ``c``."""
     total = 0.0
     for _ in range(MORE_LEVELS):
         r *= c
@@ -165,7 +164,7 @@ def _series(size: float, r: float, c: float) -> float:
 
 
 def duration(seconds: float) -> str:
-    """A time for people: ``0.4 s``, ``12 s``, ``3 min 20 s``, ``2 h 5 min``.
+    """Format a duration: ``0.4 s``, ``12 s``, ``3 min 20 s``, ``2 h 5 min``.
 
     >>> [duration(s) for s in (0.42, 12.3, 200, 7500)]
     ['0.4 s', '12 s', '3 min 20 s', '2 h 5 min']

@@ -1,7 +1,7 @@
-"""Values of a specification as text, the same on every run.
+"""Print the values of a specification in Python deterministically.
 
-Python shows the elements of a frozenset in an order of its own; here they stand in the order of
-:func:`sort_key`, so that two runs print the same counterexample, byte for byte.
+Python prints a frozenset in an arbitrary order. Here elements are ordered by :func:`sort_key`, so
+that two runs print the same counterexample, byte for byte.
 """
 
 from __future__ import annotations
@@ -21,17 +21,17 @@ __all__ = [
 
 
 def is_record(value: object) -> bool:
-    """Whether the value is a message, a vote, a log entry: an instance of a ``@record`` class."""
+    """Whether the value is an instance of a ``@record`` class, such as a message or a log entry."""
     return is_dataclass(value) and not isinstance(value, type)
 
 
 def parts_of(record: Any) -> list[tuple[str, Any]]:
-    """The fields of a record with their values, in the order of their declaration."""
+    """Return the fields of a record with their values, in the order of their declaration."""
     return [(f.name, getattr(record, f.name)) for f in fields(record)]
 
 
 def sort_key(value: Any) -> tuple[Any, ...]:
-    """A total order on all values: by kind, then by what is inside.
+    """Return a key that orders all values totally: by kind, and then by content.
 
     None comes first, then bools, ints, members of enumerations, elements of sorts (by number),
     subsets, records (by class name, then field by field), tuples and sets (by length first).
@@ -60,12 +60,12 @@ def sort_key(value: Any) -> tuple[Any, ...]:
 
 
 def in_order(values: Iterable[Any]) -> list[Any]:
-    """The values, sorted by :func:`sort_key`."""
+    """Return the values sorted by :func:`sort_key`."""
     return sorted(values, key=sort_key)
 
 
 def in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
-    """Every message in a network with the number of its copies, those behind others included."""
+    """Yield every message in a network with its number of copies, including queued ones."""
     counts: dict[Any, int] = dict(network._bag)
     for queue in network._queues.values():
         for message in queue:
@@ -75,7 +75,7 @@ def in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
 
 
 def copies_in(collection: Any) -> dict[Any, int]:
-    """How often each element is in a set, bag or network."""
+    """Count each element of a set, bag or network."""
     match collection:
         case Network():
             return dict(in_flight(collection))
@@ -86,7 +86,7 @@ def copies_in(collection: Any) -> dict[Any, int]:
 
 
 def render(value: Any) -> str:
-    """The value as a reader of the specification would write it: ``Promise(a1, b0, None)``."""
+    """Format a value as a specification would write it: ``Promise(a1, b0, None)``."""
     match value:
         case None | bool() | int():
             return str(value)
@@ -111,16 +111,16 @@ def render(value: Any) -> str:
 
 
 def render_key(key: Any) -> str:
-    """A key as it stands between the brackets of ``log[s1, 2]``."""
+    """Format a key as it appears between the brackets of ``log[s1, 2]``."""
     return ", ".join(map(render, key)) if isinstance(key, tuple) else render(key)
 
 
 def render_call(name: str, arguments: Iterable[Any]) -> str:
-    """An action with its arguments, or a record with its fields."""
+    """Format an action with its arguments, or a record with its fields."""
     return f"{name}({', '.join(map(render, arguments))})"
 
 
 def render_elements(collection: Any) -> list[str]:
-    """What is in a set, bag or network, in order, with the copies where there are several."""
+    """Format the elements of a set, bag or network in order, with their counts if above one."""
     counts = copies_in(collection)
     return [render(x) + f" x{counts[x]}" * (counts[x] != 1) for x in in_order(counts)]

@@ -28,7 +28,7 @@ __all__ = ["Result"]
 
 class Result:
     """The answer to a check. It is true if everything that was claimed holds, and false otherwise:
-    if a claim is broken, if nothing is claimed, and if the search ended before it knew.
+    if a claim is broken, if no property is stated, and if the search ended before it knew.
 
     ``print(result)`` gives what the command prints. A notebook draws it.
     """
@@ -71,7 +71,7 @@ class Result:
         differences = outcome_of(self.verdict, self.model.expect).differences
         unmet = [f"warning: the model's `expect` is not met: {line}" for line in differences]
         lines = [*unmet, *warnings(self.verdict)]
-        if lines or not self.ok:  # the headline may say that nothing is claimed
+        if lines or not self.ok:  # the headline may say that no property is stated
             warn(
                 "\n".join([f"{self.model.protocol.__name__}: {self.headline}", *lines]),
                 stacklevel=3,

@@ -45,11 +45,11 @@ UNICODE = Marks("│", "●", "×", "─", "╌", "▶", "◀", "▷", "◁", "�
 ASCII = Marks("|", "*", "x", "-", ".", ">", "<", ">", "<", "+", "+", "+", "~")
 
 NARROWEST = 9
-"""Columns lie at least so many characters apart."""
+"""Columns are at least this many characters apart."""
 
 
 def space_time(behaviour: Behaviour, *, width: int = 100, marks: Marks = UNICODE) -> list[str]:
-    """The chart, in lines of at most ``width`` characters; empty if there are no nodes to draw."""
+    """Draw the chart in lines of at most ``width`` characters; empty if there are no nodes."""
     chart = Chart.of(behaviour)
     return [] if chart is None else _Drawing(chart, width, marks).lines()
 
@@ -82,7 +82,7 @@ class _Drawing:
         return [row if len(row) <= self.width else self.clip(row, self.width) for row in rows]
 
     def needed(self, message: Message) -> int:
-        """How far apart columns must lie for the whole label of a message."""
+        """Return the column distance that the whole label of a message needs."""
         nodes = self.chart.nodes
         if message.source not in nodes or message.dest not in nodes:
             return 0
@@ -123,7 +123,7 @@ class _Drawing:
             yield from self.beside_row(row, words)
 
     def beside_row(self, row: list[str], words: str) -> Iterator[str]:
-        """A row of the drawing with what it means in words, beside it or below."""
+        """Yield a row of the drawing with its text, beside it or below it."""
         line = "".join(row).ljust(self.end)
         if self.beside and words:
             yield f"{line}   {words}"
@@ -142,7 +142,7 @@ class _Drawing:
         return row
 
     def receipt(self, message: Message) -> list[str]:
-        """A solid arrow from the sender to the receiver, who now does something."""
+        """Draw a solid arrow from the sender to the receiver."""
         row = self.row()
         start, end = self.place(message.source), self.place(message.dest)
         if end is None:
@@ -159,8 +159,7 @@ class _Drawing:
         return row
 
     def sending(self, message: Message) -> list[str]:
-        """A dashed arrow to the destination; none for a message to nobody in particular, which the
-        words beside it tell."""
+        """Draw a dashed arrow to the destination. A broadcast has no arrow, only its text."""
         row = self.row()
         start, end = self.place(message.source), self.place(message.dest)
         if start is not None and end is not None and start != end and message.dest is not None:
@@ -177,7 +176,7 @@ class _Drawing:
         line: str,
         heads: tuple[str, str],
     ) -> None:
-        """A line with a head at ``end``, crossing what lies between, with its label on it."""
+        """Draw a labelled line with its head at ``end``, crossing the columns between."""
         marks = self.marks
         low, high = min(start, end), max(start, end)
         for x in range(low + 1, high):
@@ -190,7 +189,7 @@ class _Drawing:
             self.put(row, low + 2 + (start > end), f" {text} ")
 
     def stub(self, row: list[str], place: int, heads: tuple[str, str], label: str) -> None:
-        """Text beside a column that reaches no other: to the right, or left of the last column."""
+        """Write a label next to one column: to its right, or to the left of the last column."""
         to_right, to_left = heads
         room = self.pitch - 1 - max(len(to_right), len(to_left))
         text = self.named(label, room)
@@ -204,7 +203,7 @@ class _Drawing:
         row[place : place + len(text)] = text
 
     def named(self, label: str, room: int) -> str:
-        """A message as far as there is room: whole, or its name. The words have it whole."""
+        """Shorten a label to fit: whole, only the message's name, or clipped."""
         fitting = [text for text in (label, label.partition("(")[0]) if len(text) <= room]
         return fitting[0] if fitting else self.clip(label, room) if room > 0 else ""
 

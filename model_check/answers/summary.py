@@ -1,7 +1,7 @@
-"""Verdicts as text for people: a line while running, a paragraph for one model, a table for many.
+"""The text report of verdicts: a line or a paragraph for one model, and a table for several.
 
-What the verdict rests on is never left out: the instance, and how much of it was seen. What makes
-a verdict worth less than it seems, dead actions and claims that say nothing, stands above it.
+A verdict is never printed without its instance and the size of its search. Warnings that weaken it,
+such as dead actions and vacuous properties, are printed above it.
 """
 
 from __future__ import annotations
@@ -50,13 +50,13 @@ __all__ = [
 ]
 
 STATES_FOR_MEMORY = 100_000
-"""With fewer states, memory says more of Python than of them."""
+"""With fewer states, the memory in use is mostly Python's own, and is not reported."""
 INDENT = "  "
-NOT_JUDGED = "what happens in the long run is known when every state is"
+NOT_CHECKED = "liveness needs a complete search"
 
 
 class Examined:
-    """What came of one model: an outcome, or the error that kept it from being checked."""
+    """The result of one model: an outcome, or the error that kept it from being checked."""
 
     def __init__(
         self,
@@ -68,7 +68,7 @@ class Examined:
         self.outcome = outcome
         self.error = error
         self.same_as: Found | FoundModule | None = (
-            None  # the model whose search has answered for this one
+            None  # the model whose search was reused for this one
         )
 
     @property
@@ -82,13 +82,13 @@ class Examined:
 
     @property
     def surprising(self) -> bool:
-        """Whether a person should look at the details."""
+        """Whether the result needs the user's attention."""
         return self.code is not ExitCode.HOLDS
 
 
 # ------------------------------------------------------------------------------------- phrases
 def role_of(code: ExitCode, verdict: Verdict | None) -> str:
-    """How to paint a verdict."""
+    """Return the colour role of a verdict."""
     if unearned(verdict):
         return "open"
     if code is ExitCode.HOLDS:
@@ -105,7 +105,7 @@ def qualified_headline(verdict: Verdict) -> str:
 
 
 def figures(evidence: Evidence) -> str:
-    """How much was seen, in how much time."""
+    """Format the counts and the time of a search."""
     if evidence.gates is not None:
         return f"{count(evidence.gates, 'gate')}, {duration(evidence.seconds)}"
     said = ["at least " * evidence.at_least + count(evidence.states, evidence.unit)]
@@ -126,7 +126,7 @@ def figures(evidence: Evidence) -> str:
 
 
 def memory_text(evidence: Evidence) -> str | None:
-    """How much memory was needed, for searches where it matters."""
+    """Format the memory use of a large search; None for a small one."""
     if not evidence.memory_bytes or evidence.states < STATES_FOR_MEMORY:
         return None
     mebibytes = evidence.memory_bytes / (1 << 20)
@@ -139,7 +139,7 @@ def memory_text(evidence: Evidence) -> str | None:
 
 # -------------------------------------------------------------------------------------- views
 def line(result: Examined, paint: Paint) -> str:
-    """One line for one of several models."""
+    """Format the result of one of several models as one line."""
     name = result.found.identity
     if result.outcome is None:
         return f"{paint('bad', 'error')}  {name}"
@@ -160,7 +160,7 @@ def line(result: Examined, paint: Paint) -> str:
 
 
 def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> list[str]:
-    """One model: what to worry about, the counterexamples, and last the verdict with its bounds.
+    """Format one model: the counterexamples, the warnings, and last the verdict with its bounds.
 
     ``marks`` are the characters of the diagrams; None leaves them out.
     """
@@ -178,7 +178,9 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     shown = None
     for violation in violations_of(verdict):
         counterexample = violation.counterexample
-        if shown is not None and counterexample.behaviour == shown:  # it breaks several claims
+        if (
+            shown is not None and counterexample.behaviour == shown
+        ):  # it violates several properties
             lines += [*counterexample.verdict_lines(paint), ""]
             continue
         shown = counterexample.behaviour
@@ -191,9 +193,7 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     lines += facts(paint(role, head), evidence, width, len(head))
     if isinstance(verdict, AssumptionFalse):
         lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
-        lines.append(
-            f"{INDENT}nothing was explored: what follows from a false assumption is no news"
-        )
+        lines.append(f"{INDENT}not checked: an assumption is false")
     elif evidence.remarks.assumptions_only:
         lines.append(f"{INDENT}every assumption is true, and there is no behaviour to check")
     else:
@@ -201,7 +201,9 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
         memory = memory_text(evidence)
         lines += [] if memory is None else [INDENT + memory]
         if evidence.checkpoint is not None:
-            lines.append(f"{INDENT}to go on: ballotproof resume {shlex.quote(evidence.checkpoint)}")
+            lines.append(
+                f"{INDENT}to resume: ballotproof resume {shlex.quote(evidence.checkpoint)}"
+            )
         lines.append(INDENT + f"{evidence.search}, {how(evidence)}")
         if evidence.cross_checked:
             states = count(evidence.cross_checked, "state")
@@ -219,7 +221,7 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
 
 
 def told(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> list[str]:
-    """All that there is to say of one model: the paragraph, and how often each action was taken."""
+    """Format the full report of one model: the paragraph, and the table of action counts."""
     lines = paragraph(result, paint, width=width, marks=marks)
     if result.outcome is not None and result.outcome.verdict.evidence.actions:
         lines += ["", *coverage_table(result.outcome.verdict.evidence)]
@@ -242,7 +244,7 @@ def how(evidence: Evidence) -> str:
 
 
 def facts(head: str, evidence: Evidence, width: int, head_width: int) -> list[str]:
-    """The verdict and for which instance it speaks, wrapped below it."""
+    """Format the headline with the bounds, which are wrapped below it."""
     first = f"{INDENT}{head} for "
     hanging = " " * (len(INDENT) + head_width + len(" for "))
     if len(hanging) > width // 2:
@@ -252,12 +254,12 @@ def facts(head: str, evidence: Evidence, width: int, head_width: int) -> list[st
 
 
 def wrapped(text: str, indent: str, width: int) -> list[str]:
-    """The text in lines; words are never cut."""
+    """Wrap a text without breaking words."""
     return hung(text, indent, indent, width)
 
 
 def hung(text: str, first: str, rest: str, width: int) -> list[str]:
-    """The text in lines, the first with an indent of its own."""
+    """Wrap a text with a different indent for its first line."""
     return textwrap.wrap(
         text,
         max(width, len(rest) + 20),
@@ -269,12 +271,12 @@ def hung(text: str, first: str, rest: str, width: int) -> list[str]:
 
 
 def checked(evidence: Evidence) -> list[str]:
-    """Which claims were checked, by kind."""
+    """List the checked properties, one line for each kind."""
     by_kind: dict[str, list[str]] = {}
     for claim in evidence.properties:
         by_kind.setdefault(claim.kind.value, []).append(claim.name)
     if not by_kind:
-        return ["no property was checked" + ": the model claims none" * (not evidence.unjudged)]
+        return ["no property was checked" + ": the model states none" * (not evidence.unjudged)]
     return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]
 
 
@@ -290,7 +292,7 @@ def expectation_text(outcome: Outcome, paint: Paint) -> list[str]:
 
 
 def warnings(verdict: Verdict) -> list[str]:
-    """What makes a verdict worth less than it seems."""
+    """Return the warnings and notes that weaken a verdict."""
     evidence = verdict.evidence
     said: list[str] = []
     if isinstance(verdict, AssumptionFalse):
@@ -302,7 +304,7 @@ def warnings(verdict: Verdict) -> list[str]:
     for action in evidence.dead:
         said += dead_text(action, so_far)
     for name in evidence.vacuous:
-        said.append(f"warning: {name} says nothing{so_far}: its premise is true in no state")
+        said.append(f"warning: {name} is vacuous{so_far}: its premise never holds")
     for warning in evidence.warnings:
         place = "" if warning.place is None else f"{warning.place}: "
         said.append(f"warning: {place}{warning.message}")
@@ -315,9 +317,9 @@ def warnings(verdict: Verdict) -> list[str]:
         said.append(f"note: {blocks} not reached from some of the states; --coverage asks all")
     if evidence.unjudged and evidence.gates is not None:
         names = ", ".join(evidence.unjudged)
-        said.append(f"note: not judged: {names}; `ballotproof check` judges all claims")
+        said.append(f"note: not checked: {names}; `ballotproof check` checks all properties")
     elif isinstance(verdict, Unknown):
-        said += [f"warning: {name} was not judged: {NOT_JUDGED}" for name in evidence.unjudged]
+        said += [f"warning: {name} was not checked: {NOT_CHECKED}" for name in evidence.unjudged]
     excluded = evidence.outside or evidence.remarks.steps_cut
     if evidence.complete and evidence.bounds.constraints and not excluded:
         names = ", ".join(evidence.bounds.constraints)
@@ -326,12 +328,12 @@ def warnings(verdict: Verdict) -> list[str]:
 
 
 def dead_text(action: DeadAction, so_far: str) -> list[str]:
-    """A dead action, and the guard that keeps it so."""
+    """Warn of an action that was never enabled, and name the guard that blocks it."""
     said = [f"warning: {action.name} was never enabled{so_far}"]
     blocking = action.blocking
     if blocking is not None:
         said.append(f"  line {blocking.line}: {blocking.text}")
-        said.append(f"  was asked {count(blocking.asked, 'time')} and never held")
+        said.append(f"  was evaluated {count(blocking.asked, 'time')} and never held")
     elif action.requires:
         said.append("  each of its guards held at times, but never all of them")
     return said
@@ -340,7 +342,7 @@ def dead_text(action: DeadAction, so_far: str) -> list[str]:
 def violation_text(
     violation: Violation, paint: Paint, *, width: int, marks: Marks | None
 ) -> list[str]:
-    """A counterexample: steps, diagram, and which claim is broken why."""
+    """Format a counterexample: its steps, its diagram, and the violated property."""
     counterexample = violation.counterexample
     behaviour = counterexample.behaviour
     lines: list[str] = []
@@ -354,7 +356,7 @@ def violation_text(
 
 # ------------------------------------------------------------------------------------- tables
 def coverage_table(evidence: Evidence) -> list[str]:
-    """How often each action was taken."""
+    """Format the table of action counts."""
     rows = [("action", "steps", "enabled in", f"new {evidence.unit}s")]
     rows += [
         (a.name, f"{a.transitions:,}", f"{a.enabled_in:,}", f"{a.discovered:,}")
@@ -364,8 +366,8 @@ def coverage_table(evidence: Evidence) -> list[str]:
 
 
 def results_table(results: Sequence[Examined], *, width: int) -> list[str]:
-    """All models: the figures, and the verdict with its bounds, in the last column where there is
-    room for it and else below."""
+    """Format the table of all models. The verdict with its bounds is in the last column if it fits,
+    and otherwise below its row."""
     figures = [("states", "depth", "transitions", "time")]
     verdicts = ["verdict"]
     for result in results:
@@ -403,7 +405,7 @@ def results_table(results: Sequence[Examined], *, width: int) -> list[str]:
 
 
 def columns(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Rows with cells under each other: the first column to the left, figures to the right."""
+    """Align rows as a table: the first column to the left, the others to the right."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return [
         "  ".join(
@@ -415,7 +417,7 @@ def columns(rows: Sequence[Sequence[str]]) -> list[str]:
 
 
 def closing(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
-    """The last line of a run over several models."""
+    """Format the last line of a run over several models."""
     good = sum(not r.surprising for r in results)
     if good == len(results):
         said = f"all {len(results)} models yield what they should"

@@ -1,4 +1,4 @@
-"""What the output can show: how wide it is, and which characters it knows."""
+"""The width of the terminal, and the characters that its encoding supports."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["can_write", "marks_for", "width"]
 
 
 def width() -> int:
-    """The width to write for: that of the terminal, or 100."""
+    """Return the width of the terminal, or 100 if there is none."""
     if "COLUMNS" not in os.environ and not os.isatty(1):
         return 100
     import shutil  # noqa: PLC0415  # brings three compressors
@@ -20,7 +20,7 @@ def width() -> int:
 
 
 def marks_for(stream: TextIO) -> Marks:
-    """The characters for diagrams that a stream can write."""
+    """Return the diagram characters that a stream can encode."""
     needed = UNICODE.life + UNICODE.event + UNICODE.right + UNICODE.dashes
     return UNICODE if can_write(stream, needed) else ASCII
 

@@ -1,10 +1,10 @@
-"""The answer to a check: Holds | Violated | Deadlocked | AssumptionFalse | Unknown, with evidence.
+"""The verdicts of a check (Holds, Violated, Deadlocked, AssumptionFalse, Unknown) and exit codes.
 
-A violated property is not an error of the program, and neither is a search that met a limit: both
-are verdicts, and each has its exit code.
+A violated property is not an exception, and neither is a search that reached a limit. Both are
+verdicts, and each has its exit code.
 
-A verdict is the expectation of a model that it meets, with its evidence: ``Holds`` and ``Violated``
-of the language are true of it by ``isinstance``, and have its figures.
+A verdict subclasses the expectation that it meets, so ``isinstance`` with the language's ``Holds``
+and ``Violated`` works on it, and it has their attributes.
 """
 
 from __future__ import annotations
@@ -47,34 +47,34 @@ __all__ = [
 
 
 class ExitCode(IntEnum):
-    """What the program ends with. The codes of TLC where TLC has one; below 10 is ours."""
+    """The exit codes. They are TLC's where TLC has one; those below 10 are our own."""
 
     HOLDS = 0
     """Every model holds within its bounds, or yields exactly what it is expected to."""
     UNEXPECTED = 1
-    """A model yields another verdict than it is expected to, or other counts, and nothing worse."""
+    """A model has another verdict or other counts than expected, and nothing worse happened."""
     ASSUMPTION = 10
     """An assumption is false of the instance; nothing was checked."""
     DEADLOCK = 11
     SAFETY = 12
-    """An invariant or step invariant is broken, or what must be reachable is not."""
+    """An invariant or step invariant is violated, or a ``@reachable`` state is not reached."""
     REFINEMENT = 13
-    """A refinement is broken, or a claim about the long run."""
+    """A refinement or a liveness property is violated."""
     LIVENESS = 13
     INCONCLUSIVE = 14
-    """Nothing broken was found, but not everything was to be looked at: depth limit, sampling.
-    Also when there was no state to look at."""
+    """No violation was found, but the search was partial by design (depth limit, sampling), or
+    there was no state to check."""
     VACUOUS = 15
-    """Under ``--strict``: it holds, but something that is written had no effect: an action is dead,
-    an invariant says nothing, a line was never reached. Also when nothing is claimed."""
+    """Under ``--strict``: the model holds, but an action is dead, an invariant is vacuous, a line
+    was never reached, or there is no property."""
     LIMIT = 20
-    """Nothing broken was found before a limit of states, time or memory."""
+    """No violation was found before a limit on states, time or memory was reached."""
     USAGE = 64
-    """The command was asked for something that does not exist."""
+    """The command line is invalid, or names something that does not exist."""
     SPEC = 65
-    """The specification, or a model of it, contains a mistake."""
+    """The specification, or a model of it, has an error."""
     INTERNAL = 70
-    """A mistake of ours, or two engines that disagree. Please report it."""
+    """A bug in ballotproof, or two engines that disagree. Please report it."""
     INTERRUPTED = 130
     """Stopped by Ctrl-C."""
 
@@ -94,12 +94,12 @@ SEVERITY = (
     ExitCode.VACUOUS,
     ExitCode.HOLDS,
 )
-"""From worst to best: with several models the worst decides. What makes the other answers
-worthless comes first, then what was refuted, then what was left open."""
+"""The exit codes from worst to best; with several models the worst decides. Errors come first, then
+violations, then inconclusive results."""
 
 
 def worst(codes: Iterable[ExitCode]) -> ExitCode:
-    """The code that decides; HOLDS of none.
+    """Return the most severe of the codes; HOLDS if there are none.
 
     >>> worst([ExitCode.LIMIT, ExitCode.SAFETY, ExitCode.HOLDS]).name
     'SAFETY'
@@ -110,7 +110,7 @@ def worst(codes: Iterable[ExitCode]) -> ExitCode:
 # ----------------------------------------------------------------------------------- verdicts
 @dataclass(frozen=True, slots=True)
 class Violation:
-    """One broken claim, with the behaviour that breaks it, if a behaviour can show that."""
+    """One violated property, with its counterexample."""
 
     kind: Kind
     name: str
@@ -118,8 +118,8 @@ class Violation:
 
 
 class Judged:
-    """What all verdicts have in common. One is true if everything that was claimed holds, and false
-    otherwise, so that ``assert check(model)`` means what it says."""
+    """The base class of verdicts. A verdict is true only if all properties hold, so that ``assert
+    check(model)`` works."""
 
     evidence: Evidence
 
@@ -127,7 +127,7 @@ class Judged:
         return False
 
     def resting_on(self, evidence: Evidence) -> Self:
-        """The same verdict, with other evidence of the same counts."""
+        """Return the same verdict with other evidence, which must have the same counts."""
         made = copy(self)
         for name, value in {**vars(self), "evidence": evidence}.items():
             object.__setattr__(made, name, value)
@@ -139,7 +139,7 @@ class Judged:
 
 @dataclass(frozen=True, init=False)
 class Holds(Judged, expected.Holds):
-    """Every claim is true of every reachable state and step of the instance."""
+    """Every property is true of every reachable state and step of the instance."""
 
     # Patterns begin with the evidence.
     __match_args__: ClassVar[tuple[Literal["evidence"]]] = (  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -159,8 +159,8 @@ class Holds(Judged, expected.Holds):
 
 @dataclass(frozen=True, init=False)
 class Violated(Judged, expected.Violated):
-    """At least one claim is false. The first is the one found first, with a shortest behaviour if
-    the search was breadth first; ``property``, ``steps`` and ``cycle`` are its."""
+    """At least one property is false. ``property``, ``steps`` and ``cycle`` describe the first that
+    was found, whose behaviour is a shortest one if the search was breadth first."""
 
     # Patterns begin with the evidence.
     __match_args__: ClassVar[tuple[Literal["evidence"], Literal["violations"]]] = (  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -179,7 +179,7 @@ class Violated(Judged, expected.Violated):
 
 @dataclass(frozen=True, init=False)
 class Deadlocked(Judged, expected.Deadlocks):
-    """A state was reached that nothing leads out of, and that is not terminal."""
+    """A reachable state has no successor and is not terminal."""
 
     # Patterns begin with the evidence.
     __match_args__: ClassVar[tuple[Literal["evidence"], Literal["violation"]]] = (  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -197,7 +197,7 @@ class Deadlocked(Judged, expected.Deadlocks):
 
 @dataclass(frozen=True, init=False)
 class AssumptionFalse(Judged, expected.AssumptionFails):
-    """What the protocol assumes of every instance is false of this one; nothing was explored."""
+    """An assumption of the specification is false of this instance, so nothing was explored."""
 
     # Patterns begin with the evidence.
     __match_args__: ClassVar[tuple[Literal["evidence"], Literal["assumption"], Literal["doc"]]] = (  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -216,7 +216,7 @@ class AssumptionFalse(Judged, expected.AssumptionFails):
 
 @dataclass(frozen=True)
 class Unknown(Judged):
-    """Nothing broken was found, and the search did not see everything."""
+    """No violation was found, but the search was incomplete."""
 
     evidence: Evidence
     why: Why
@@ -226,18 +226,18 @@ Verdict = Holds | Violated | Deadlocked | AssumptionFalse | Unknown
 
 
 def unearned(verdict: Verdict | None) -> bool:
-    """Whether nothing is broken only because nothing is claimed, or no step is allowed."""
+    """Whether a model holds only because it has no property, or because no step is allowed."""
     return isinstance(verdict, Holds) and (
         verdict.evidence.claims_nothing or verdict.evidence.cut_off
     )
 
 
 def headline(verdict: Verdict) -> str:
-    """The verdict in a few words, without its bounds."""
+    """Return the verdict in a few words, without its bounds."""
     match verdict:
         case Holds(evidence):
             if evidence.claims_nothing:
-                return "nothing is claimed"
+                return "no property is stated"
             return "only initial states were explored" if evidence.cut_off else "holds"
         case Violated(_, violations):
             first = violations[0]
@@ -256,7 +256,7 @@ def headline(verdict: Verdict) -> str:
 
 
 def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
-    """The exit code of a verdict by itself, whatever was expected."""
+    """Return the exit code of a verdict, regardless of what was expected."""
     match verdict:
         case Holds(evidence):
             return ExitCode.VACUOUS if strict and evidence.is_vacuous else ExitCode.HOLDS
@@ -277,7 +277,7 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
 
 
 def code_of_kind(kind: Kind) -> ExitCode:
-    """The exit code of a broken claim."""
+    """Return the exit code for a violated property of this kind."""
     match kind:
         case Kind.INVARIANT | Kind.STEP_INVARIANT | Kind.REACHABLE:
             return ExitCode.SAFETY
@@ -288,7 +288,7 @@ def code_of_kind(kind: Kind) -> ExitCode:
 
 
 def word_of(verdict: Verdict) -> str:
-    """The kind of a verdict in a word or two."""
+    """Return the verdict's word in JSON output."""
     match verdict:
         case Holds():
             return "holds"

@@ -1,4 +1,4 @@
-"""Phrases that verdicts, tables and reports are made of."""
+"""Short phrases that verdicts, tables and reports share."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ __all__ = ["count", "how_long", "why_text"]
 
 
 def count(number: int, noun: str) -> str:
-    """A number with its noun: ``1 step``, ``3,921 states``."""
+    """Format a number with its noun: ``1 step``, ``3,921 states``."""
     return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
 def how_long(counterexample: Counterexample) -> str:
-    """The length of a counterexample, in words."""
+    """Describe the length of a counterexample."""
     steps = count(counterexample.steps, "step")
     match counterexample.cycle:
         case None:
@@ -29,7 +29,7 @@ def how_long(counterexample: Counterexample) -> str:
 
 
 def why_text(why: Why, evidence: Evidence) -> str:
-    """Why a search ended early, and what nevertheless is certain."""
+    """Say why a search ended early, and what it has established all the same."""
     by = f" ({evidence.stopped_by})" if evidence.stopped_by else ""
     match why:
         case Why.STATES:
@@ -50,13 +50,13 @@ def why_text(why: Why, evidence: Evidence) -> str:
         case Why.SOLVER:
             return "the solver gave up"
         case Why.CONSTRAINT:
-            return "a constraint cuts off states, and with them behaviours"
+            return "liveness is undecided, because a constraint excludes states"
         case Why.VIEW:
-            return "a view takes different states for one, and with them behaviours"
+            return "liveness is undecided, because VIEW merges distinct states"
         case Why.NOTHING:
             if evidence.gates is not None and not evidence.properties:
-                return "nothing is claimed that a bounded check can judge"
-            return "there was no state to judge"
+                return "no property is of a kind that a bounded check supports"
+            return "there was no state to check"
         case Why.SAMPLED:
             return f"nothing violated in {count(evidence.walks, 'random walk')}"
         case _:

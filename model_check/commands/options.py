@@ -1,4 +1,4 @@
-"""What the command line asks for. Light on purpose: importing it imports nothing else of ours."""
+"""The parsed options of a command. This module imports almost nothing, to keep start-up quick."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ __all__ = ["Options", "ProveOptions"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
-    """One invocation. None and empty mean: as the model has it, or without limit; ``jobs`` 0, as
-    many as there are processors.
+    """The options of one invocation. None and empty values mean the model's own setting, or no
+    limit; ``jobs`` 0 means one for each processor.
 
     **Units** ``depth`` counts states on a path, the initial one included; ``time_s`` is per model.
     """
@@ -39,7 +39,7 @@ class Options:
     coverage: bool = False
     every_model: bool = False
     symmetry: bool | None = None
-    # what it may use of the machine
+    # resources
     threads: int | None = None
     memory_bytes: int | None = None
     disk: str | None = None
@@ -68,7 +68,7 @@ class Options:
     ctis: int = 3
     candidates: tuple[str, ...] = ()
     jobs: int = 0
-    # how it is shown
+    # output
     json: bool = False
     quiet: bool = False
     diagram: bool = True
@@ -79,7 +79,7 @@ class Options:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProveOptions:
-    """One invocation of ``prove``. ``jobs`` 0 means as many as there are processors."""
+    """The options of ``prove``. ``jobs`` 0 means one for each processor."""
 
     targets: tuple[str, ...] = ()
     every_model: bool = False

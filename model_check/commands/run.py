@@ -1,4 +1,4 @@
-"""What the commands do, between the options of :mod:`.group` and the machine."""
+"""The commands ``check``, ``simulate``, ``bound``, ``resume``, ``list`` and ``show``."""
 
 from __future__ import annotations
 
@@ -62,20 +62,21 @@ __all__ = [
 M = TypeVar("M", Model, TlaModel)
 
 EVERY_S = 600.0
-"""How often a search is put down, if nothing is said."""
+"""The default interval between checkpoints."""
 
 
 # ------------------------------------------------------------------------------- the terminal
 def marks(options: Options) -> Marks | None:
-    """The characters for diagrams; None when none are wanted."""
+    """Return the characters for diagrams; None if diagrams are turned off."""
     return marks_for(sys.stdout) if options.diagram else None
 
 
 # ------------------------------------------------------------------------------------- models
 def selected(options: Options) -> tuple[list[Found], int]:
-    """The models that the targets name, each once, and how many slow ones were left out.
+    """Return the Python models that the targets name, each once, and the number of skipped slow
+    ones.
 
-    A slow model is taken when it is named itself, when nothing else is meant, or with ``--all``.
+    A slow model is included if it is named itself, if the target has no other, or with ``--all``.
     """
     from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
     from .targets import found_by  # noqa: PLC0415  # likewise
@@ -165,7 +166,7 @@ def resources(options: Options) -> Resources:
 
 
 def fingerprint_seed(options: Options) -> int | None:
-    """What draws the function for fingerprints, if they are to be kept. **Errors** UsageError."""
+    """Return the seed of the hash function if fingerprints are requested. **Errors** UsageError."""
     text = options.fingerprint_seed
     if not options.fingerprint and options.hash_only is None:
         if text is not None:
@@ -191,7 +192,7 @@ def run_check(options: Options) -> int:
 
 
 def searching(options: Options) -> Run:
-    """``check``, not begun."""
+    """Prepare a ``check`` without running it."""
     order = Order.BREADTH_FIRST if options.search == "bfs" else Order.DEPTH_FIRST
 
     def verdict(model: AnyModel, progress: Progress) -> Verdict:
@@ -213,8 +214,10 @@ def searching(options: Options) -> Run:
 
 
 def run_resume(folder: str, given: Options) -> int:
-    """``ballotproof resume``: the options of before, but for those that are given, and for a limit
-    of states that is reached already."""
+    """``ballotproof resume``: continue with the saved options, overridden by those given.
+
+    A state limit that has already been reached is dropped.
+    """
     from ..native.search.checkpoint import read_header  # noqa: PLC0415  # brings the compiler
 
     if given.disk is not None:
@@ -243,8 +246,10 @@ def run_resume(folder: str, given: Options) -> int:
 
 
 def located(options: Options) -> Options:
-    """A search that is taken up finds its files from here, or else from where it was begun.
-    **Errors** UsageError."""
+    """Resolve the files of a resumed search: from here, or else from where it was started.
+
+    **Errors** UsageError.
+    """
 
     def place(target: str) -> str:
         is_file = is_tla(target) or target == options.config
@@ -269,7 +274,7 @@ def located(options: Options) -> Options:
 
 
 def left_of(most: int | None, states: int) -> int | None:
-    """A limit of states, unless there are so many already."""
+    """Return the state limit, or None if that many states have been found already."""
     return None if most is None or states >= most else most
 
 
@@ -300,7 +305,7 @@ def run_bound(options: Options) -> int:
 
 
 def bounding(options: Options) -> Run:
-    """``bound``, not begun."""
+    """Prepare a ``bound`` without running it."""
     from ..bound import check_bounded, expectation_within_bound  # noqa: PLC0415  # brings Z3
 
     steps = options.steps
@@ -325,7 +330,7 @@ def bounding(options: Options) -> Run:
 
 
 class Run:
-    """One command over the models that its targets name."""
+    """Runs one command on all the models that its targets name, and prints the results."""
 
     def __init__(
         self,
@@ -345,8 +350,8 @@ class Run:
         self.expected: Callable[[Expectation | None, Verdict], Expectation | None] = _as_it_is
         self.answers: list[ModelAnswer] = []
         self.results: list[Examined] = []
-        self._said: set[str] = set()  # the mistakes that were told
-        self.alone = False  # whether there is one model only, of which more is told
+        self._said: set[str] = set()  # the errors that have been printed
+        self.alone = False  # with a single model, the report is more detailed
 
     def run(self) -> int:
         try:
@@ -378,7 +383,7 @@ class Run:
         return int(code)
 
     def examine_all(self, found: Sequence[Found | FoundModule], *, alone: bool = False) -> None:
-        """Check one model after another, and tell of each."""
+        """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
             self.progress.phase(one.identity if alone else f"{number}/{len(found)} {one.identity}")
             result = self.examine(one)
@@ -391,7 +396,7 @@ class Run:
                 break
 
     def examine(self, found: Found | FoundModule) -> Examined:
-        """Check one model; a mistake in its specification is its result, and the others go on."""
+        """Check one model. An error in its specification is its result, and the others go on."""
         try:
             name, found = found.model.name, instance(found, self.options)
             known = self.known(found) if found.model.name != name else None  # overrides rename
@@ -421,7 +426,7 @@ class Run:
         return result
 
     def known(self, found: Found | FoundModule) -> tuple[Found, Verdict] | None:
-        """An earlier model that is the same instance, and its verdict as one of this model."""
+        """Return an earlier model with the same instance, and its verdict renamed for this one."""
         model = found.model
         for earlier in self.results:
             if isinstance(earlier.found, FoundModule):
@@ -438,7 +443,7 @@ class Run:
         if result.error is not None:
             text, _ = describe(result.error)
             each = result.error.each if isinstance(result.error, SpecError) else ()
-            # A mistake is told once, though it is found with each model.
+            # An error is printed once, although each model of the file raises it.
             new = [t for t in (map(str, each) if len(each) > 1 else [text]) if t not in self._said]
             self._said.update(new)
             if new:
@@ -508,7 +513,7 @@ def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
 
 
 def run_sample(options: Options, walks: Walks) -> int:
-    """``ballotproof simulate --sample``: behaviours to look at, unchecked."""
+    """``ballotproof simulate --sample``: print a random behaviour without checking it."""
     found, _ = selected_in_any_language(options)
     if (options.json or options.itf is not None) and len(found) != 1:
         flag = "--json" if options.json else "--itf"
@@ -583,7 +588,7 @@ def run_list(options: Options) -> int:
 
 
 def title(found: Found) -> str:
-    """The first sentence of the module's docstring."""
+    """Return the first line of the module's docstring."""
     from ..frontend.discover import SPEC  # noqa: PLC0415  # TLA+ does not need it
 
     module = sys.modules.get(f"{SPEC}.{found.module}")

@@ -1,1 +1,1 @@
-"""Searches of the state space."""
+"""State-space search algorithms, which run on any :class:`.system.System`."""

@@ -1,8 +1,8 @@
-"""Breadth-first search: every reachable state, level by level; counterexamples are the shortest.
+"""Breadth-first search of all reachable states, which finds shortest counterexamples.
 
-Counts are those of TLC: *distinct* states, and the *depth*, initial states being at depth 1. A
-state outside the constraint is generated and its claims are checked, but it is neither counted nor
-expanded, so a violation one step outside is found.
+The counts are those of TLC: *distinct* states, and the *depth*, with initial states at depth 1. A
+state outside the constraint is generated and checked, but neither counted nor expanded, so a
+violation one step outside is found.
 """
 
 from __future__ import annotations
@@ -47,10 +47,10 @@ ACTION = itemgetter(0)
 
 BATCH = 32
 ALONE = 200
-"""After so many states, batches are tried."""
+"""The first states, up to this number, are expanded one by one and not in batches."""
 
 VIEWS = 1 << 13
-"""For so many views of a state it is remembered to which others a step keeps all claims."""
+"""The search remembers the checked steps of at most this many projections of states."""
 
 
 def breadth_first(
@@ -62,14 +62,15 @@ def breadth_first(
     report: Report | None = None,
     orbit: Orbit | None = None,
 ) -> Exploration:
-    """Explore until everything is seen, a claim breaks (unless ``keep_going``) or a limit is met.
+    """Explore until all states are seen, a property is violated or a limit is reached.
 
-    With ``keep_going`` the first, and therefore a shortest, counterexample of each claim is kept.
-    With ``orbit``, the states that look like one, a state is explored only if none that looks like
-    it was: counts are then of orbits, and depths and verdicts are those of all states.
-    The order of states, and with it every figure but the time, is the same on each run.
+    With ``keep_going`` the search continues after a violation, and keeps the first, and therefore a
+    shortest, counterexample of each property. ``orbit`` returns the states that are symmetric to a
+    given one. With it, only one state of each orbit is explored: counts are then of orbits, while
+    depths and verdicts are those of all states. The order of states, and with it every figure but
+    the time, is the same on each run.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time.
+    **Errors** MistakeFound when the specification has a run-time error.
     """
     search = BreadthFirst(system, claims, limits, keep_going=keep_going, report=report)
     search.orbit = orbit
@@ -93,7 +94,7 @@ class BreadthFirst(Search):
         self._batches = self._plain and self.orbit is None and self.limits == NO_LIMITS
         self._met_outside = 0
         self._expanding = NO_PARENT
-        self._looking_at: State | None = None  # an initial state, or a successor, being judged
+        self._looking_at: State | None = None  # an initial state, or a successor, being checked
         self._expanded = 0
         if isinstance(system, StreamedInitialStates):
             system.for_each_initial(self._visit_streamed_initial)
@@ -124,7 +125,7 @@ class BreadthFirst(Search):
             self._meet_if_new(state, NO_PARENT, self.claims.initial)
 
     def _count_taken(self) -> None:
-        """Most states have the same actions as many others, and are counted together with them."""
+        """Add up the action counts. States that take the same actions are counted together."""
         for actions, states in self._taken.items():
             for action, steps in Counter(actions).items():
                 self.result.actions[action].transitions += steps * states
@@ -149,8 +150,11 @@ class BreadthFirst(Search):
         return path_of(self.system, states) if states else None
 
     def _at_once(self, end: int) -> bool:
-        """Expand the states up to this number together, if nothing is to be said of any of them.
-        The first time that something is, states go one by one again, and for good."""
+        """Try to expand the states up to number ``end`` as one batch, and return whether it worked.
+
+        A batch fails if one of its states needs individual attention. After the first failure the
+        search expands all states one by one.
+        """
         if not self._batches or self._expanded < ALONE:
             return False
         store, result = self._store, self.result
@@ -178,7 +182,7 @@ class BreadthFirst(Search):
     def _new_by(
         self, steps: Iterable[Iterable[tuple[str, object, State]]]
     ) -> dict[State, tuple[int, str]] | None:
-        """New states with their parents and actions; None if one of the steps breaks a claim."""
+        """Return the new states with their parents and actions; None if a step has a violation."""
         new: dict[State, tuple[int, str]] = {}
         states, seen = self._store.states, self._store.numbers
         of_steps, view, broken = self.claims.of_steps, self.claims.view, self.claims.step
@@ -287,7 +291,7 @@ class BreadthFirst(Search):
 
     def _broken_step(self, number: int, step: Transition, broken: list[Broken]) -> None:
         if step.target not in self._store and step.target not in self._outside:
-            # One behaviour then shows all that is wrong, the state it leads to included.
+            # One behaviour then shows the violations of the step and of its target.
             broken = self.claims.state(step.target) + broken
         self.found(broken, lambda: self._path(number).then(step))
 
@@ -299,7 +303,7 @@ class BreadthFirst(Search):
         judge: Callable[[State], list[Broken]],
         action: str | None = None,
     ) -> None:
-        """Check a new state, and count it if it lies within the constraint."""
+        """Check a new state, and store it if it satisfies the constraint."""
         if self._reevaluates or self.system.within(state):
             self._keep_limits()
             broken = judge(state)
@@ -326,8 +330,11 @@ class BreadthFirst(Search):
         return path_of(self.system, [*self._store.path_to(number), *further])
 
     def _keep_limits(self) -> None:
-        """Before one more state is counted: so many states and so deep, exactly, and no limit is
-        met if nothing more is there. **Errors** Stopped."""
+        """Enforce the state and depth limits, just before one more state is stored.
+
+        So the limits are exact, and none is reported if there is no further state. **Errors**
+        Stopped.
+        """
         states, depth = self.limits.states, self.limits.depth
         if depth is not None and self.result.depth >= depth:
             raise Stopped(Why.DEPTH)

@@ -1,15 +1,15 @@
-"""Strongly connected components of a part of a graph, and those in which a fair cycle lies.
+"""Tarjan's algorithm for strongly connected components, and the search for fair components.
 
-A behaviour that goes on for ever through finitely many states visits some of them for ever; these,
-with the steps that it takes for ever, are strongly connected. So there is a fair behaviour if and
-only if there is a strongly connected part of the graph in which every assumption is kept by going
-round through all of it.
+An infinite behaviour of a finite system visits some states infinitely often. These states, with the
+steps that it takes infinitely often, are strongly connected. So a fair behaviour exists if and only
+if some strongly connected subgraph has a cycle through all its edges that meets every fairness
+condition.
 
 **Source** R. E. Tarjan, "Depth-First Search and Linear Graph Algorithms" (SIAM J. Comput. 1(2),
-1972); for strong fairness, where states must be removed and what is left taken apart again:
-E. A. Emerson, C.-L. Lei, "Modalities for Model Checking: Branching Time Logic Strikes Back"
-(Science of Computer Programming 8, 1987), and O. Lichtenstein, A. Pnueli, "Checking that Finite
-State Concurrent Programs Satisfy their Linear Specification" (POPL 1985).
+1972). For strong fairness, where states are removed and the rest is decomposed again: E. A.
+Emerson, C.-L. Lei, "Modalities for Model Checking: Branching Time Logic Strikes Back" (Science of
+Computer Programming 8, 1987), and O. Lichtenstein, A. Pnueli, "Checking that Finite State
+Concurrent Programs Satisfy their Linear Specification" (POPL 1985).
 """
 
 from __future__ import annotations
@@ -25,8 +25,8 @@ __all__ = ["components", "fair_components"]
 def components(
     graph: Graph, nodes: Iterable[int], region: array[int], here: int
 ) -> Iterator[list[int]]:
-    """The strongly connected components of the states whose ``region`` is ``here``, as far as they
-    can be reached from ``nodes`` in it.
+    """Yield the strongly connected components among the states whose ``region`` is ``here``, as far
+    as they are reachable from ``nodes`` within that region.
 
     **Order and cost** each component after those that can be reached from it; linear in the steps.
     """
@@ -74,11 +74,11 @@ def components(
 def fair_components(
     graph: Graph, nodes: Iterable[int], inside: bytearray, goal: bytearray | None = None
 ) -> Iterator[list[int]]:
-    """Strongly connected sets of states, of two at least, such that a behaviour that goes on for
-    ever through all of one is fair, and meets ``goal`` if that is given.
+    """Yield the strongly connected sets of two or more states in which a cycle through all edges is
+    fair, and passes a ``goal`` state if that is given.
 
-    Every fair cycle among the states marked ``inside`` that can be reached from ``nodes`` there
-    lies in one of them. States at which a behaviour may stop are not looked for.
+    Every fair cycle among the states marked ``inside`` that is reachable from ``nodes`` lies in one
+    of these sets. States at which a behaviour may stop are not reported.
     """
     region = array("i", bytes(4 * len(graph)))
     for v, marked in enumerate(inside):
@@ -104,8 +104,8 @@ def fair_components(
 
 
 def _neglected(graph: Graph, found: list[int]) -> Concerns | None:
-    """The concerns of strong fairness that are enabled among these states and never taken by a step
-    between them; None if one of weak fairness is enabled in all and never taken."""
+    """Return the strong fairness conditions that are enabled among these states and never taken
+    between them. Return None if any condition is enabled in all of them and never taken."""
     members = set(found)
     sets, targets, taken = graph.sets, graph.targets, graph.taken
     states = {graph.enabled[v] for v in found}

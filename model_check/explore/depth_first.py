@@ -1,7 +1,8 @@
-"""Depth-first search: one behaviour after another to its end, going back only when it must.
+"""Depth-first search of all reachable states.
 
-It holds the same claims and counts the same states as breadth-first search and often meets a deep
-mistake sooner; its counterexamples are long and should be shortened. It does not measure the depth.
+It checks the same properties and counts the same states as breadth-first search, and often finds a
+deep bug sooner. Its counterexamples are long and should be shortened. It does not measure the
+depth.
 """
 
 from __future__ import annotations
@@ -35,12 +36,13 @@ def depth_first(
     keep_going: bool = False,
     report: Report | None = None,
 ) -> Exploration:
-    """Explore until everything is seen, a claim breaks (unless ``keep_going``) or a limit is met.
+    """Explore until all states are seen, a limit is reached or, unless ``keep_going``, a property
+    is violated.
 
-    With a depth limit, a state that is met again on a shorter path is expanded again, so that every
-    state within the limit is found; its steps are counted once.
+    With a depth limit, a state that is reached again on a shorter path is expanded again, so that
+    every state within the limit is found. Its steps are counted once.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time.
+    **Errors** MistakeFound when the specification has a run-time error.
     """
     return DepthFirst(system, claims, limits, keep_going=keep_going, report=report).run()
 
@@ -57,11 +59,11 @@ class DepthFirst(Search):
         self._shortest = array("q")  # by number: the shortest path on which it was expanded
         self._outside: set[State] = set()
         self._trail: list[State] = []  # from an initial state to the one being expanded
-        self._looking_at: State | None = None  # an initial state, or a successor, being judged
+        self._looking_at: State | None = None  # an initial state, or a successor, being checked
         self._expanded: list[State] = []
         self._initial_keys: set[State] = set()
         self._greatest_depth = 0
-        self._cut: set[int] = set()  # expanded at the depth limit: not gone on from
+        self._cut: set[int] = set()  # expanded at the depth limit: successors not followed
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
         if any(self._goes_on(self._store.states[number]) for number in self._cut):
@@ -100,7 +102,7 @@ class DepthFirst(Search):
                 pending.append(self._expand(step.target))
 
     def _enters(self, step: Transition) -> bool:
-        """Whether to go on from where the step leads: a new state, or a shorter path to it."""
+        """Check the target of a step, and return whether it is new or now has a shorter path."""
         target = step.target
         self._looking_at = target
         if not self._allows(self._trail[-1], target):
@@ -126,7 +128,7 @@ class DepthFirst(Search):
         return self._allows(state, target) and self.system.within(target)
 
     def _expand(self, state: State) -> Iterator[Transition]:
-        """Go to a state, judge its steps, and give those that may be followed."""
+        """Push a state on the stack, check its steps, and return those that may be followed."""
         self._looking_at = None
         self._trail.append(state)
         self.result.frontier = len(self._trail)
@@ -146,7 +148,7 @@ class DepthFirst(Search):
         return iter(steps)
 
     def _goes_on(self, state: State) -> bool:
-        """Whether some step leads to a state that the depth limit has kept us from."""
+        """Whether a step of this state leads to a state that the depth limit has hidden."""
         return any(
             self._is_in_bounds(state, t.target) and self._key(t.target) not in self._store
             for t in self.system.successors(state)
@@ -171,7 +173,7 @@ class DepthFirst(Search):
         self.found(broken, lambda: path_of(self.system, self._trail).then(step))
 
     def _meet(self, state: State, judge: Callable[[State], list[Broken]]) -> bool:
-        """Check a new state; whether it lies within the constraint, and is now counted."""
+        """Check a new state. Store it and return True if it satisfies the constraint."""
         within = self.system.within(state)
         states = self.limits.states
         if within and states is not None and len(self._store) >= states:

@@ -1,8 +1,8 @@
-"""What a model assumes of behaviours in the long run, as the search asks for it.
+"""The weak and strong fairness assumptions of a model in Python.
 
-An assumption with ``each`` is one *demand*; for every choice of those parameters it makes a
-*concern* of its own, which is enabled where one of its steps could be taken, and taken by any of
-them. A step that changes nothing counts for neither.
+An *assumption* with ``each`` stands for one *condition* for each choice of those parameters. A
+condition is enabled where one of its steps is possible, and is taken by any of them. A step that
+changes nothing counts for neither.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from .system import System, Transition
 __all__ = ["Account", "Concern", "Demand", "account_of", "concerns_of", "demands_of"]
 
 Concern = tuple[int, tuple[Any, ...]]
-"""The number of a demand, and the arguments for which it is made."""
+"""A fairness condition: the index of an assumption, and the values of its ``each`` parameters."""
 
 
 @dataclass(frozen=True, slots=True)
 class Demand:
-    """An assumption of fairness: ``places`` says, for each of its actions, where among the
-    arguments of a step those stand for which it is made one by one."""
+    """A fairness assumption. For each of its actions, ``places`` has the positions of the ``each``
+    parameters among the arguments of a step."""
 
     strong: bool
     places: Mapping[str, tuple[int, ...]]
@@ -33,7 +33,7 @@ class Demand:
 
 
 def demands_of(model: Model) -> tuple[Demand, ...]:
-    """The assumptions of a model. **Errors** SpecError for an action that the protocol lacks."""
+    """Return the fairness assumptions of a model. **Errors** SpecError for an unknown action."""
     return tuple(
         Demand(
             f.strength is Strength.STRONG,
@@ -45,7 +45,7 @@ def demands_of(model: Model) -> tuple[Demand, ...]:
 
 
 def concerns_of(demands: Sequence[Demand], step: Transition) -> Iterator[Concern]:
-    """The concerns that a step belongs to, if it changes something."""
+    """Yield the fairness conditions that a step takes, provided that it changes the state."""
     for number, demand in enumerate(demands):
         places = demand.places.get(step.action)
         if places is not None:
@@ -54,11 +54,11 @@ def concerns_of(demands: Sequence[Demand], step: Transition) -> Iterator[Concern
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """How a behaviour that goes on for ever deals with one concern.
+    """How the cycle of a lasso treats one fairness condition.
 
-    ``step`` is one that would meet it; ``taken`` is the number of the first step of the cycle that
-    does, and ``disabled`` that of the first of its states where no step could. The initial state
-    has the number 0, and a step that of the state it leads to.
+    ``step`` is an example of a step that takes it. ``taken`` is the number of the first step of the
+    cycle that does, and ``disabled`` that of the first state of the cycle where none is possible.
+    The initial state has the number 0, and a step has the number of its target.
     """
 
     concern: Concern
@@ -73,10 +73,10 @@ class Account:
 
 
 def account_of(system: System, demands: Sequence[Demand], path: Path, loop: int) -> list[Account]:
-    """Every concern that is enabled somewhere in the cycle of a behaviour, with how it is met.
+    """Return how a lasso treats each fairness condition that is enabled somewhere in its cycle.
 
-    Plainly said, and slow: each state is asked for its steps again. A behaviour is fair if each
-    account is.
+    This is simple and slow: it computes the steps of each state again. The lasso is fair if every
+    result is.
     """
     states = path.states()
     cycle = states[loop:-1] or states[loop:]

@@ -1,4 +1,4 @@
-"""What a search rests on that keeps fingerprints of states in the place of states."""
+"""The probability that a search which stores only fingerprints of states has omitted a state."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ __all__ = ["Fingerprint"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Fingerprint:
-    """How states were told apart where fingerprints were asked for.
+    """How a search with ``--fingerprint`` distinguished states.
 
-    ``bits`` is None where a state takes no more than a fingerprint would: then states are kept, and
-    nothing can be omitted. ``key_bytes`` is what a state takes, ``seed`` says which function was
-    drawn, ``kept`` how many fingerprints there are.
+    ``bits`` is None if a state is no larger than a fingerprint: then whole states are stored, and
+    nothing can be omitted. ``key_bytes`` is the size of a state, ``seed`` selects the hash
+    function, and ``kept`` is the number of stored fingerprints.
     """
 
     bits: int | None
@@ -24,11 +24,11 @@ class Fingerprint:
 
     @property
     def omission(self) -> float:
-        """The probability that a state was omitted is below this: n(n + 1)/2 pairs of the n states
-        kept and one more, each with one chance in 2^bits.
+        """An upper bound on the probability that a state was omitted.
 
-        The search is that of all states until it omits the first one. So if it omits any, and keeps
-        n, then two of the first n + 1 states that there are to meet share a fingerprint.
+        The search is exact until it omits its first state. So if it omits any and keeps n, two of
+        the first n + 1 distinct states share a fingerprint. That makes n(n + 1)/2 pairs, each of
+        which collides with probability 2^-bits.
 
         >>> Fingerprint(bits=8, key_bytes=20, seed=0, kept=7).omission == 28 / 256
         True
@@ -39,11 +39,11 @@ class Fingerprint:
 
     @property
     def seed_text(self) -> str:
-        """As ``--fingerprint-seed`` takes it."""
+        """The seed in the form that ``--fingerprint-seed`` takes."""
         return f"{self.seed:032x}"
 
     def text(self) -> str:
-        """In words.
+        """Return a sentence for the report.
 
         >>> Fingerprint(bits=None, key_bytes=14, seed=0, kept=9).text()
         'states told apart as a whole: one takes 14 bytes, no more than a fingerprint of 128 bits'
@@ -63,7 +63,7 @@ class Fingerprint:
 
 
 def rounded_up(x: float) -> str:
-    """Two digits, never less than the number.
+    """Format a number with two significant digits, rounding up.
 
     >>> rounded_up(1.01e-25), rounded_up(1.0)
     ('1.1e-25', '1.0e+00')

@@ -1,12 +1,11 @@
-"""The graph of all reachable states, as small as it can be: numbers, and the steps between them.
+"""A compact graph of all reachable states, with fairness labels, for checking liveness.
 
-A step is a pair of different states here, whichever actions lead from the one to the other; it
-belongs to the concerns of all of them. That is what a behaviour consists of, and enough to tell
-which of them are fair. States stay with whoever found them.
+An edge is a pair of different states, whichever actions lead from one to the other, and it takes
+the fairness conditions of all those actions. That is enough to tell which behaviours are fair. The
+graph refers to the caller's states and does not copy them.
 
-**Order and cost** 12 bytes for each step and 24 for each state, besides a dict of the states: less
-than the states themselves, and every claim about the long run is judged without asking the
-specification for its steps again.
+**Order and cost** 12 bytes for each edge and 24 for each state, besides a dict of the states. Every
+liveness property is then checked without computing successors again.
 """
 
 from __future__ import annotations
@@ -26,12 +25,13 @@ Concerns = frozenset[int]
 
 
 class Graph:
-    """States are numbered as ``states`` has them, concerns as ``concerns`` has them.
+    """A graph in compressed sparse row form. States and fairness conditions are numbered by their
+    positions in ``states`` and ``concerns``.
 
-    The steps out of state ``v`` have the numbers from ``first[v]`` to ``first[v + 1]``;
-    ``targets`` says where a step leads. ``taken`` of a step and ``enabled`` of a state are places
-    in ``sets``, of which the first is empty. ``depth`` counts the steps of a shortest path from an
-    initial state, and ``parent`` is the state before on it.
+    The edges out of state ``v`` have the numbers from ``first[v]`` to ``first[v + 1]``, and
+    ``targets`` has the target of each edge. ``taken`` of an edge and ``enabled`` of a state are
+    indices into ``sets``, whose first set is empty. ``depth`` counts the steps of a shortest path
+    from an initial state, and ``parent`` is the previous state on that path.
     """
 
     def __init__(self, states: Sequence[State]) -> None:
@@ -60,11 +60,11 @@ class Graph:
         return len(self.states)
 
     def steps(self, v: int) -> range:
-        """The numbers of the steps out of a state."""
+        """Return the numbers of the edges out of a state."""
         return range(self.first[v], self.first[v + 1])
 
     def path_to(self, v: int) -> list[int]:
-        """The states of a shortest path from an initial state."""
+        """Return the states of a shortest path from an initial state."""
         path = []
         while v != NOT_YET:
             path.append(v)
@@ -80,13 +80,13 @@ def graph_of(
     admits: Callable[[State, State], bool] | None = None,
     look: Callable[[int], None] = lambda _: None,
 ) -> Graph:
-    """The graph of these states, which are all that a search has expanded.
+    """Build the graph of the states that a search has expanded.
 
-    A step to a state that is not among them is left out, and yet makes its concerns enabled. So is
-    a step of which ``admits`` is false.
-    ``look`` is called now and then with the number of the state being read, and may raise.
+    A step to another state is left out, but still enables its fairness conditions. So is a step for
+    which ``admits`` is false. ``look`` is called periodically with the number of the current state,
+    and may raise.
 
-    **Errors** SpecError when the specification makes a mistake.
+    **Errors** SpecError when the specification has a run-time error.
     """
     builder = _Builder(system, states, demands)
     builder.admits = admits
@@ -110,7 +110,7 @@ class _Builder:
         self._unions: dict[tuple[int, int], int] = {}
 
     def add(self, v: int) -> None:
-        """The steps out of the next state."""
+        """Add the edges out of the next state."""
         graph, numbers, labels = self.graph, self.numbers, self._labels
         state = graph.states[v]
         found: dict[int, int] = {}
@@ -137,7 +137,7 @@ class _Builder:
         graph.first.append(len(graph.targets))
 
     def _label(self, step: Transition) -> int:
-        """The set of the concerns of a step, as a place."""
+        """Return the index of the set of fairness conditions that a step takes."""
         numbers = set()
         for concern in concerns_of(self.demands, step):
             number = self._concerns.setdefault(concern, len(self._concerns))
@@ -166,7 +166,7 @@ class _Builder:
 
 
 def _measure(graph: Graph, initial: Iterable[int]) -> None:
-    """Give every state its depth and the state before it."""
+    """Compute the depth and the parent of every state."""
     graph.depth = array("i", [NOT_YET]) * len(graph)
     graph.parent = array("i", [NOT_YET]) * len(graph)
     depth, parent, targets = graph.depth, graph.parent, graph.targets

@@ -1,7 +1,7 @@
-"""Numbers and sequences that grow without end: with them a search never ends.
+"""Detect integers and sequences that grow without bound, and so keep a search from ending.
 
-Whether something is bounded cannot be decided in general. A long random walk shows it well enough:
-what takes new, greater values from its beginning to its end is what a person should look at.
+Boundedness is undecidable in general, so this is a heuristic: it reports the variables that reach
+new maxima throughout a long random walk.
 """
 
 from __future__ import annotations
@@ -24,15 +24,15 @@ STEPS = 1_000
 WALKS = 3
 SEED = 0
 PARTS = 5
-"""A walk is cut into so many parts; what grows is greater in each than in all before it."""
+"""A walk is cut into this many parts. A growing variable has a new maximum in each."""
 LOOKS = 20
-"""So many states of each part are looked at."""
+"""This many states of each part are examined."""
 LEAST = 20
-"""Below this nothing is said: a walk may be slow to reach the bounds that there are."""
+"""Smaller values are not reported, since a walk may be slow to reach an existing bound."""
 
 
 def growing(system: System) -> tuple[str, ...]:
-    """What grows all along a random walk, and how to bound it, in lines; none if nothing does."""
+    """Return lines that say which variables keep growing and how to bound them; none if none do."""
     for number in range(WALKS):
         try:
             path = walk(system, seed=SEED, number=number, steps=STEPS)
@@ -48,7 +48,7 @@ def growing(system: System) -> tuple[str, ...]:
 
 
 def _grown(shown: Sequence[Mapping[str, Any]]) -> tuple[dict[str, int], dict[str, int]]:
-    """The fields with ints that grow, with the greatest; and those with sequences that do."""
+    """Return the maxima of the fields with growing integers, and of those with growing lengths."""
     ints: dict[str, int] = {}
     lengths: dict[str, int] = {}
     for field in shown[0]:
@@ -87,7 +87,7 @@ def _rises(sizes: Sequence[int]) -> bool:
 
 
 def _sizes(value: Any, number: bool) -> Iterator[int]:
-    """The ints in a value without their signs, or the lengths of its sequences."""
+    """Yield the absolute values of the integers in a value, or the lengths of its sequences."""
     match value:
         case bool() | None | Sort():
             return

@@ -1,8 +1,7 @@
-"""A fair behaviour for ever among some of the states, in few steps: a path, then a cycle or a stop.
+"""Find a short fair lasso: a path from an initial state, followed by a cycle or by stuttering.
 
-Which components hold a fair cycle is exact (:mod:`.components`); how short the one that is shown
-is, is not. A behaviour may also stop, which is to do nothing for ever, in a state where no
-assumption asks for a step.
+Whether a lasso exists is decided exactly (:mod:`.components`), but its length is a heuristic. A
+behaviour may stop, that is stutter for ever, in a state where no fairness condition is enabled.
 """
 
 from __future__ import annotations
@@ -20,28 +19,29 @@ __all__ = ["Lasso", "find_lasso"]
 COMPONENTS = 8
 ENTRIES = 32
 STEPS = 200_000
-"""How many components, states of each, and steps altogether are looked at for a short cycle."""
+"""The search for a short cycle examines at most this many components, entry states of each
+component, and edges in all."""
 
 
 @dataclass(frozen=True, slots=True)
 class Lasso:
-    """States by number: ``path`` from an initial state to where the cycle begins, and ``cycle`` the
-    states after that up to the same one again; empty if the behaviour stops there."""
+    """An infinite behaviour, as state numbers. ``path`` leads from an initial state to the start of
+    the cycle, and ``cycle`` from there back to it; it is empty if the behaviour stops there."""
 
     path: tuple[int, ...]
     cycle: tuple[int, ...]
 
     @property
     def length(self) -> int:
-        """The number of steps until the first state of the cycle comes again."""
+        """The number of steps until the first state of the cycle is reached again."""
         return len(self.path) - 1 + len(self.cycle)
 
 
 def find_lasso(
     graph: Graph, sources: Iterable[int], inside: bytearray, goal: bytearray | None = None
 ) -> Lasso | None:
-    """A fair behaviour that from some state of ``sources`` on stays among the states marked
-    ``inside``, and meets ``goal`` for ever if that is given; None if there is none."""
+    """Return a fair behaviour that stays among the states marked ``inside`` from some state of
+    ``sources`` on, and passes ``goal`` infinitely often if that is given. None if there is none."""
     hunt = _Hunt(graph, inside, goal)
     hunt.reach(sources)
     found = [*hunt.stops(), *hunt.cycles()]
@@ -58,7 +58,7 @@ class _Hunt:
         self.budget = STEPS
 
     def reach(self, sources: Iterable[int]) -> None:
-        """Go breadth first from the sources, each at its own depth, among the states inside."""
+        """Search breadth first among the states inside, starting each source at its own depth."""
         graph = self.graph
         waiting: dict[int, list[int]] = {}
         for v in sources:
@@ -93,14 +93,14 @@ class _Hunt:
         return (*self.graph.path_to(source)[:-1], *path[::-1])
 
     def stops(self) -> Iterator[Lasso]:
-        """The nearest state where nothing need happen any more."""
+        """Yield the nearest state in which a behaviour may stop, if there is one."""
         for v in self.before:  # nearest first
             if not self.graph.enabled[v] and (self.goal is None or self.goal[v]):
                 yield Lasso(self.path_to(v), ())
                 return
 
     def cycles(self) -> Iterator[Lasso]:
-        """A short cycle in each of the nearest components, if there are any."""
+        """Yield a short cycle in each of the nearest fair components."""
         found = fair_components(self.graph, list(self.before), self.inside, self.goal)
         nearest = sorted(
             ((min((self.steps[v], v) for v in states), states) for states in found),
@@ -110,7 +110,7 @@ class _Hunt:
             yield self.short_cycle(sorted(states, key=lambda v: (self.steps[v], v)))
 
     def short_cycle(self, states: list[int]) -> Lasso:
-        """A fair cycle through some of a component's states, which are given nearest first."""
+        """Return a fair cycle through some states of a component, which are given nearest first."""
         members = set(states)
         best = Lasso(self.path_to(states[0]), tuple(self.round(states[0], members)))
         for start in states[:ENTRIES]:
@@ -122,7 +122,7 @@ class _Hunt:
         return best
 
     def round(self, start: int, members: set[int]) -> list[int]:
-        """From ``start`` by way of all that makes a cycle fair, the nearest first, and back."""
+        """Build a fair cycle from ``start``, by always going to the nearest thing that it lacks."""
         cycle: list[int] = []
         while True:
             at = cycle[-1] if cycle else start
@@ -134,7 +134,7 @@ class _Hunt:
             cycle += self.walk(at, members, wanted)
 
     def wanted(self, start: int, cycle: Sequence[int]) -> _Wanted:
-        """What would make the cycle more fair: concerns to be taken, or states to be passed."""
+        """Return what the cycle still lacks: conditions to take, or states to pass."""
         graph = self.graph
         states = [start, *cycle]
         missing = self.neglected(states)
@@ -145,7 +145,7 @@ class _Hunt:
         return _Wanted(missing, wanted, weak)
 
     def neglected(self, states: Sequence[int]) -> Concerns:
-        """The concerns that are not met by going through these states again and again."""
+        """Return the fairness conditions that repeating these states for ever would violate."""
         graph = self.graph
         sets = graph.sets
         enabled = [sets[graph.enabled[v]] for v in states]
@@ -161,11 +161,11 @@ class _Hunt:
         return meets and not self.neglected([start, *cycle])
 
     def step(self, v: int, w: int) -> int:
-        """The number of the step from one state to another."""
+        """Return the number of the edge from one state to another."""
         return next(e for e in self.graph.steps(v) if self.graph.targets[e] == w)
 
     def walk(self, start: int, members: set[int], wanted: _Wanted) -> list[int]:
-        """The states after ``start`` on a shortest way, within a component, to something wanted."""
+        """Return the states after ``start`` on a shortest path to a goal, within a component."""
         graph = self.graph
         before: dict[int, int] = {}
         waiting = [start]
@@ -190,8 +190,8 @@ class _Hunt:
 
 @dataclass(frozen=True, slots=True)
 class _Wanted:
-    """What a walk looks for: a step of one of the concerns, one of the states, or a state where one
-    of the ``weak`` concerns is not enabled."""
+    """The goal of a path: an edge that takes one of the ``concerns``, one of the ``states``, or a
+    state in which one of the ``weak`` conditions is disabled."""
 
     concerns: Concerns
     states: set[int]

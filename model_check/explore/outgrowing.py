@@ -1,4 +1,4 @@
-"""A search of all states that starts again by orbits once it turns out to be large."""
+"""Search without symmetry reduction, and restart with it if the model turns out to be large."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from .search import Exploration, Limits, Report, Stopped, Why
 __all__ = ["by_states_or_orbits"]
 
 COUNTED = 2_000_000
-"""So many states are counted exactly. Below that, symmetry saves hardly more than it takes to
-compile."""
+"""Up to this many states are counted exactly. Below that, symmetry reduction saves hardly more time
+than its code takes to compile."""
 
 Explore = Callable[[Limits, Report | None], Exploration]
 
@@ -25,15 +25,17 @@ def by_states_or_orbits(
     limits: Limits,
     report: Report | None,
 ) -> tuple[Exploration, bool]:
-    """What is found, and whether it counts orbits. That depends on the number of states alone,
-    unless time runs out. Only of a large model is it asked whether it is ``symmetric``, which may
-    take seconds."""
+    """Return the result of the search, and whether it counts orbits.
+
+    That depends only on the number of states, unless time runs out. ``symmetric`` may take seconds,
+    so it is called only for a large model.
+    """
     start_s = time.monotonic()
 
     def outgrown(found: Exploration) -> bool:
         return found.states > COUNTED and symmetric()
 
-    def watch(found: Exploration) -> None:  # near a limit on states, threads would take turns
+    def watch(found: Exploration) -> None:  # a state limit would serialise the threads
         if outgrown(found):
             raise Stopped(Why.STATES)
         if report is not None:
@@ -47,7 +49,7 @@ def by_states_or_orbits(
     first = by_states(limits, watch)
     if first.stopped in (Why.TIME, Why.INTERRUPTED) or not outgrown(first):
         return first, False
-    first.expanded = ()  # which holds on to all states
+    first.expanded = ()  # releases the states
     try:
         found, orbits = by_orbits(left(), report), True
     except Unsupported:

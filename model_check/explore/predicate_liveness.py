@@ -51,9 +51,9 @@ class PredicateProperties:
 
 
 def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> bool:
-    """Whether a behaviour that goes on for ever breaks a claim, be it fair or not.
+    """Whether a lasso violates a liveness property, regardless of fairness.
 
-    After its last step, it goes on from the state with the number ``loop``.
+    Its last step leads back to the state with the number ``loop``.
     """
     truth = [system.judge(claim, state) for state in path.states()]
     conclusions = [conclusion for _, conclusion in truth]
@@ -70,9 +70,11 @@ def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> 
 
 
 def telling_state(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> int | None:
-    """Of a behaviour that breaks a claim, the number of the first state that shows why: where a
-    premise is true that is never met, or where what should be true for ever is false. None where
-    all states say the same."""
+    """Return the number of the first state of a violating lasso that shows the violation.
+
+    In that state a premise is true whose conclusion never follows, or a predicate is false that
+    should stay true. None if no state stands out.
+    """
     truth = [system.judge(claim, state) for state in path.states()]
     match claim.form:
         case Form.LEADS_TO:

@@ -1,4 +1,4 @@
-"""How a search by native code lets translation validation run that code on chosen states."""
+"""The interface through which translation validation runs the native code of a search."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ __all__ = ["Expansion", "Probe"]
 
 
 class Expansion(NamedTuple):
-    """What native code makes of some states: the number of steps of each action, and the successors
-    that it would store, each with whether it satisfies the constraint."""
+    """The result of expanding some states in native code: the number of steps of each action, and
+    the successors that it would store, each with whether it satisfies the constraint."""
 
     steps: Mapping[str, int]
     targets: dict[State, bool]

@@ -1,8 +1,8 @@
-"""Random walks: behaviours picked by chance, for models too large to be explored.
+"""Random simulation, for models that are too large to explore.
 
-A walk that breaks nothing proves nothing; one that breaks a claim is as good a counterexample as
-any, once shortened. Walk number ``k`` of a seed depends on these two numbers only, so that it can
-be taken again without those before it.
+A walk without a violation proves nothing. A walk with one is as good a counterexample as any, once
+it is shortened. Walk number ``k`` depends only on ``k`` and the seed, so it can be repeated without
+the walks before it.
 """
 
 from __future__ import annotations
@@ -30,14 +30,15 @@ def random_walks(
     keep_going: bool = False,
     report: Report | None = None,
 ) -> Exploration:
-    """Take walks number ``first``, ``first + 1``, ... of so many steps at most; check each state.
+    """Take walks number ``first``, ``first + 1``, ... of at most ``steps`` steps, and check each
+    state.
 
     Every step out of a state is equally likely. A state outside the constraint is checked, and the
     walk takes another step instead. The result is never complete: at best it is ``Why.SAMPLED``.
-    Transitions count the steps taken, not those that could have been. With ``all_initial``, every
+    Transitions count the steps taken, not those that were possible. With ``all_initial``, every
     initial state is checked before the first walk. Keys are ignored: each state is checked itself.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time.
+    **Errors** MistakeFound when the specification has a run-time error.
     """
     search = RandomWalks(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first
@@ -46,10 +47,7 @@ def random_walks(
 
 
 def walk(system: System, *, seed: int, number: int = 0, steps: int) -> Path | None:
-    """Walk ``number`` of this seed, unchecked: a sample of what the system can do.
-
-    None when the system has no initial state.
-    """
+    """Return walk ``number`` of this seed, unchecked; None if there is no initial state."""
     search = RandomWalks(system, Claims(system, ()), NO_LIMITS, keep_going=True, report=None)
     search.seed, search.walks, search.length, search.first = seed, 1, steps, number
     search.run()
@@ -116,7 +114,8 @@ class RandomWalks(Search):
             state = target
 
     def _step(self, chance: random.Random, source: State, steps: list[Transition]) -> State | None:
-        """Take one of the steps, and another if it leaves the constraint; None if all do."""
+        """Take a random step that satisfies the constraints, and return its target; None if none
+        does."""
         while steps:
             step = steps.pop(chance.randrange(len(steps)))
             target = step.target

@@ -1,4 +1,4 @@
-"""What a search may use of the machine."""
+"""The threads, memory, disk and cluster that a search may use."""
 
 from __future__ import annotations
 
@@ -15,22 +15,22 @@ __all__ = ["NO_RESOURCES", "Resources", "bytes_in", "processors"]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Resources:
-    """None means: as the search sees fit. **Units** ``memory_bytes`` is for the whole process.
+    """Resource settings; None leaves the choice to the search. ``memory_bytes`` is for the whole
+    process.
 
-    What does not fit into memory goes to the directory ``disk``; None means that of the checkpoint,
-    or a temporary one.
+    States that do not fit into memory go to the directory ``disk``. None means the directory of the
+    checkpoint, or a temporary one.
 
-    With ``checkpoint`` the search is put down in that directory every ``every_s`` seconds, and when
-    a limit ends it; with ``resume`` it is first taken up from there. ``options`` are put down with
-    it, for whoever takes it up. With ``cluster``, the address of a Ray cluster or "local", the
-    search is spread over so many ``workers``.
+    With ``checkpoint``, the search saves a checkpoint in that directory every ``every_s`` seconds,
+    and when a limit ends it. With ``resume`` it starts from that checkpoint. ``options`` are saved
+    in it, for the command that resumes. With ``cluster``, the address of a Ray cluster or "local",
+    the search is distributed over ``workers`` processes.
 
-    With ``fingerprint``, fingerprints are kept in the place of states that are longer, of the
-    function that this seed of 128 bits draws; then nothing goes to disk. ``fingerprint_bits`` is 64
-    or 128.
+    With ``fingerprint``, a 128-bit seed that selects a hash function, fingerprints are stored in
+    place of states that are longer, and nothing goes to disk. ``fingerprint_bits`` is 64 or 128.
 
-    With ``forget_outside``, states beyond the constraint are checked whenever they are met, but
-    only the first are kept and counted.
+    With ``forget_outside``, states outside the constraint are checked whenever they are generated,
+    but only the first ones are stored and counted.
     """
 
     threads: int | None = None
@@ -48,7 +48,7 @@ class Resources:
 
     @property
     def need_machine_code(self) -> bool:
-        """Whether something is asked of this machine that only the engine native can give."""
+        """Whether a setting is given that only the engine native supports."""
         asked = self.threads, self.memory_bytes, self.disk, self.checkpoint, self.fingerprint
         return any(x is not None for x in asked)
 
@@ -57,7 +57,7 @@ NO_RESOURCES = Resources()
 
 
 def bytes_in(text: str) -> int | None:
-    """An amount of memory such as ``500MiB`` or ``4G``; None unless it is one, of 1 MiB or more."""
+    """Parse a size such as ``500MiB`` or ``4G``; None if it is malformed or less than 1 MiB."""
     text = text.strip().lower().removesuffix("b").removesuffix("i")
     power = {"k": 10, "m": 20, "g": 30, "t": 40}.get(text[-1:])
     try:

@@ -1,4 +1,4 @@
-"""What every search shares: limits, the paths it finds, and the account it gives of itself."""
+"""What all search algorithms share: limits, paths, results, and a base class that keeps count."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ __all__ = [
 
 
 class Why(Enum):
-    """Why a search ended before it had seen everything."""
+    """Why a search ended before it had seen all states. The values appear in JSON output."""
 
     STATES = "state limit"
     TIME = "time limit"
@@ -53,7 +53,7 @@ class Why(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """Where to stop. **Units** ``depth`` counts states on a path, the initial state included."""
+    """When a search stops. **Units** ``depth`` counts states on a path, the first included."""
 
     states: int | None = None
     seconds: float | None = None
@@ -65,10 +65,10 @@ NO_LIMITS = Limits()
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Walks:
-    """A plan for random walks. **Units** ``steps`` is the length of each at most."""
+    """The settings of a random simulation. ``steps`` is the greatest length of a walk."""
 
     MANY: ClassVar[int] = 1 << 40
-    """More walks than can be taken: until a limit of time or states ends them."""
+    """More walks than can be taken, so that a time or state limit ends the simulation."""
 
     seed: int
     number: int = 100
@@ -88,14 +88,15 @@ class Path:
         return self.steps[-1].target if self.steps else self.initial
 
     def states(self) -> list[State]:
-        """All states in order, the initial one first."""
+        """Return all states in order, the initial one first."""
         return [self.initial, *(step.target for step in self.steps)]
 
     def then(self, step: Transition) -> Path:
         return Path(self.initial, (*self.steps, step))
 
     def taking(self, system: System, action: str, arguments: tuple[object, ...]) -> Path | None:
-        """With one step more, of this action and these arguments; None if there is none."""
+        """Return the path extended by the step with this action and arguments; None if there is
+        none."""
         for step in system.successors(self.last):
             if step.action == action and step.arguments == arguments:
                 return self.then(step)
@@ -104,12 +105,12 @@ class Path:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A broken claim, with a behaviour that breaks it in its last state or last step.
+    """A violated property, with a behaviour that violates it in its last state or its last step.
 
-    There is no behaviour to show when a ``@reachable`` state is never reached. What breaks a claim
-    about the long run goes on for ever: after its last step, which leads there, it goes on from the
-    state with the number ``loop`` (the initial one is 0). If that is the last state of the path,
-    reached by no step from itself, the behaviour stops there. ``claim`` has the parameters.
+    There is no behaviour when a ``@reachable`` state is never reached. A liveness counterexample is
+    infinite: its last step leads back to the state with the number ``loop`` (the initial state is
+    0). If ``loop`` is the number of the last state, the behaviour stops there. ``claim`` has the
+    arguments of a liveness property.
     """
 
     kind: Kind
@@ -121,7 +122,7 @@ class Finding:
 
 @dataclass(slots=True)
 class ActionCount:
-    """How often an action was taken: steps, states it was enabled in, states it discovered."""
+    """The counts of one action: its steps, the states that enable it, the states that it found."""
 
     transitions: int = 0
     enabled_in: int = 0
@@ -130,36 +131,43 @@ class ActionCount:
 
 @dataclass(slots=True)
 class Exploration:
-    """What a search has seen so far, and in the end what it found.
+    """The progress of a search, and in the end its result.
 
-    **Units** ``depth`` is the number of states on the longest of the shortest paths from an
-    initial state, initial states being at depth 1; 0 when the search does not measure it.
-    ``levels`` holds the number of states first met at each depth. ``outside`` counts the states
-    beyond the constraint: checked, not counted among ``states``, not expanded. ``halted`` says that
-    a broken claim ended the search, ``stopped`` that a limit did, and ``stopped_by`` what the
-    system said when it refused something; ``long_run`` that the claims
-    about the long run were judged too. ``memory_bytes`` is what the whole process needed at most,
-    0 when it was not measured, ``disk_bytes`` the size of the states on disk where they do not fit;
-    ``checkpoint`` is the directory from which it can be taken up again. ``fingerprint`` says how
-    states were told apart, if fingerprints of them were asked for.
-    ``outside_at_least``: not all states beyond the constraint were kept and counted.
-    ``at_least``: random walks met more states than could be kept, so that ``states``, ``outside``
-    and the states of actions are lower bounds. ``again``: the walk that broke a claim can be taken
-    again by its number alone. ``waiting`` says for what, while nothing is explored; ``growing`` in
-    lines, what seems to have no bound (:mod:`.growth`). ``sifter`` is left by a search that has
-    only a sample in ``expanded``: given this and the names of claims, it helps with the long run.
-    ``earlier_s`` is the part of ``seconds`` that was spent before a checkpoint was taken up.
+    **Counts** ``depth`` is the number of states on the longest of the shortest paths from an
+    initial state, with initial states at depth 1; it is 0 if the search does not measure it.
+    ``levels`` has the number of new states at each depth. ``outside`` counts the states outside the
+    constraint, which are checked but neither expanded nor counted among ``states``. With
+    ``outside_at_least``, not all of those were stored and counted. With ``at_least``, random walks
+    met more states than could be stored, so that ``states``, ``outside`` and the state counts of
+    actions are lower bounds.
 
-    For translation validation: ``deepest`` has expanded states at the greatest depth, where these
-    are not the last of ``expanded``; ``reachable_states`` satisfy the ``@reachable`` properties;
-    ``enabling`` has a state for each action in which it is enabled, where ``expanded`` is only a
-    sample; ``probe`` runs the native code of the search, if it used any. A search that validates
-    itself reports the number of compared states in ``cross_checked``, and the formulas that it left
-    out in ``not_cross_checked``.
+    **Ending** ``halted`` means that a violation ended the search, and ``stopped`` that a limit did.
+    ``stopped_by`` is the operating system's message if it refused something. ``long_run`` means
+    that liveness was checked too. With ``again``, the walk that found a violation can be repeated
+    from its number alone.
 
-    ``cut`` is true if a step constraint excluded a step. If constraints depend on more than the
-    states, ``admitted_steps`` has the steps that satisfied them. ``last_path`` returns a shortest
-    path to the last state that a breadth-first search of a TLA+ model found.
+    **Resources** ``memory_bytes`` is the peak of the whole process, or 0 if it was not measured.
+    ``disk_bytes`` is the size of the states that did not fit into memory. ``checkpoint`` is the
+    directory from which the search can be resumed, and ``earlier_s`` the part of ``seconds`` that
+    was spent before it was resumed. ``fingerprint`` is set if fingerprints were requested.
+
+    **Progress** ``waiting`` says what the search waits for while it explores nothing. ``growing``
+    has lines about variables that seem unbounded (:mod:`.growth`).
+
+    **Liveness** A native search, whose ``expanded`` may be only a sample, sets ``sifter``. Given
+    this result and the names of properties, it returns a native liveness check. ``cut`` is true if
+    a step constraint excluded a step. If constraints depend on more than the states,
+    ``admitted_steps`` has the steps that satisfied them.
+
+    **Translation validation** ``deepest`` has expanded states at the greatest depth, where these
+    are not the last of ``expanded``. ``reachable_states`` satisfy the ``@reachable`` properties.
+    ``enabling`` has a state in which each action is enabled, where ``expanded`` is only a sample.
+    ``probe`` runs the native code of the search, if it used any. A search that validates itself
+    reports the number of compared states in ``cross_checked``, and the formulas that it left out in
+    ``not_cross_checked``.
+
+    ``last_path`` returns a shortest path to the last state that a breadth-first search of a TLA+
+    model found.
     """
 
     states: int = 0
@@ -226,7 +234,7 @@ a function to call periodically, which may raise."""
 
 
 class MistakeFound(Exception):
-    """The specification makes a mistake at run time in the last state of ``path``: exit code 65."""
+    """The specification has a run-time error in the last state of ``path`` (exit code 65)."""
 
     def __init__(self, error: SpecError, path: Path | None) -> None:
         super().__init__(str(error))
@@ -235,7 +243,7 @@ class MistakeFound(Exception):
 
 
 class Stopped(Exception):
-    """A limit was reached; by what, where that says more."""
+    """A limit was reached. ``by`` has details, if there are any."""
 
     def __init__(self, why: Why, by: str = "") -> None:
         super().__init__(why.value)
@@ -244,7 +252,7 @@ class Stopped(Exception):
 
 
 class _Halted(Exception):
-    """A claim is broken, and one is enough."""
+    """A property is violated, and the search stops at the first violation."""
 
 
 Report = Callable[[Exploration], None]
@@ -252,10 +260,10 @@ REPORT_EVERY_S = 0.2
 
 
 class Search(ABC):
-    """A search keeps its own order of states; this class keeps count, time and findings.
+    """The base class of searches. It keeps the counts, the time and the findings.
 
-    A subclass has :meth:`explore` and :meth:`here`, and calls :meth:`beat` and :meth:`count` once
-    for each state that it expands, and :meth:`found` with whatever its claims say is broken.
+    A subclass chooses the order of states in :meth:`explore`. For each state that it expands, it
+    calls :meth:`beat` and :meth:`count` once, and it passes every violation to :meth:`found`.
     """
 
     def __init__(
@@ -284,14 +292,14 @@ class Search(ABC):
 
     @abstractmethod
     def here(self) -> Path | None:
-        """The path to what is being looked at, for the error that was met there."""
+        """Return the path to the state being evaluated, for the report of an error in it."""
 
     @abstractmethod
     def finish(self) -> None:
-        """Complete the figures that are not kept up to date on the way."""
+        """Complete the counts that are not kept up to date during the search."""
 
     def run(self) -> Exploration:
-        """Explore, and give account, however the search ends. **Errors** MistakeFound."""
+        """Explore, and return the result however the search ends. **Errors** MistakeFound."""
         result = self.result
         try:
             self.explore()
@@ -316,7 +324,7 @@ class Search(ABC):
 
     # --------------------------------------------------------------------------- on the way
     def beat(self) -> None:
-        """Look at the clock: report progress, and keep the time limit. **Errors** Stopped."""
+        """Report progress and enforce the time limit. **Errors** Stopped."""
         elapsed = self.elapsed_s()
         if elapsed < self._next_look_s:
             return
@@ -353,8 +361,7 @@ class Search(ABC):
             self.result.actions[action].enabled_in += 1
 
     def found(self, broken: Sequence[Broken], path: Callable[[], Path]) -> None:
-        """Keep the first counterexample of each claim; the first of all ends the search, unless it
-        is to keep going."""
+        """Record the first counterexample of each property, and halt unless ``keep_going``."""
         new = [claim for claim in broken if claim not in self._broken]
         if not new:
             return
@@ -367,9 +374,9 @@ class Search(ABC):
 
 
 def path_of(system: System, states: Iterable[State]) -> Path:
-    """The path through these states: for each pair, the first step that leads from one to the next.
+    """Return the path through these states, using the first step between each pair.
 
-    Searches keep states and parents only; the steps between them are found again here.
+    Searches store only states and parents, so the steps are computed again here.
     """
     first, *rest = states
     steps: list[Transition] = []

@@ -1,14 +1,14 @@
-"""Fewer steps to the same broken claim, for behaviours that were not found breadth first.
+"""Shorten a counterexample that was not found by breadth-first search.
 
-Three rules are applied until none helps. *Cut*: when a state comes twice, what lies between goes.
-*Shortcut*: when a later state of the behaviour is one step away, what lies between goes. *Leave
-out*: when the remaining steps, taken again by name and arguments without some of those before,
-still break the claim, the left out ones go; large pieces first (delta debugging).
+Three rules are applied until none helps. *Remove loops*: when a state occurs twice, the steps
+between are dropped. *Shortcut*: when a later state is one step away, the steps between are dropped.
+*Delta debugging*: a run of steps is dropped if the remaining ones, replayed by action and
+arguments, still violate the property; long runs are tried first.
 
-The result need not be the shortest counterexample, but no single step of it can be left out.
+The result need not be a shortest counterexample, but no single step can be dropped from it.
 
 **Source** A. Zeller, R. Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE TSE
-28(2), 2002) for leaving out pieces of halving size.
+28(2), 2002).
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ __all__ = ["shorten"]
 def shorten(
     system: System, finding: Finding, *, deadlock: bool = False, limit_s: float = 10.0
 ) -> Finding:
-    """The finding with a path that breaks the same claim in no more steps.
+    """Return the finding with a path that violates the same property in no more steps.
 
-    **Order and cost** about n log n steps taken again for n steps, repeated while it helps; stops
-    at the time limit with what it has.
+    **Order and cost** about n log n replayed steps for a path of n, repeated while it helps. At the
+    time limit it returns the best path so far.
     """
     if finding.path is None or finding.loop is not None:
         return finding
@@ -46,7 +46,7 @@ class _Shortener:
         self.claim = claim
         self.until_s = until_s
         self.step_constraint = system if isinstance(system, StepConstraint) else None
-        # Claims of steps need the last step as it is; others only the state it leads to.
+        # A step property needs the last step unchanged; the others need only its target.
         self.of_state = claim.kind in (Kind.INVARIANT, Kind.DEADLOCK)
 
     def shorten(self, path: Path) -> Path:
@@ -64,11 +64,11 @@ class _Shortener:
         return self.step_constraint is None or self.step_constraint.allows(state, target)
 
     def kept_end(self, path: Path) -> int:
-        """How many steps may be replaced by others that lead to the same state."""
+        """Return how many steps may be replaced by others that lead to the same state."""
         return len(path.steps) if self.of_state else max(0, len(path.steps) - 1)
 
     def cut(self, path: Path) -> Path:
-        """Without the loops."""
+        """Remove the loops from a path."""
         end = self.kept_end(path)
         kept: list[Transition] = []
         places: dict[State, int] = {path.initial: 0}
@@ -84,7 +84,7 @@ class _Shortener:
         return Path(path.initial, (*kept, *path.steps[end:]))
 
     def shortcut(self, path: Path) -> Path:
-        """From each state straight to the last later one that is one step away."""
+        """Go from each state straight to the last later state that is one step away."""
         end = self.kept_end(path)
         states = path.states()[: end + 1]
         places = {state: i for i, state in enumerate(states)}
@@ -101,7 +101,7 @@ class _Shortener:
         return Path(path.initial, (*steps, *path.steps[end:]))
 
     def leave_out(self, path: Path) -> Path:
-        """Without every piece that the claim's breaking does not need, in halving sizes."""
+        """Drop every run of steps that the violation does not need, in halving sizes."""
         size = max(1, len(path.steps) // 2)
         while True:
             start = 0
@@ -117,7 +117,7 @@ class _Shortener:
             size //= 2
 
     def take(self, initial: State, steps: Sequence[Transition]) -> Path | None:
-        """These steps from the initial state, up to where the claim breaks; None if it does not."""
+        """Replay steps from the initial state up to the violation; None if there is none."""
         taken: list[Transition] = []
         state = initial
         if self.breaks(state, self.claims.initial(state)):
@@ -139,7 +139,7 @@ class _Shortener:
         return None
 
     def same(self, state: State, wanted: Transition) -> Iterator[Transition]:
-        """The step out of ``state`` with the same action and arguments."""
+        """Yield the steps out of ``state`` with the same action and arguments."""
         for step in self.system.successors(state):
             if step.action == wanted.action and step.arguments == wanted.arguments:
                 yield step

@@ -1,4 +1,4 @@
-"""The states a search has seen: each once, numbered in order of discovery, with its parent."""
+"""The visited set of a search: each state once, numbered in order of discovery, with its parent."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ NO_PARENT = -1
 
 
 class Store:
-    """Exact: states are compared, not fingerprints of them.
+    """An exact state store: it compares states, and not fingerprints of them.
 
     In a breadth-first search the numbers grow with the depth, so a frontier is a range of them.
     """
@@ -41,7 +41,7 @@ class Store:
         return number
 
     def alias(self, number: int, states: Iterable[State]) -> None:
-        """Let states that look like a stored one count as seen."""
+        """Mark states that are symmetric to a stored one as visited."""
         for state in states:
             self.numbers.setdefault(state, number)
 
@@ -49,7 +49,7 @@ class Store:
         return self.numbers.get(state)
 
     def path_to(self, number: int) -> list[State]:
-        """The states from an initial one to this one, along parents."""
+        """Return the states from an initial one to this one, following parents."""
         states = []
         while number != NO_PARENT:
             states.append(self.states[number])

@@ -1,9 +1,9 @@
-"""A breadth-first search that another, faster engine takes over when much is left to do.
+"""Start a breadth-first search in the interpreter, and switch to a faster engine if it is large.
 
-The faster one has to be made ready, which takes longer than a small model. So the slow one begins,
-and looks from time to time at how much is left. What is left is not known; it is estimated from
-what was seen, in steps and not in seconds, so that a run does the same on every machine. Only where
-steps are far slower than usual does the clock decide.
+Compiling for the faster engine takes longer than searching a small model. So the slow engine
+begins, and periodically estimates how much work is left. It estimates in steps and not in seconds,
+so that a run behaves the same on every machine. The clock decides only where steps are far slower
+than usual.
 """
 
 from __future__ import annotations
@@ -31,36 +31,37 @@ __all__ = [
 ]
 
 WORTH_STEPS = 60_000
-"""How many steps must be left for the faster engine to be worth its start: the interpreter takes
-a third of a second for them."""
+"""The faster engine is worth starting if this many steps are left. The interpreter takes a third of
+a second for them."""
 
 MAY_END = 3
-"""So many times as many if a violation is expected, which may end the search at any step."""
+"""The threshold is multiplied by this if a violation is expected, which may end the search early.
+"""
 
 WORTH_INITIAL = 30_000
-"""With so many initial states it starts at once."""
+"""With this many initial states, the faster engine starts at once."""
 
 WORTH_S = 1.0
-"""How many seconds of this processor must be left, once as many were used."""
+"""It also starts if this many seconds of processor time are left, once as many have been used."""
 
 FIRST_LOOK_STEPS = 1_000
-"""After so many steps the first look; then after twice as many, and so on."""
+"""The first estimate is made after this many steps, the next after twice as many, and so on."""
 
 FORESEE_STEPS = 2_500
 FORESEE_DEPTH = 1_000
 CAUTION = 2 / 3
 
 Other = Callable[[Limits], Exploration]
-"""The other engine: it begins anew, within these limits. **Errors** Unsupported."""
+"""The faster engine, which starts again within these limits. **Errors** Unsupported."""
 
 
 def steps_left(found: Exploration, expected_states: int | None = None) -> float:
-    """About how many steps a breadth-first search has still to take.
+    """Estimate how many steps a breadth-first search has still to take.
 
-    With a number of states to go by, those that are missing take as many steps each as the others
-    did. Without one, or when there are more than that already, the states that wait do; each of
-    them brings one more; and where levels still grow, as much again as was done is to come, since
-    they must shrink as well. Else a third of it: thin levels can go on for long.
+    If a number of states is expected, each missing state takes the average number of steps so far.
+    Otherwise, or when there are more states already, each frontier state does so and finds one more
+    state. If the levels still grow, as many steps as so far are added, since they must shrink as
+    well. If not, a third of that is added, since thin levels can go on for long.
     """
     expanded = found.states - found.frontier
     if expanded <= 0:
@@ -74,10 +75,10 @@ def steps_left(found: Exploration, expected_states: int | None = None) -> float:
 
 
 def steps_foreseen(found: Exploration) -> float:
-    """The same from how fast the levels grow, which shows a large model far sooner.
+    """Estimate the same from the growth rate of the levels, which reveals a large model far sooner.
 
-    The sizes of levels mostly follow a bell. It is taken that growth ends after half as many levels
-    again. On the shipped models that tends to be too much while they are small, hence ``CAUTION``.
+    Level sizes mostly follow a bell curve. The estimate assumes that growth ends after half as many
+    levels again. On small shipped models that tends to be too much, hence ``CAUTION``.
     """
     levels, expanded = found.levels[-4:-1], found.states - found.frontier
     depth = len(found.levels) - 1
@@ -90,7 +91,7 @@ def steps_foreseen(found: Exploration) -> float:
 
 
 class TakenOver(Exception):
-    """The other engine has finished the work."""
+    """The faster engine has finished the search."""
 
     def __init__(self, result: Exploration) -> None:
         super().__init__()
@@ -98,7 +99,7 @@ class TakenOver(Exception):
 
 
 class Outcome(NamedTuple):
-    """What was found, whether the other engine found it, and why not if it could not."""
+    """The result of a search, whether the faster engine produced it, and why that refused."""
 
     result: Exploration
     taken_over: bool
@@ -117,11 +118,12 @@ def with_takeover(
     report: Report | None = None,
     orbit: Orbit | None = None,
 ) -> Outcome:
-    """Explore breadth first, as :func:`.breadth_first.breadth_first` does, or begin and be taken
-    over. ``expected_states`` decides nothing but who does the work; so does ``to_the_end``, that no
-    violation is expected to end the search early.
+    """Search breadth first, and switch to the engine ``other`` if much work is left.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time.
+    ``expected_states`` only affects which engine does the work. So does ``to_the_end``, which says
+    that no violation is expected to end the search early.
+
+    **Errors** MistakeFound when the specification has a run-time error.
     """
     search = _Beginning(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
@@ -185,7 +187,7 @@ class _Beginning(BreadthFirst):
 
     def explore(self) -> None:
         self._start_cpu_s = time.process_time()
-        with suppress(SpecError):  # which the search meets in its own way
+        with suppress(SpecError):  # the search reports it, with its path
             if len(self.system.initial()) >= WORTH_INITIAL and self.limits.states is None:
                 self._hand_over()
         super().explore()
@@ -228,6 +230,6 @@ class _Beginning(BreadthFirst):
             self.refused = str(reason)
             return
         if result.stopped is Why.TIME and result.states < self.result.states:
-            return  # its start took the time that was left; the next beat ends with what is here
+            return  # compiling used up the time; the next poll ends with the counts so far
         result.seconds += elapsed
         raise TakenOver(result)

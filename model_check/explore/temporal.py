@@ -32,7 +32,8 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Atom:
-    """Something said of a state, or of a step if ``of_step``; ``number`` is its place in a list."""
+    """A state predicate, or with ``of_step`` an action, identified by ``number``. It is negated
+    unless ``true``."""
 
     number: int
     of_step: bool
@@ -63,7 +64,7 @@ Ltl = Atom | Both | Either | Always | Eventually
 
 
 def negated(f: Ltl) -> Ltl:
-    """The opposite, with negations at the atoms only."""
+    """Return the negation of a formula, in negation normal form."""
     match f:
         case Atom(number, of_step, true):
             return Atom(number, of_step, not true)
@@ -78,8 +79,11 @@ def negated(f: Ltl) -> Ltl:
 
 
 def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
-    """Formulas of which all must hold; those that hold ``from some time on`` are one, since there
-    is a time from which all do. Else each would double the ways to go on."""
+    """Flatten a conjunction into a set of formulas.
+
+    All conjuncts ``<>[]P`` are merged into one, since there is a time from which all hold.
+    Otherwise each would double the number of moves.
+    """
     found: dict[Ltl, None] = {}
     settled: dict[Ltl, None] = {}
     waiting = list(formulas)
@@ -99,8 +103,9 @@ def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
 
 @dataclass(frozen=True, slots=True)
 class Move:
-    """One way to go on: the ``atoms`` hold here, the formulas ``after`` from the next state on, and
-    the ``postponed`` ones were put off once more, which must not be for ever."""
+    """A transition of the automaton. The ``atoms`` hold now, and the formulas ``after`` from the
+    next state on. The ``postponed`` eventualities are put off once more, which must not go on for
+    ever."""
 
     atoms: frozenset[Atom]
     after: frozenset[Ltl]
@@ -109,7 +114,7 @@ class Move:
 
 @cache
 def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
-    """All ways to meet these formulas."""
+    """Return all transitions out of the automaton state with these formulas."""
     found: dict[Move, None] = {}
 
     def go(

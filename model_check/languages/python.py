@@ -217,9 +217,7 @@ class LoadedProtocol(SearchableProtocol):
         if found.complete and found.outside and found.states == found.initial:
             for name, method in methods_of(self.model.protocol, "constraint").items():
                 message = f"{name} cuts off every step: only initial states were explored"
-                yield NoEffect(
-                    message, span_of(method), "widen it, or the claims say nothing of steps"
-                )
+                yield NoEffect(message, span_of(method), "widen it, or no step is checked")
 
     def _find_blind_spots(self, found: Exploration) -> list[NoEffect]:
         """Warn where "holds" covers less than it seems to. This is a part of coverage."""
@@ -266,9 +264,7 @@ def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:
     if plan.walks is not None:
         if model.properties and set(model.properties) <= set(liveness):
             names = ", ".join(model.properties)
-            raise Unsupported(
-                f"{names}: claimed of the long run, and a walk ends; `check` can tell"
-            )
+            raise Unsupported(f"{names}: a finite walk cannot check liveness; use `check`")
     elif liveness and model.symmetry and plan.checks_liveness:
         raise Diagnostic.LIVENESS_SYMMETRY.error(model.at("symmetry"), name=liveness[0])
     refuse_fingerprints_for_liveness(plan, liveness)

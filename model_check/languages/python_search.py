@@ -154,7 +154,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
         try:
             check(checked, plan.limits, sift=found.sifter(found, names))
         except Unsupported as reason:
-            loaded.engine_note = f"native cannot judge the long run: {reason}"
+            loaded.engine_note = f"native cannot check liveness: {reason}"
         else:
             return checked
     if found.sifter or plan.engine is Engine.NATIVE:
@@ -194,10 +194,10 @@ def expects_a_lasso(model: Model) -> bool:
 
 
 def by_orbits(model: Model, engine: Engine, order: Order) -> bool:
-    """Whether one state of each orbit is explored.
+    """Whether the search uses symmetry reduction.
 
-    Where the model leaves it open, the native engine does so, unless only a number of all states is
-    expected, which could then not be compared, or something is claimed of the long run.
+    If the model leaves it open, the engine native does, unless the model has liveness properties or
+    expects only a number of states, which could then not be compared.
     """
     if model.symmetry is not None:
         return model.symmetry
@@ -221,7 +221,7 @@ def natively(
     symmetry: SymmetryGroup | None,
     resources: Resources,
 ) -> Exploration:
-    """Breadth-first search by machine code. **Errors** Unsupported for what it cannot do."""
+    """Search breadth first in native code. **Errors** Unsupported if it cannot run the model."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
     from ..native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
     from ..native.machine.runtime import Compiled  # noqa: PLC0415  # likewise
@@ -255,7 +255,7 @@ def natively(
 
 
 def symmetry_of(system: System) -> SymmetryGroup:
-    """The symmetry of a model. **Errors** UsageError for an engine that does not know it."""
+    """Return the symmetry of a model. **Errors** UsageError for an engine without symmetry."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
 
     if not isinstance(system, Interpreter):

@@ -1,4 +1,4 @@
-"""A module with its configuration: constants, initial states, steps, and what is claimed."""
+"""Load a TLA+ module with its configuration: constants, initial states, steps and properties."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """Something to be checked, by the name that the configuration gives it."""
+    """A formula that the configuration names, such as an invariant or a constraint."""
 
     name: str
     formula: s.Expr
@@ -51,7 +51,7 @@ class Fairness:
 
 @dataclass(slots=True)
 class Model:
-    """What is to be checked. Without ``next`` there is no behaviour, and only assumptions."""
+    """A module bound to its configuration. Without ``next`` it has only assumptions to check."""
 
     root: Root
     configuration: Configuration
@@ -68,13 +68,13 @@ class Model:
     view: Claim | None = None
     alias: Claim | None = None
     postcondition: Claim | None = None
-    levels: Levels | None = None  # what is known of them so far
-    configured: bool = True  # by a file that says something
+    levels: Levels | None = None  # the level analysis, with its cache
+    configured: bool = True  # whether a non-empty .cfg was read
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
 
 def load(path: Path, configuration: Path | None = None, constants: tuple[str, ...] = ()) -> Model:
-    """A module and its configuration, which is the .cfg of the same name if none is given."""
+    """Read a module and its configuration, which defaults to the .cfg of the same name."""
     config = Configuration()
     beside = path.with_suffix(".cfg")
     if configuration is not None or beside.is_file():
@@ -95,7 +95,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
 
 
 def claim_of(model: Model, name: str) -> Claim:
-    """A definition of the module as a claim. **Errors** TlaError if there is none."""
+    """Look up a definition of the module by name. **Errors** TlaError if there is none."""
     return Reader(model.root, model.configuration).named(name)
 
 
@@ -112,21 +112,24 @@ def select_properties(model: Model, names: Sequence[str]) -> None:
 
 
 def of_behaviours(model: Model, claim: Claim) -> bool:
-    """Whether a claim speaks of more than a single state."""
+    """Whether a formula is an action or a temporal formula, and not a state predicate."""
     return bool(Expressions(model.root).levels.of(claim.formula, claim.scope) & (NEXT | TEMPORAL))
 
 
 # --------------------------------------------------------------------------------- constants
 class Binder:
-    """Gives constants the values of the configuration."""
+    """Binds constants to the values and replacements of the configuration."""
 
     def __init__(self, root: Root) -> None:
         self.root = root
         self.values: dict[str, Meaning] = {}  # of definitions
 
     def bind(self, constants: list[Given]) -> tuple[str, ...]:
-        """The names that the module does not have. TLC passes over those; here they are a mistake
-        only on the command line, or if some constant is left without a value."""
+        """Bind all constants, and return the names that the module does not have.
+
+        TLC ignores such names. Here they are an error only on the command line, or if some constant
+        is left without a value.
+        """
         waiting, unused = [], []
         whole = self.root.constants.keys() <= {given.name for given in constants}
         replacing = [given for given in constants if given.replaces]
@@ -193,7 +196,7 @@ class Binder:
             ) from error
 
     def put(self, given: Given, meaning: Meaning) -> None:
-        """Put a meaning for the name: for the root module's, or for that of the given module."""
+        """Replace the meaning of a name in the root module, or in the module of ``given``."""
         root, replacements = self.root, self.root.replacements
         names = root.scope.names if given.module is None else root.names_of(given.module)
         if names is None:
@@ -253,7 +256,7 @@ class Binder:
 
     def give(self, given: Given, value: Value) -> None:
         if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
-            return  # a model value that only the configuration speaks of
+            return  # a model value that only the configuration mentions
         meaning = Constant(given.name, 0, given.at, value, True)
         if given.module is None and isinstance(target := self.target(given), Constant):
             target.value, target.bound = value, True
@@ -263,7 +266,7 @@ class Binder:
                 self.values[given.name] = meaning
 
     def replace(self, given: Given, replaced: Collection[str]) -> None:
-        """``name <- other``, or an expression. ``replaced`` are the names on the left of all."""
+        """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
         e = self.parsed(given)
         found: Meaning | None = None
         if isinstance(e, s.Apply) and not e.args and not e.path:
@@ -305,7 +308,7 @@ def is_tlc_value(e: s.Expr) -> bool:
 
 
 def literal(e: s.Expr) -> bool:
-    """Whether a value is written out: names in it are model values then."""
+    """Whether an expression is a literal value, in which names are model values."""
     match e:
         case s.Number() | s.String():
             return True
@@ -339,7 +342,7 @@ def value_of(e: s.Expr) -> Value:
 
 
 def free_names(e: s.Expr) -> Iterator[str]:
-    """Names without arguments, bound ones among them, which their binder hides."""
+    """Yield the names without arguments, including bound ones, which their binders shadow."""
     if isinstance(e, s.Apply) and not e.args and e.name.isidentifier():
         yield e.name
     for child, _ in children(e):
@@ -348,7 +351,7 @@ def free_names(e: s.Expr) -> Iterator[str]:
 
 # ------------------------------------------------------------------------------------ claims
 class Reader:
-    """Finds what the configuration names."""
+    """Resolves the names in the configuration, and builds the model."""
 
     def __init__(self, root: Root, configuration: Configuration) -> None:
         self.root = root
@@ -390,7 +393,7 @@ class Reader:
         return model
 
     def predicate(self, name: str, keyword: str) -> Claim:
-        """A definition that must be a state predicate."""
+        """Look up a definition that must be a state predicate."""
         claim = self.named(name)
         level = self.levels.of(claim.formula, claim.scope)
         if level & (NEXT | TEMPORAL):
@@ -429,7 +432,7 @@ class Reader:
         return Claim(name, e, scope, place)
 
     def behaviour(self, e: s.Expr, scope: Scope) -> None:
-        """``Init /\\ [][Next]_vars /\\ fairness``, by its conjuncts."""
+        """Split ``Init /\\ [][Next]_vars /\\ fairness`` into its conjuncts, and record them."""
         model = self.model
         level = self.levels.of(e, scope)
         if not level & (NEXT | TEMPORAL):
@@ -508,7 +511,7 @@ class Reader:
 
 
 def bare_action(keyword: str, e: s.Expr) -> TlaError:
-    """The error for an action in the place of a temporal formula."""
+    """Return the error for an action in the place of a temporal formula."""
     return TlaError(
         f"this part of a {keyword} is an action, and no temporal formula",
         "write it in the form `[][A]_vars`",
@@ -518,7 +521,7 @@ def bare_action(keyword: str, e: s.Expr) -> TlaError:
 
 
 def unfold(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:
-    """The body of the definition that is applied, with its arguments."""
+    """Return the body of the applied definition, in a scope that binds its arguments."""
     if isinstance(meaning, Substituted) and not e.args:
         return meaning.expression, meaning.scope
     if not isinstance(meaning, Defined) or isinstance(meaning.definition.body, s.Instance):

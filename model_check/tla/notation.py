@@ -40,7 +40,7 @@ TLA_NOTATION = TlaNotation()
 
 
 def changes(place: str, old: Value, new: Value) -> Iterator[str]:
-    """What changed at one place, down to the argument or element that differs."""
+    """Yield the changes at one place, down to the argument or element that differs."""
     old, new = forced(old), forced(new)
     if same(old, new):
         return
@@ -62,7 +62,7 @@ def forced(value: Value) -> Value:
 
 
 def short(old: Value, new: Value) -> bool:
-    """Whether two records are said as quickly as what differs in them."""
+    """Whether two records are short enough to be printed whole."""
     record = isinstance(new, Function) and all(isinstance(k, str) for k in new)
     return record and max(len(show(old)), len(show(new))) <= WHOLE
 

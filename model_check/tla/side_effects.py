@@ -1,4 +1,4 @@
-"""Models in which it matters how often a formula is evaluated, or at which level.
+"""Detect TLA+ models whose result depends on how often, or at which level, a formula is evaluated.
 
 The usual search evaluates constraints and invariants once for each distinct state. TLC evaluates
 the constraints for each generated state, and the invariants for each that is new or outside them.
@@ -25,7 +25,7 @@ Compiled = Callable[..., Any] | None
 
 
 def reachable(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
-    """The names in some compiled code, and in the functions that it calls."""
+    """Yield the names in some generated code, and in the functions that it calls."""
     sources, waiting, seen = machine.x.sources, list(trees), set[str]()
     for tree in waiting:  # grows while it is read
         for node in ast.walk(tree):
@@ -37,7 +37,7 @@ def reachable(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
 
 
 def use(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
-    """Where one of the functions calls ``level``, ``get_register`` or ``set_register``."""
+    """Find a call of the helper ``level``, ``get_register`` or ``set_register``."""
     trees = [machine.x.sources[f.__name__] for f in functions if f is not None]
     return next((name for name in reachable(machine, *trees) if name.id == helper), None)
 

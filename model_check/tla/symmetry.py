@@ -1,10 +1,10 @@
-"""Whether the values that SYMMETRY exchanges really are alike.
+"""Check that SYMMETRY is sound: that the model treats the permuted values alike.
 
-They are if no exchange changes a constant that the search uses, and the order of values decides
-nothing: every other operator treats model values alike. The first is read off the code. The second
-is watched during the search: a CHOOSE does no harm where one element fits, or where no exchange
-moves those that fit. Then what is computed in any state mirrors what was computed in the one that
-stands for it. The initial states need not be symmetric.
+It does if no permutation changes a constant that the search uses, and no result depends on the
+order of the values; every other operator treats model values alike. The first is read from the
+generated code. The second is monitored during the search: a CHOOSE is harmless if only one element
+fits, or if no permutation moves those that fit. Then what is computed in any state mirrors what was
+computed in its representative. The initial states need not be symmetric.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ BLIND = (
     *(natives.TLC[name] for name in (":>", "@@", "Assert", "Print", "PrintT", "Permutations")),
     *(natives.TLC[name] for name in ("SortSeq", "TLCEval")),
 )
-"""Operators that do not look at the order of values, or are watched."""
+"""The operators that ignore the order of values, or whose use of it is monitored."""
 
 Permuter = Callable[[Value], Value]
 
@@ -56,8 +56,8 @@ class ReducedSearch(Protocol):
 
 
 def doubt(search: ReducedSearch) -> str:
-    """The first line that may tell the values apart; empty if none does."""
-    whole = Orbits.of(search.group) is not None  # then swaps lead to all the others
+    """Return the first line that may distinguish the permuted values; empty if none does."""
+    whole = Orbits.of(search.group) is not None  # then swaps generate the whole group
     exchanges = [permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
     line = min(suspects(search, exchanges), default=None)
     if line is None:
@@ -111,6 +111,6 @@ def is_fixed(value: Value, exchanges: list[Permuter]) -> bool:
         case _:
             try:
                 return all(same(exchange(value), value) for exchange in exchanges)
-            except (TlaError, TypeError):  # a part without end
+            except (TlaError, TypeError):  # it has an infinite part
                 return False
     return all(is_fixed(part, exchanges) for part in parts)

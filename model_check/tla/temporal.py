@@ -25,7 +25,7 @@ __all__ = ["Parts", "Reader"]
 
 @dataclass(slots=True)
 class Parts:
-    """A property by what its conjuncts speak of."""
+    """The conjuncts of a PROPERTY, by kind. ``long_run`` has the liveness parts."""
 
     initial: list[Formula] = field(default_factory=list)
     invariants: list[Formula] = field(default_factory=list)
@@ -34,7 +34,8 @@ class Parts:
 
 
 class Reader:
-    """Takes formulas apart. ``atoms`` are the state and step formulas met in those that remain."""
+    """Decomposes temporal formulas. ``atoms`` are the state predicates and actions in the liveness
+    parts, each with whether it is an action."""
 
     def __init__(self, machine: Machine) -> None:
         self.machine = machine
@@ -72,7 +73,8 @@ class Reader:
             found.long_run.append(self.formula(e, scope))
 
     def always(self, e: s.Expr, scope: Scope, found: Parts) -> bool:
-        """``[]e``, if that speaks of states or steps alone."""
+        """Add ``[]e`` to the parts and return True, unless ``e`` is a temporal formula other than a
+        conjunction."""
         if isinstance(e, s.Apply) and e.name == "/\\":
             rest = [a for a in e.args if not self.always(a, scope, found)]
             found.long_run += [Always(self.formula(a, scope)) for a in rest]
@@ -84,7 +86,7 @@ class Reader:
         return True
 
     def opened(self, e: s.Expr, scope: Scope) -> Formula | None:
-        """What a name or LET stands for."""
+        """Return the formula that a name or a LET stands for; None for anything else."""
         match e:
             case s.Apply():
                 return unfold(self.levels.find(e, scope)[0], e, scope)
@@ -97,7 +99,7 @@ class Reader:
         return None
 
     def instances(self, e: s.Quantified, scope: Scope) -> Iterator[Formula]:
-        """The body of a quantifier for each choice, from constant sets."""
+        """Return the body of a quantifier once for each choice from its constant sets."""
         scopes = [scope]
         for bound in e.bounds:
             if bound.domain is None or bound.tuple:
@@ -123,7 +125,7 @@ class Reader:
         return ((e.body, inside) for inside in scopes)
 
     def formula(self, e: s.Expr, scope: Scope) -> Ltl:
-        """A formula about behaviours."""
+        """Translate a temporal formula to LTL."""
         level = self.levels.of(e, scope)
         if not level & TEMPORAL:
             return self.atom(e, scope, of_step=bool(level & NEXT))
@@ -166,7 +168,7 @@ class Reader:
         return self.formula(*opened)
 
     def fair(self, fairness: Fairness) -> Ltl:
-        """``WF_v(A)`` and ``SF_v(A)`` by their definitions."""
+        """Translate ``WF_v(A)`` or ``SF_v(A)`` by its definition."""
         action, scope = fairness.action, fairness.scope
         step = s.Box(action, fairness.subscript, True, at=action.at)
         enabled = self.atom(s.Apply("ENABLED", (step,), at=action.at), scope, of_step=False)
@@ -183,7 +185,7 @@ class Reader:
 
     # -------------------------------------------------------------------------- assumptions
     def fairness(self, formulas: list[Formula]) -> tuple[list[Fairness], list[Ltl]]:
-        """What a specification assumes besides its steps: of actions, and anything else."""
+        """Split the temporal conjuncts of a specification into WF and SF, and the rest."""
         found: list[Fairness] = []
         rest: list[Ltl] = []
         for e, scope in formulas:

@@ -1,4 +1,4 @@
-"""A bounded check is no answer where nothing is claimed that it can judge."""
+"""A bounded check is no answer where no property is stated that it can judge."""
 
 from ballotproof.model_check.answers.summary import warnings
 from ballotproof.model_check.answers.verdict import ExitCode, Unknown, code_of
@@ -28,7 +28,7 @@ class Signal(Light):
         return self.red
 
 
-NOTE = "note: not judged: green; `ballotproof check` judges all claims"
+NOTE = "note: not checked: green; `ballotproof check` checks all properties"
 
 
 def test_only_claims_about_the_long_run() -> None:

@@ -337,7 +337,7 @@ def test_a_loop_that_is_none_is_refused(tmp_path: Path) -> None:
 def test_what_cannot_judge_the_long_run_says_so() -> None:
     for arguments, code, said in (
         (("check", f"{LOCK}/weak", "--symmetry"), 65, "BP619"),
-        (("simulate", f"{LOCK}/weak", "--property", "served"), 64, "a walk ends"),
+        (("simulate", f"{LOCK}/weak", "--property", "served"), 64, "finite walk"),
         (("bound", f"{LOCK}/weak", "--property", "served"), 64, "cannot be checked by `bound`"),
     ):
         result = run(*arguments)
@@ -350,13 +350,13 @@ def test_bound_asks_what_it_can_of_what_is_named() -> None:
     result = run("bound", f"{LOCK}/weak", "--depth", "3", *chosen)
     assert result.exit_code == 0, result.output
     assert "only holder_is_done_waiting" in result.output
-    assert "not judged: served;" in result.output
+    assert "not checked: served;" in result.output
 
 
 def test_what_was_not_judged_is_not_said_to_be() -> None:
     result = run("check", f"{LOCK}/strong", "--depth", "2")
     assert result.exit_code == 14
-    assert "warning: served was not judged" in result.output
+    assert "warning: served was not checked" in result.output
     assert "liveness:" not in result.output
     (model,) = answer_of("check", f"{LOCK}/strong", "--max-states", "3")["models"]
     assert model["exit_code"] == 20

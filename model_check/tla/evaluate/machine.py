@@ -1,4 +1,4 @@
-"""A model as a transition system: initial states, steps, and every claim as a function."""
+"""Compile the initial predicate, the next-state action and other formulas of a model to Python."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ __all__ = ["Machine", "State", "Step"]
 
 State = tuple[Value, ...]
 Step = tuple[int, tuple[Value, ...], State]
-"""The number of its action, its arguments, and the state after it."""
+"""The index of a step's action, its arguments, and its target state."""
 
 
 class Machine:
-    """All functions are made when they are first asked for."""
+    """The evaluator of one TLA+ model. It compiles each formula to Python on first use."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -42,7 +42,7 @@ class Machine:
 
     # --------------------------------------------------------------------------- behaviours
     def starts(self) -> Callable[[Callable[[State], object]], None]:
-        """A function that calls its argument with each initial state."""
+        """Return a function that calls its argument with each initial state."""
         if not self.model.initial:
             raise EvaluationError("nothing says how it starts", "name INIT or SPECIFICATION")
         if self._starts is None:
@@ -50,14 +50,14 @@ class Machine:
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
     def initial(self) -> list[State]:
-        """The initial states; some may come twice."""
+        """Return the initial states, possibly with duplicates."""
         found: list[State] = []
         with self.explained():
             self.starts()(found.append)
         return found
 
     def conjunction(self, parts: Sequence[Formula]) -> Formula:
-        """Formulas of several scopes as one."""
+        """Combine formulas from several scopes into one conjunction."""
         if len(parts) == 1:
             return parts[0]
         names: dict[str, Meaning] = {f"{i}": Substituted(*p) for i, p in enumerate(parts)}
@@ -67,7 +67,7 @@ class Machine:
         return whole, self.model.root.scope.inside(names)
 
     def successors(self) -> tuple[Callable[[State], list[tuple[int, State]]], list[Label]]:
-        """A function that lists the steps out of a state, by the numbers of their actions."""
+        """Return a function that lists a state's steps by action index, and the actions."""
         assert self.model.next is not None
         if self._successors is None:
             self._successors = self.steps_of.successors(*self.model.next)
@@ -75,7 +75,7 @@ class Machine:
         return self.x.globals[name], labels
 
     def detailed(self, state: State) -> list[Step]:
-        """The steps out of a state with their arguments, for those that are shown."""
+        """Return the steps out of a state with their arguments, which costs more."""
         detailed = self._detailed
         if detailed is None:
             assert self.model.next is not None
@@ -85,18 +85,18 @@ class Machine:
             return detailed(state)
 
     def call(self, step: Step) -> str:
-        """A step as it is called: ``Send(p1, 3)``."""
+        """Format a step: ``Send(p1, 3)``."""
         label = self.labels[step[0]]
         return f"{label.name}({', '.join(map(show, step[1]))})" if step[1] else label.name
 
     # -------------------------------------------------------------------------- expressions
     def predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
-        """The conjunction of formulas as a function of a state, or of a state and the next."""
+        """Compile a conjunction to a function of a state, or of a state and the next."""
         e, scope = self.conjunction(formulas)
         return self.function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
 
     def function(self, formula: Formula, *, steps: bool = False) -> Any:
-        """A formula as a function of a state, or of a state and the next."""
+        """Compile a formula to a function of a state, or with ``steps`` of a state and the next."""
         code = self.x.code
         now, then = code.state("now"), code.state("then")
         frame = Frame(Whole(now), Whole(then, 1) if steps else None)
@@ -106,12 +106,12 @@ class Machine:
         return self.x.globals[name]
 
     def alias(self) -> Any:
-        """ALIAS as a function of a state and the next; None without one."""
+        """Compile ALIAS to a function of a state and the next; None if there is none."""
         alias = self.model.alias
         return alias and self.function((alias.formula, alias.scope), steps=True)
 
     def claims(self, claims: Sequence[Claim], *, steps: bool = False) -> Any:
-        """All of them as one function; None if there are none."""
+        """Compile the conjunction of named formulas to one function; None if there are none."""
         if not claims:
             return None
         key = steps, tuple(claims)
@@ -120,25 +120,25 @@ class Machine:
         return self._claims[key]
 
     def value(self, e: s.Expr, scope: Scope) -> Value:
-        """A constant expression. **Errors** EvaluationError with its place."""
+        """Evaluate a constant expression. **Errors** EvaluationError with its place."""
         with self.explained():
             return self.x.value(e, scope)
 
     def assumption(self, e: s.Expr, scope: Scope) -> Callable[[], Value]:
-        """A constant expression as a function."""
+        """Compile a constant expression to a function."""
         code, name = self.x.code, self.x.code.fresh("assumed")
         self.x.define(code.define(name, [], [code.give(self.x.expression(e, scope, CLOSED))]))
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     def action(self, fairness: Fairness) -> Callable[[State], list[State]]:
-        """What a fair action leads to from a state, if it changes the subscript."""
+        """Compile a fair action to a function that lists the successors with another subscript."""
         step = s.Box(fairness.action, fairness.subscript, True, at=fairness.action.at)
         name, _ = self.steps_of.successors(step, fairness.scope, partial=True)
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     # ----------------------------------------------------------------------------- symmetry
     def exchanges(self) -> list[Exchange]:
-        """What SYMMETRY allows to be done to a state, but for nothing."""
+        """Return the permutations that SYMMETRY generates, except the identity."""
         found: list[Value] = []
         for claim in self.model.symmetry:
             found += self.value(claim.formula, claim.scope)
@@ -147,7 +147,7 @@ class Machine:
     # ------------------------------------------------------------------------------- errors
     @contextmanager
     def explained(self) -> Iterator[None]:
-        """Errors of the code that was made, as errors of the TLA+ text."""
+        """Translate the Python errors of generated code to errors in the TLA+ text."""
         try:
             yield
         except TlaError as error:
@@ -163,7 +163,7 @@ class Machine:
             raise self.explanation(error, place) from error
 
     def explanation(self, error: Exception, place: Span) -> EvaluationError:
-        """What an error of Python means here."""
+        """Return the TLA+ error that a Python error stands for."""
         match error:
             case RecursionError():
                 return EvaluationError(
@@ -190,7 +190,7 @@ class Machine:
 
 
 def in_code(error: Exception) -> bool:
-    """Whether an error arose in the code that was made, or in what it calls."""
+    """Whether an error arose in generated code, or in a function that it called."""
     trace, found = error.__traceback__, False
     while trace is not None:
         found = found or trace.tb_frame.f_code.co_filename == FILENAME

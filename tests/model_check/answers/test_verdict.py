@@ -98,7 +98,7 @@ def test_strict_minds_what_is_vacuous() -> None:
 
 def test_a_model_that_claims_nothing_does_not_hold_anything() -> None:
     verdict = Holds(replace(evidence(), properties=()))
-    assert (headline(verdict), headline(Holds(evidence()))) == ("nothing is claimed", "holds")
+    assert (headline(verdict), headline(Holds(evidence()))) == ("no property is stated", "holds")
     assert (bool(verdict), bool(Holds(evidence()))) == (False, True)
     assert code_of(verdict) is ExitCode.HOLDS
     assert code_of(verdict, strict=True) is ExitCode.VACUOUS

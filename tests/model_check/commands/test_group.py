@@ -262,17 +262,17 @@ def test_dead_actions_stand_above_the_verdict(tmp_path: Path) -> None:
     warning = (
         "  warning: idle was never enabled\n"
         "    line 20: require(self.count > 9)\n"
-        "    was asked 4 times and never held\n"
+        "    was evaluated 4 times and never held\n"
     )
     assert warning in text
-    assert text.index("warning") < text.index("nothing is claimed for")
+    assert text.index("warning") < text.index("no property is stated for")
 
 
 def test_vacuous_invariants_stand_above_the_verdict(tmp_path: Path) -> None:
     said = INVARIANT + "implies(self.count > 5, self.count > 7)"
     result = run("check", spec(tmp_path, more=said))
     assert result.exit_code == 0
-    assert "  warning: small says nothing: its premise is true in no state\n" in result.stdout
+    assert "  warning: small is vacuous: its premise never holds\n" in result.stdout
     assert run("check", spec(tmp_path, more=said), "--strict").exit_code == 15
 
 
@@ -286,13 +286,13 @@ def test_what_was_not_reached_yet_is_no_violation(tmp_path: Path) -> None:
 
 def test_a_constraint_is_named_and_what_it_hides_is_counted(tmp_path: Path) -> None:
     text = run("check", spec(tmp_path, more=CONSTRAINT + "self.count < 2")).stdout
-    assert "nothing is claimed for Node=2; within few\n" in text
+    assert "no property is stated for Node=2; within few\n" in text
     assert "2 states, depth 2, 4 transitions, 1 checked beyond the constraint, " in text
     idle = run("check", spec(tmp_path, more=CONSTRAINT + "self.count < 9")).stdout
     assert "note: the constraint few cut nothing off\n" in idle
     none = run("check", spec(tmp_path, more=CONSTRAINT + "self.count > 9"))
     assert "warning: nothing was explored: every initial state is outside\n" in none.stdout
-    assert "unknown: there was no state to judge for Node=2" in none.stdout
+    assert "unknown: there was no state to check for Node=2" in none.stdout
     assert none.exit_code == 14
 
 
@@ -360,7 +360,7 @@ def test_a_missing_size_is_said_of_the_class(tmp_path: Path) -> None:
         ("check none.py", "there is no file none.py"),
         ("check single_decree --property agrement", "did you mean agreement?"),
         ("check single_decree --size Aceptor=2", "did you mean Acceptor?"),
-        ("check single_decree --network tcp", "'tcp' is no network"),
+        ("check single_decree --network tcp", "'tcp' is not a network model"),
         ("check single_decree --time soon", "'soon' is not a time; write 90, 90s, 5m or 1h"),
         ("check single_decree --depth 0", "0 is not in the range x>=1"),
         ("check paxos --itf x.json", "--itf is for one model, and these are meant: "),

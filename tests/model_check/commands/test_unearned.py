@@ -1,4 +1,4 @@
-"""No command says "holds" where nothing is claimed, or a constraint allows no step."""
+"""No command says "holds" where no property is stated, or a constraint allows no step."""
 
 import pytest
 from click.testing import CliRunner
@@ -27,12 +27,12 @@ CUT = """
 @pytest.mark.parametrize(
     ("more", "command", "code", "said"),
     [
-        ("", "check", 0, "but in 2 of them nothing is claimed"),
-        ("", "check --strict", 15, "nothing is claimed"),
+        ("", "check", 0, "but in 2 of them no property is stated"),
+        ("", "check --strict", 15, "no property is stated"),
         (CUT, "check", 0, "but in 2 of them only initial states were explored"),
         (CUT, "bound", 0, "but in 2 of them only initial states were explored"),
         (CUT, "bound --strict", 15, "dark cuts off every step"),
-        ("", "ci -j 1", 0, "but in 2 of them nothing is claimed"),
+        ("", "ci -j 1", 0, "but in 2 of them no property is stated"),
         (CUT, "ci -j 1", 0, "\nopen  "),
         (CUT, "survey", 0, "vacuous  vacuous"),
     ],

@@ -49,7 +49,7 @@ def test_an_interrupted_judgement_is_resumed_elsewhere_with_new_time(monkeypatch
     moved.rename(tmp_path / "own_lock.py")
     said = run("resume . --time 1h", 0)
     assert "8 states, depth 4" in said
-    assert "to go on" not in said
+    assert "to resume" not in said
     assert not list(Path().iterdir())
 
 
