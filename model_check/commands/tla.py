@@ -67,10 +67,10 @@ def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int
     """``ballotproof import Foo.tla``."""
     from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # loads the front ends
     from ..tla.model import load  # noqa: PLC0415  # likewise
-    from ..tla.translate.module import imported  # noqa: PLC0415  # likewise
+    from ..tla.translate.module import import_model  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
-    made = with_large_stack(lambda: imported(load(Path(file), configuration, constants)))
+    made = with_large_stack(lambda: import_model(load(Path(file), configuration, constants)))
     say(made.text.rstrip("\n"))
     for warning in made.warnings:
         click.echo(f"warning: {warning}", err=True)

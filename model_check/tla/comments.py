@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-__all__ = ["above", "comment_text"]
+__all__ = ["comment_above", "comment_text"]
 
 
-def above(rows: Sequence[str], row: int) -> str:
+def comment_above(rows: Sequence[str], row: int) -> str:
     """Return the text of the comments directly above line ``row``."""
     found: list[str] = []
     while row > 0:

@@ -16,7 +16,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from .errors import TlaError
 
-__all__ = ["Configuration", "Given", "read_configuration", "without_escapes"]
+__all__ = ["Configuration", "Given", "escape_backslashes", "read_configuration"]
 
 LISTS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants",
@@ -85,29 +85,29 @@ class _Token:
 def read_configuration(text: str, file: str) -> Configuration:
     """Parse the text of a .cfg file. **Errors** TlaError, with the line."""
     text = text.removeprefix("\ufeff").replace("\r\n", "\n")
-    return _Reader(text, file).read()
+    return _ConfigParser(text, file).read()
 
 
-def without_escapes(text: str) -> str:
+def escape_backslashes(text: str) -> str:
     """Convert a .cfg value to TLA+ text. As in TLC, a backslash in a .cfg string is an ordinary
     character."""
 
-    def quoted(token: re.Match[str]) -> str:
+    def escape_string(token: re.Match[str]) -> str:
         if token.lastgroup != "string":
             return token.group()
         return '"' + re.sub(r'["\\]', r"\\\g<0>", token.group()[1:-1]) + '"'
 
-    return TOKEN.sub(quoted, text)
+    return TOKEN.sub(escape_string, text)
 
 
-class _Reader:
+class _ConfigParser:
     def __init__(self, text: str, file: str) -> None:
         self.text, self.file = text, file
         self.found = Configuration()
-        self.tokens = list(self.scan())
+        self.tokens = list(self.tokenize())
         self.deadlock: str | None = None
 
-    def scan(self) -> Iterator[_Token]:
+    def tokenize(self) -> Iterator[_Token]:
         position = 0
         while m := TOKEN.match(self.text, position):
             token = _Token(m.group(), m.start(), m.end(), m.lastgroup or "")
@@ -122,65 +122,74 @@ class _Reader:
             depth += 1 if mark.group() == "(*" else -1
             if not depth:
                 return mark.end()
-        raise TlaError("this comment is not closed", "end it with `*)`", self.at(opening), "TLA110")
+        raise TlaError(
+            "this comment is not closed", "end it with `*)`", self.span_of(opening), "TLA110"
+        )
 
-    def at(self, token: _Token) -> Span:
+    def span_of(self, token: _Token) -> Span:
         line = self.text.count("\n", 0, token.start) + 1
         column = token.start - (self.text.rfind("\n", 0, token.start) + 1)
         return Span(self.file, line, column, line, column + len(token.text.split("\n")[0]))
 
     def read(self) -> Configuration:
-        for keyword, rest in self.sections():
+        for keyword, rest in self.split_sections():
             name = keyword.text
             if name in CONSTANTS:
-                self.constants(rest)
+                self.parse_constants(rest)
             elif name in LISTS:
-                getattr(self.found, LISTS[name]).extend(self.names(rest))
+                getattr(self.found, LISTS[name]).extend(self.parse_names(rest))
             elif name in SINGLE:
-                names = self.names(rest)
+                names = self.parse_names(rest)
                 if len(names) != 1:
                     raise TlaError(
-                        f"{name} takes one name", f"write `{name} Name`", self.at(keyword), "TLA110"
+                        f"{name} takes one name",
+                        f"write `{name} Name`",
+                        self.span_of(keyword),
+                        "TLA110",
                     )
                 if getattr(self.found, SINGLE[name]) not in (None, names[0]):
                     advice = "keep one; to use both, define their conjunction in the module"
-                    raise TlaError(f"{name} is given twice", advice, self.at(keyword), "TLA110")
+                    raise TlaError(
+                        f"{name} is given twice", advice, self.span_of(keyword), "TLA110"
+                    )
                 setattr(self.found, SINGLE[name], names[0])
             elif name == "CHECK_DEADLOCK":
                 if len(rest) != 1 or rest[0].text not in ("TRUE", "FALSE"):
                     raise TlaError(
                         "CHECK_DEADLOCK takes TRUE or FALSE",
                         "write `CHECK_DEADLOCK FALSE`",
-                        self.at(keyword),
+                        self.span_of(keyword),
                         "TLA110",
                     )
                 if self.deadlock not in (None, rest[0].text):
-                    raise TlaError(f"{name} is given twice", "keep one", self.at(keyword), "TLA110")
+                    raise TlaError(
+                        f"{name} is given twice", "keep one", self.span_of(keyword), "TLA110"
+                    )
                 self.deadlock = rest[0].text
                 self.found.deadlock = self.deadlock == "TRUE"
             elif name in UNSUPPORTED:
                 what = f"{name} is an experimental keyword of TLC, and is not supported"
-                raise TlaError(what, "remove this section", self.at(keyword), "TLA110")
+                raise TlaError(what, "remove this section", self.span_of(keyword), "TLA110")
             else:
                 what = f"{name} is no longer a keyword of TLC, and would not be checked"
                 advice = "write INVARIANT or CONSTRAINT in its place"
-                raise TlaError(what, advice, self.at(keyword), "TLA110")
+                raise TlaError(what, advice, self.span_of(keyword), "TLA110")
         return self.found
 
-    def sections(self) -> Iterator[tuple[_Token, list[_Token]]]:
+    def split_sections(self) -> Iterator[tuple[_Token, list[_Token]]]:
         """Yield each keyword with the tokens up to the next keyword."""
         starts = [i for i, t in enumerate(self.tokens) if t.text in KEYWORDS]
         if self.tokens and (not starts or starts[0] > 0):
             raise TlaError(
                 f"`{self.tokens[0].text}` comes before the first keyword",
                 "begin with SPECIFICATION, INIT, CONSTANT, INVARIANT or the like",
-                self.at(self.tokens[0]),
+                self.span_of(self.tokens[0]),
                 "TLA110",
             )
         for i, end in itertools.pairwise([*starts, len(self.tokens)]):
             yield self.tokens[i], self.tokens[i + 1 : end]
 
-    def names(self, tokens: list[_Token]) -> list[str]:
+    def parse_names(self, tokens: list[_Token]) -> list[str]:
         for token in tokens:
             if token.text == ",":
                 continue
@@ -188,13 +197,13 @@ class _Reader:
                 raise TlaError(
                     f"`{token.text}` is not a name",
                     "name a definition of the module here; give an expression a definition first",
-                    self.at(token),
+                    self.span_of(token),
                     "TLA110",
                 )
-            self.found.places.setdefault(token.text, self.at(token))
+            self.found.places.setdefault(token.text, self.span_of(token))
         return [t.text for t in tokens if t.text != ","]
 
-    def constants(self, tokens: list[_Token]) -> None:
+    def parse_constants(self, tokens: list[_Token]) -> None:
         """Parse entries such as ``N = 3  Nat <- 0..2  Op <- [Module] Other``. Each value extends to
         the start of the next entry."""
         starts = []
@@ -210,7 +219,7 @@ class _Reader:
             raise TlaError(
                 f"`{tokens[0].text}` is given no value",
                 f"write `{tokens[0].text} = value`",
-                self.at(tokens[0]),
+                self.span_of(tokens[0]),
                 "TLA110",
             )
         for i, end in itertools.pairwise([*starts, len(tokens)]):
@@ -224,9 +233,9 @@ class _Reader:
                 raise TlaError(
                     f"{name.text} is given no value",
                     f"write `{name.text} = value`",
-                    self.at(name),
+                    self.span_of(name),
                     "TLA110",
                 )
             text = self.text[value[0].start : value[-1].end]
-            given = Given(name.text, text, how.text == "<-", self.at(name), module)
+            given = Given(name.text, text, how.text == "<-", self.span_of(name), module)
             self.found.constants.append(given)

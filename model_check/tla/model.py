@@ -13,7 +13,7 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
-from .config import Configuration, Given, read_configuration, without_escapes
+from .config import Configuration, Given, escape_backslashes, read_configuration
 from .errors import TlaError, out_of_reach
 from .evaluate.expressions import Expressions
 from .evaluate.levels import NEXT, NOW, TEMPORAL, Levels, children
@@ -145,7 +145,7 @@ class Binder:
                     continue
             if given.at is not s.NOWHERE and is_tlc_value(e):
                 self.refuse_standard_set(given)
-                self.give(given, value_of(parse_expression(without_escapes(given.text))))
+                self.give(given, value_of(parse_expression(escape_backslashes(given.text))))
             elif literal(e):
                 self.give(given, value_of(e))
             else:

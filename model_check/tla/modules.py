@@ -206,7 +206,7 @@ class Root:
             if name:
                 made = Defined(s.Definition(name, (), claim, at=claim.at), scope)
                 scope.names[name] = exported[name] = made
-        self.replacements.localise(scope.names, context)
+        self.replacements.record_context(scope.names, context)
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
         return scope
@@ -244,7 +244,7 @@ class Root:
             made = self.elaborate(module, given, {}, inner, dict(scope.home.context))
             found = {k: v for k, v in made.exported.items() if k not in made.declared}
         self.replacements.instantiate(found, instance, scope.home, exported=exported)
-        self.replacements.localise(found, scope.home.context)
+        self.replacements.record_context(found, scope.home.context)
         return found
 
     def around(self, scope: Scope) -> dict[str, s.Module]:

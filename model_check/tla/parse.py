@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import Span, UsageError
 from . import syntax as s
-from .comments import above, comment_text
+from .comments import comment_above, comment_text
 from .errors import TlaError, out_of_reach
-from .precedence import binds_tighter, chains
+from .precedence import binds_tighter, is_associative_chain
 from .spellings import OPERATORS
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line
 
 
 @cache
-def parser() -> Parser:
+def load_parser() -> Parser:
     """Create the tree-sitter parser. **Errors** UsageError if the ``tla`` extra is missing."""
     try:
         import tree_sitter as t  # noqa: PLC0415  # an extra
@@ -58,14 +58,14 @@ def parser() -> Parser:
 
 def parse(text: str, file: str) -> list[s.Module]:
     """Parse the modules in a text, usually one. **Errors** TlaError for a syntax error."""
-    source = plain(text).encode()
+    source = normalise_whitespace(text).encode()
     # SANY counts a supplementary character as two columns. Replacing it with two characters of two
     # bytes each does the same and preserves all byte offsets.
     aligned = SUPPLEMENTARY.sub("\xe9\xe9", source.decode()).encode()
-    tree = parser().parse(aligned)
+    tree = load_parser().parse(aligned)
     if tree.root_node.has_error:  # the grammar reserves these names, but fields may use them
-        tree = parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
-    reader = _Reader(source, file)
+        tree = load_parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
+    reader = _SyntaxTreeBuilder(source, file)
     modules = [n for n in tree.root_node.children if n.type == "module"]
     if not modules and "MODULE" not in text:
         raise TlaError(
@@ -74,8 +74,8 @@ def parse(text: str, file: str) -> list[s.Module]:
             Span(file, 1, 0, 1, 0),
         )
     if not modules or any(module.has_error for module in modules):
-        raise mistake(plain(text), file)
-    return [reader.module(module) for module in modules]
+        raise locate_syntax_error(normalise_whitespace(text), file)
+    return [reader.parse_module(module) for module in modules]
 
 
 def parse_expression(text: str, file: str = "<expression>") -> s.Expr:
@@ -88,7 +88,7 @@ def parse_definitions(text: str, file: str) -> tuple[s.Definition, ...]:
     return parse(f"---- MODULE It ----\n{text}\n====", file)[0].definitions
 
 
-def plain(text: str) -> str:
+def normalise_whitespace(text: str) -> str:
     """Remove a byte-order mark and carriage returns, and expand tabs.
 
     As in SANY, a tab advances to the next multiple of eight columns. This matters because junction
@@ -119,7 +119,7 @@ MISSING = {"identifier_ref": "an expression", "identifier": "a name"}
 """Readable names for grammar nodes that are not a single symbol."""
 
 
-def mistake(text: str, file: str) -> TlaError:
+def locate_syntax_error(text: str, file: str) -> TlaError:
     """Build the error for a text that does not parse.
 
     After an error tree-sitter may find no structure at all, so each definition is parsed separately
@@ -129,11 +129,11 @@ def mistake(text: str, file: str) -> TlaError:
     for start, end in itertools.pairwise([*starts, len(text)]):
         unit = re.split(r"^(?:----|====)", text[start:end], maxsplit=1, flags=re.MULTILINE)[0]
         source = f"---- MODULE It ----\n{unit}\n====".encode()
-        root = parser().parse(source).root_node
+        root = load_parser().parse(source).root_node
         if not root.has_error:
             continue
         first = text.count("\n", 0, start) + 1
-        found = next((n for n in errors_in(root) if n.start_point[0] > 0), None)
+        found = next((n for n in error_nodes(root) if n.start_point[0] > 0), None)
         if found is None:  # the parser found no error node: the definition ends too early
             lines = unit.rstrip().split("\n")
             at = Span(file, first + len(lines) - 1, 0, first + len(lines) - 1, len(lines[-1]))
@@ -151,7 +151,7 @@ def mistake(text: str, file: str) -> TlaError:
             at,
             "TLA101",
         )
-    ended = parser().parse(f"{text}\n====".encode()).root_node
+    ended = load_parser().parse(f"{text}\n====".encode()).root_node
     if not ended.has_error or (re.search(r"----\s*MODULE", text) and "====" not in text):
         lines = text.rstrip().split("\n")
         last = Span(file, len(lines), 0, len(lines), len(lines[-1]))
@@ -168,16 +168,16 @@ def mistake(text: str, file: str) -> TlaError:
     )
 
 
-def errors_in(node: Node) -> Iterator[Node]:
+def error_nodes(node: Node) -> Iterator[Node]:
     """Yield the error and missing nodes of a tree, innermost first."""
     for child in node.children:
         if child.has_error or child.is_missing:
-            yield from errors_in(child)
+            yield from error_nodes(child)
     if node.is_error or node.is_missing:
         yield node
 
 
-class _Reader:
+class _SyntaxTreeBuilder:
     """Converts the tree-sitter nodes of one file into the nodes of :mod:`.syntax`."""
 
     def __init__(self, source: bytes, file: str) -> None:
@@ -188,20 +188,26 @@ class _Reader:
         self.rows = source.decode().split("\n")
 
     # ---------------------------------------------------------------------------- places
-    def at(self, node: Node) -> Span:
+    def span_of(self, node: Node) -> Span:
         start, end = node.start_point, node.end_point
         if self.ascii:
             return Span(self.file, start[0] + 1, start[1], end[0] + 1, end[1])
-        return Span(self.file, start[0] + 1, self.column(*start), end[0] + 1, self.column(*end))
+        return Span(
+            self.file,
+            start[0] + 1,
+            self.character_column(*start),
+            end[0] + 1,
+            self.character_column(*end),
+        )
 
-    def column(self, row: int, byte: int) -> int:
+    def character_column(self, row: int, byte: int) -> int:
         return len(self.lines[row][:byte].decode(errors="replace"))
 
-    def text(self, node: Node) -> str:
+    def source_text(self, node: Node) -> str:
         return self.source[node.start_byte : node.end_byte].decode()
 
     # --------------------------------------------------------------------------- modules
-    def module(self, node: Node) -> s.Module:
+    def parse_module(self, node: Node) -> s.Module:
         """Convert a module with its declarations, definitions and comments."""
         parts: dict[str, list[Any]] = {
             k: []
@@ -216,7 +222,7 @@ class _Reader:
         recent: list[str] = []
         for child in node.children:
             if child.type in COMMENTS:
-                words = comment_text(self.text(child))
+                words = comment_text(self.source_text(child))
                 below = child.start_point[1] > 0 and child.start_point[0] == last + 1
                 if words and below and parts["definitions"] and recent:
                     said = parts["definitions"][-1]
@@ -229,7 +235,7 @@ class _Reader:
                 continue
             if child.type not in ("header_line", "identifier", "MODULE") and last < 0:
                 header, comment = comment, []
-            recent = self.unit(child, parts, "\n".join(comment)) or recent
+            recent = self.parse_unit(child, parts, "\n".join(comment)) or recent
             if child.type not in ("header_line", "identifier", "MODULE", "extends"):
                 comment = []
             if child.type not in ("header_line", "identifier", "MODULE"):
@@ -237,157 +243,169 @@ class _Reader:
         name = node.child_by_field_name("name")
         assert name is not None
         return s.Module(
-            name=self.text(name),
+            name=self.source_text(name),
             **{k: tuple(v) for k, v in parts.items()},
             comment="\n".join(header),
-            at=self.at(name),
+            at=self.span_of(name),
         )
 
-    def unit(self, node: Node, parts: dict[str, list[Any]], comment: str) -> list[str]:
+    def parse_unit(self, node: Node, parts: dict[str, list[Any]], comment: str) -> list[str]:
         """Add one top-level unit of a module to ``parts`` and return the names that it declares."""
         local = node.type == "local_definition"
         if local:
-            node = self.named(node)[0]
+            node = self.named_children(node)[0]
         match node.type:
             case "extends":
-                parts["extends"] += [self.text(c) for c in self.named(node)]
+                parts["extends"] += [self.source_text(c) for c in self.named_children(node)]
             case "variable_declaration":
-                return self.variables(node, parts)
+                return self.parse_variables(node, parts)
             case "constant_declaration":
-                found = [self.declared(c) for c in self.named(node)]
+                found = [self.parse_declaration(c) for c in self.named_children(node)]
                 parts["constants"] += found
                 return [c.name for c in found]
             case "operator_definition" | "function_definition" | "module_definition":
-                made = self.definition(node)
-                said = above(self.rows, node.start_point[0]) or made.comment or comment
+                made = self.parse_definition(node)
+                said = comment_above(self.rows, node.start_point[0]) or made.comment or comment
                 made = replace(made, local=local, comment=said)
                 parts["definitions"].append(made)
                 return [made.name]
             case "recursive_declaration":
-                parts["recursive"] += map(self.declared, self.named(node))
+                parts["recursive"] += map(self.parse_declaration, self.named_children(node))
             case "instance":
-                parts["instances"].append((self.instance(node), local))
+                parts["instances"].append((self.parse_instance(node), local))
             case "assumption" | "theorem":
-                self.claim(node, parts)
+                self.parse_assumption_or_theorem(node, parts)
             case "module":
-                parts["modules"].append(self.module(node))
+                parts["modules"].append(self.parse_module(node))
             case _:
                 pass
         return []
 
-    def variables(self, node: Node, parts: dict[str, list[Any]]) -> list[str]:
+    def parse_variables(self, node: Node, parts: dict[str, list[Any]]) -> list[str]:
         found = []
         for child in node.children:
             if child.type == "identifier":
-                found.append(s.Parameter(self.text(child), at=self.at(child)))
+                found.append(s.Parameter(self.source_text(child), at=self.span_of(child)))
             elif child.type in COMMENTS and found:
-                words = comment_text(self.text(child))
+                words = comment_text(self.source_text(child))
                 if words:
                     parts["remarks"].append((found[-1].name, words))
         parts["variables"] += found
         return [v.name for v in found]
 
-    def claim(self, node: Node, parts: dict[str, list[Any]]) -> None:
+    def parse_assumption_or_theorem(self, node: Node, parts: dict[str, list[Any]]) -> None:
         name = node.child_by_field_name("name")
-        label = "" if name is None else self.text(name)
+        label = "" if name is None else self.source_text(name)
         assumed = node.type == "assumption"
-        stated = self.named(node)[-1] if assumed else node.child_by_field_name("statement")
+        stated = self.named_children(node)[-1] if assumed else node.child_by_field_name("statement")
         body = None
         if stated is not None and stated.type != "assume_prove":
-            body = self.expression(stated)
+            body = self.convert_expression(stated)
             parts["assumptions" if assumed else "theorems"].append((label, body))
-        constant = assumed and not self.text(node).startswith("AXIOM")
-        parts["statements"].append(s.Statement(label, body, constant, at=self.at(name or node)))
+        constant = assumed and not self.source_text(node).startswith("AXIOM")
+        parts["statements"].append(
+            s.Statement(label, body, constant, at=self.span_of(name or node))
+        )
 
-    def declared(self, node: Node) -> s.Parameter:
+    def parse_declaration(self, node: Node) -> s.Parameter:
         """Convert a declared name: ``x``, ``Op(_, _)`` or ``_ (+) _``."""
         if node.type != "operator_declaration":
-            return s.Parameter(self.text(node), at=self.at(node))
+            return s.Parameter(self.source_text(node), at=self.span_of(node))
         name = node.child_by_field_name("name")
         assert name is not None
         arity = sum(c.type == "placeholder" for c in node.children)
-        return s.Parameter(self.operator(name), arity, at=self.at(node))
+        return s.Parameter(self.operator_name(name), arity, at=self.span_of(node))
 
-    def operator(self, node: Node) -> str:
+    def operator_name(self, node: Node) -> str:
         """Return the canonical name of an operator symbol or identifier."""
         if node.type in SYMBOLS:
-            return OPERATORS[self.named(node)[0].type]
-        return SETS.get(node.type) or self.text(node)
+            return OPERATORS[self.named_children(node)[0].type]
+        return SETS.get(node.type) or self.source_text(node)
 
-    def definition(self, node: Node) -> s.Definition:
+    def parse_definition(self, node: Node) -> s.Definition:
         name = node.child_by_field_name("name")
         assert name is not None
-        at = self.at(name)
+        at = self.span_of(name)
         if node.type == "function_definition":
-            bounds = tuple(self.bound(c) for c in self.named(node) if c.type == "quantifier_bound")
-            function = s.FunctionLiteral(bounds, self.field(node, "definition"), at=self.at(node))
-            return s.Definition(self.text(name), (), function, function=True, at=at)
+            bounds = tuple(
+                self.parse_bound(c)
+                for c in self.named_children(node)
+                if c.type == "quantifier_bound"
+            )
+            function = s.FunctionLiteral(
+                bounds, self.parse_child(node, "definition"), at=self.span_of(node)
+            )
+            return s.Definition(self.source_text(name), (), function, function=True, at=at)
         parameters = tuple(
-            self.declared(c)
+            self.parse_declaration(c)
             for c in node.children_by_field_name("parameter")
             if c.is_named and c.type not in COMMENTS
         )
         body = node.child_by_field_name("definition")
         assert body is not None
-        made = self.instance(body) if body.type == "instance" else self.expression(body)
-        said = [comment_text(self.text(c)) for c in node.children if c.type in COMMENTS]
+        made = (
+            self.parse_instance(body) if body.type == "instance" else self.convert_expression(body)
+        )
+        said = [comment_text(self.source_text(c)) for c in node.children if c.type in COMMENTS]
         comment = "\n".join(filter(None, said))
-        return s.Definition(self.operator(name), parameters, made, comment=comment, at=at)
+        return s.Definition(self.operator_name(name), parameters, made, comment=comment, at=at)
 
-    def instance(self, node: Node) -> s.Instance:
-        module, *rest = self.named(node)
+    def parse_instance(self, node: Node) -> s.Instance:
+        module, *rest = self.named_children(node)
         substitutions = []
         for child in rest:
-            parts = [c for c in self.named(child) if c.type != "gets"]
-            substitutions.append((self.operator(parts[0]), self.argument(parts[1])))
-        return s.Instance(self.text(module), tuple(substitutions), at=self.at(node))
+            parts = [c for c in self.named_children(child) if c.type != "gets"]
+            substitutions.append((self.operator_name(parts[0]), self.parse_argument(parts[1])))
+        return s.Instance(self.source_text(module), tuple(substitutions), at=self.span_of(node))
 
     # ----------------------------------------------------------------------- expressions
-    def named(self, node: Node) -> list[Node]:
+    def named_children(self, node: Node) -> list[Node]:
         return [c for c in node.children if c.is_named and c.type not in COMMENTS]
 
-    def field(self, node: Node, name: str) -> s.Expr:
+    def parse_child(self, node: Node, name: str) -> s.Expr:
         child = node.child_by_field_name(name)
         assert child is not None
-        return self.expression(child)
+        return self.convert_expression(child)
 
-    def argument(self, node: Node) -> s.Expr:
+    def parse_argument(self, node: Node) -> s.Expr:
         """Convert an argument, which may be an operator symbol without operands."""
         if node.type in SYMBOLS:
-            return s.Apply(self.operator(node), at=self.at(node))
-        return self.expression(node)
+            return s.Apply(self.operator_name(node), at=self.span_of(node))
+        return self.convert_expression(node)
 
-    def bound(self, node: Node) -> s.Bound:
+    def parse_bound(self, node: Node) -> s.Bound:
         intro = node.children_by_field_name("intro")
         names = [c for c in intro if c.type == "identifier"]
         pattern = next((c for c in intro if c.type == "tuple_of_identifiers"), None)
         if pattern is not None:
-            names = [c for c in self.named(pattern) if c.type == "identifier"]
-        found = tuple(map(self.text, names))
-        return s.Bound(found, self.field(node, "set"), pattern is not None, at=self.at(node))
+            names = [c for c in self.named_children(pattern) if c.type == "identifier"]
+        found = tuple(map(self.source_text, names))
+        return s.Bound(
+            found, self.parse_child(node, "set"), pattern is not None, at=self.span_of(node)
+        )
 
-    def bounds(self, nodes: Iterator[Node] | list[Node]) -> tuple[s.Bound, ...]:
-        return tuple(self.bound(c) for c in nodes if c.type == "quantifier_bound")
+    def parse_bounds(self, nodes: Iterator[Node] | list[Node]) -> tuple[s.Bound, ...]:
+        return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
-    def expression(self, node: Node) -> s.Expr:
+    def convert_expression(self, node: Node) -> s.Expr:
         read = READERS.get(node.type)
         if read is not None:
             return read(self, node)
         raise out_of_reach(
-            f"`{self.text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
+            f"`{self.source_text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
             "write the expression out, or define an operator for it",
-            self.at(node),
+            self.span_of(node),
         )
 
-    def number(self, node: Node) -> s.Expr:
+    def parse_number(self, node: Node) -> s.Expr:
         if node.type == "nat_number":
-            return s.Number(int(self.text(node)), at=self.at(node))
+            return s.Number(int(self.source_text(node)), at=self.span_of(node))
         base = {"binary_number": 2, "octal_number": 8, "hex_number": 16}[node.type]
-        return s.Number(int(self.text(node)[2:], base), at=self.at(node))
+        return s.Number(int(self.source_text(node)[2:], base), at=self.span_of(node))
 
-    def string(self, node: Node) -> s.Expr:
+    def parse_string(self, node: Node) -> s.Expr:
         escapes = {"n": "\n", "t": "\t", "r": "\r", "f": "\f"}
-        text, value, i = self.text(node)[1:-1], "", 0
+        text, value, i = self.source_text(node)[1:-1], "", 0
         while i < len(text):
             if text[i] == "\\":
                 i += 1
@@ -395,75 +413,79 @@ class _Reader:
             else:
                 value += text[i]
             i += 1
-        return s.String(value, at=self.at(node))
+        return s.String(value, at=self.span_of(node))
 
-    def name(self, node: Node) -> s.Expr:
-        return s.Apply(SETS.get(node.type) or self.text(node), at=self.at(node))
+    def parse_name(self, node: Node) -> s.Expr:
+        return s.Apply(SETS.get(node.type) or self.source_text(node), at=self.span_of(node))
 
-    def inner(self, node: Node) -> s.Expr:
-        return self.expression(self.named(node)[0])
+    def parse_parentheses(self, node: Node) -> s.Expr:
+        return self.convert_expression(self.named_children(node)[0])
 
-    def label(self, node: Node) -> s.Expr:
-        return self.field(node, "expression")
+    def parse_label(self, node: Node) -> s.Expr:
+        return self.parse_child(node, "expression")
 
-    def bound_op(self, node: Node) -> s.Expr:
+    def parse_application(self, node: Node) -> s.Expr:
         name = node.child_by_field_name("name")
         assert name is not None
         args = node.children_by_field_name("parameter")
-        found = tuple(self.argument(c) for c in args if c.is_named and c.type not in COMMENTS)
-        return s.Apply(self.text(name), found, at=self.at(node))
+        found = tuple(self.parse_argument(c) for c in args if c.is_named and c.type not in COMMENTS)
+        return s.Apply(self.source_text(name), found, at=self.span_of(node))
 
-    def symbol_op(self, node: Node) -> s.Expr:
+    def parse_nonfix_application(self, node: Node) -> s.Expr:
         """Convert a symbol applied like a named operator: ``-(x)``, ``+(x, y)``."""
-        symbol, *args = self.named(node)
-        return s.Apply(self.operator(symbol), tuple(map(self.expression, args)), at=self.at(node))
+        symbol, *args = self.named_children(node)
+        return s.Apply(
+            self.operator_name(symbol),
+            tuple(map(self.convert_expression, args)),
+            at=self.span_of(node),
+        )
 
-    def prefixed(self, node: Node) -> s.Expr:
+    def parse_instance_member(self, node: Node) -> s.Expr:
         prefix, op = node.child_by_field_name("prefix"), node.child_by_field_name("op")
         assert prefix is not None
         assert op is not None
-        path, steps = self.path(prefix)
+        path, steps = self.parse_prefix(prefix)
         if steps:
-            return self.refuse_part(node)
-        made = self.expression(op)
+            return self.reject_subexpression(node)
+        made = self.convert_expression(op)
         assert isinstance(made, s.Apply)
-        return replace(made, path=tuple(path), at=self.at(node))
+        return replace(made, path=tuple(path), at=self.span_of(node))
 
-    def path(self, prefix: Node) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
+    def parse_prefix(self, prefix: Node) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
         """Split what precedes the last ``!`` into instance names and subexpression selectors."""
         path, steps = [], []
-        for part in self.named(prefix):
-            inside = self.named(part)
+        for part in self.named_children(prefix):
+            inside = self.named_children(part)
             if part.type == "subexpr_tree_nav":
-                steps.append(self.text(part))
+                steps.append(self.source_text(part))
             elif part.type != "subexpr_component" or not inside:
-                self.refuse_part(prefix)
+                self.reject_subexpression(prefix)
             else:
-                applied = self.expression(inside[0])
+                applied = self.convert_expression(inside[0])
                 assert isinstance(applied, s.Apply)
                 path.append((applied.name, applied.args))
         return path, steps
 
-    def subexpression(self, node: Node) -> s.Expr:
+    def parse_subexpression(self, node: Node) -> s.Expr:
         """Convert a subexpression reference, such as ``Inv!2`` or ``Init!:``."""
-        prefix, last = self.named(node)
-        path, steps = self.path(prefix)
-        steps.append(self.text(last))
+        prefix, last = self.named_children(node)
+        path, steps = self.parse_prefix(prefix)
+        steps.append(self.source_text(last))
         if any(x != ":" and not x.isdigit() and x not in ("<<", ">>") for x in steps):
-            return self.refuse_part(node)
+            return self.reject_subexpression(node)
         name, args = path.pop()
-        whole = s.Apply(name, args, tuple(path), at=self.at(prefix))
+        whole = s.Apply(name, args, tuple(path), at=self.span_of(prefix))
         named = {"<<": "1", ">>": "2"}
-        return s.Part(whole, tuple(named.get(x, x) for x in steps), at=self.at(node))
+        return s.Part(whole, tuple(named.get(x, x) for x in steps), at=self.span_of(node))
 
-    def refuse_part(self, node: Node) -> s.Expr:
+    def reject_subexpression(self, node: Node) -> s.Expr:
         raise out_of_reach(
-            f"the subexpression reference {self.text(node)}",
+            f"the subexpression reference {self.source_text(node)}",
             "give that part a definition of its own, and use its name",
-            self.at(node),
+            self.span_of(node),
         )
 
-    def operation(self, node: Node) -> s.Expr:
+    def parse_operation(self, node: Node) -> s.Expr:
         """Convert a prefix, infix or postfix operation. A chain of conjunctions becomes one
         node."""
         symbol = node.child_by_field_name("symbol")
@@ -471,7 +493,7 @@ class _Reader:
         name = OPERATORS[symbol.type]
         sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
         self.check_precedence(name, *sides)
-        args = [self.expression(side) for side in sides if side is not None]
+        args = [self.convert_expression(side) for side in sides if side is not None]
         if name in ("/\\", "\\/") and isinstance(args[0], s.Apply) and args[0].name == name:
             left = sides[0]
             if left is not None and left.type == "bound_infix_op":
@@ -480,7 +502,7 @@ class _Reader:
             left = sides[0]
             if left is not None and left.type == "bound_infix_op":
                 args[0:1] = args[0].args
-        return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.at(node))
+        return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.span_of(node))
 
     def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
         """Reject operators that need parentheses in TLA+, which the grammar groups anyway."""
@@ -490,199 +512,227 @@ class _Reader:
             symbol = side.child_by_field_name("symbol")
             assert symbol is not None
             inner = OPERATORS[symbol.type]
-            if not binds_tighter(inner, name) and not (side is left and chains(inner, name)):
+            if not binds_tighter(inner, name) and not (
+                side is left and is_associative_chain(inner, name)
+            ):
                 raise TlaError(
                     f"TLA+ does not say how `{inner.replace('-.', '-')}` and "
                     f"`{name.replace('-.', '-')}` are grouped here",
                     "add parentheses",
-                    self.at(symbol),
+                    self.span_of(symbol),
                     "TLA101",
                 )
 
-    def junction(self, node: Node) -> s.Expr:
+    def parse_junction_list(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"
-        items = tuple(self.expression(self.named(c)[-1]) for c in self.named(node))
-        return items[0] if len(items) == 1 else s.Apply(name, items, at=self.at(node))
+        items = tuple(
+            self.convert_expression(self.named_children(c)[-1]) for c in self.named_children(node)
+        )
+        return items[0] if len(items) == 1 else s.Apply(name, items, at=self.span_of(node))
 
-    def quantified(self, node: Node) -> s.Expr:
+    def parse_quantifier(self, node: Node) -> s.Expr:
         quantifier = node.child_by_field_name("quantifier")
         assert quantifier is not None
         kind = {
             "forall": "\\A", "exists": "\\E", "temporal_forall": "\\AA", "temporal_exists": "\\EE",
         }[quantifier.type]  # fmt: skip
         if node.type == "bounded_quantification":
-            bounds = self.bounds(node.children_by_field_name("bound"))
+            bounds = self.parse_bounds(node.children_by_field_name("bound"))
         else:
             names = [c for c in node.children_by_field_name("intro") if c.is_named]
-            bounds = (s.Bound(tuple(map(self.text, names)), None, at=self.at(node)),)
-        return s.Quantified(kind, bounds, self.field(node, "expression"), at=self.at(node))
+            bounds = (s.Bound(tuple(map(self.source_text, names)), None, at=self.span_of(node)),)
+        return s.Quantified(
+            kind, bounds, self.parse_child(node, "expression"), at=self.span_of(node)
+        )
 
-    def choose(self, node: Node) -> s.Expr:
+    def parse_choose(self, node: Node) -> s.Expr:
         intro, domain = node.child_by_field_name("intro"), node.child_by_field_name("set")
         assert intro is not None
         pattern = intro.type == "tuple_of_identifiers"
-        names = [c for c in self.named(intro) if c.type == "identifier"] if pattern else [intro]
-        where = None if domain is None else self.expression(domain)
-        bound = s.Bound(tuple(map(self.text, names)), where, pattern, at=self.at(intro))
-        return s.Choose(bound, self.field(node, "expression"), at=self.at(node))
+        names = (
+            [c for c in self.named_children(intro) if c.type == "identifier"]
+            if pattern
+            else [intro]
+        )
+        where = None if domain is None else self.convert_expression(domain)
+        bound = s.Bound(tuple(map(self.source_text, names)), where, pattern, at=self.span_of(intro))
+        return s.Choose(bound, self.parse_child(node, "expression"), at=self.span_of(node))
 
-    def set_literal(self, node: Node) -> s.Expr:
-        return s.SetLiteral(tuple(map(self.expression, self.named(node))), at=self.at(node))
+    def parse_set_literal(self, node: Node) -> s.Expr:
+        return s.SetLiteral(
+            tuple(map(self.convert_expression, self.named_children(node))), at=self.span_of(node)
+        )
 
-    def tuple_literal(self, node: Node) -> s.Expr:
-        items = [c for c in self.named(node) if "bracket" not in c.type]
-        return s.TupleLiteral(tuple(map(self.expression, items)), at=self.at(node))
+    def parse_tuple_literal(self, node: Node) -> s.Expr:
+        items = [c for c in self.named_children(node) if "bracket" not in c.type]
+        return s.TupleLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
 
-    def set_filter(self, node: Node) -> s.Expr:
+    def parse_set_filter(self, node: Node) -> s.Expr:
         generator = node.child_by_field_name("generator")
         assert generator is not None
-        return s.Filter(self.bound(generator), self.field(node, "filter"), at=self.at(node))
+        return s.Filter(
+            self.parse_bound(generator), self.parse_child(node, "filter"), at=self.span_of(node)
+        )
 
-    def set_map(self, node: Node) -> s.Expr:
-        bounds = self.bounds(node.children_by_field_name("generator"))
-        return s.Image(self.field(node, "map"), bounds, at=self.at(node))
+    def parse_set_map(self, node: Node) -> s.Expr:
+        bounds = self.parse_bounds(node.children_by_field_name("generator"))
+        return s.Image(self.parse_child(node, "map"), bounds, at=self.span_of(node))
 
-    def function_literal(self, node: Node) -> s.Expr:
-        children = self.named(node)
+    def parse_function_literal(self, node: Node) -> s.Expr:
+        children = self.named_children(node)
         return s.FunctionLiteral(
-            self.bounds(children), self.expression(children[-1]), at=self.at(node)
+            self.parse_bounds(children),
+            self.convert_expression(children[-1]),
+            at=self.span_of(node),
         )
 
-    def function_set(self, node: Node) -> s.Expr:
-        domain, _, values = self.named(node)
-        return s.FunctionSet(self.expression(domain), self.expression(values), at=self.at(node))
+    def parse_function_set(self, node: Node) -> s.Expr:
+        domain, _, values = self.named_children(node)
+        return s.FunctionSet(
+            self.convert_expression(domain), self.convert_expression(values), at=self.span_of(node)
+        )
 
-    def record(self, node: Node) -> s.Expr:
-        parts = [c for c in self.named(node) if c.type != "all_map_to"]
+    def parse_record(self, node: Node) -> s.Expr:
+        parts = [c for c in self.named_children(node) if c.type != "all_map_to"]
         pairs = zip(parts[::2], parts[1::2], strict=True)
-        fields = tuple((self.text(name), self.expression(value)) for name, value in pairs)
+        fields = tuple(
+            (self.source_text(name), self.convert_expression(value)) for name, value in pairs
+        )
         if node.type == "record_literal":
-            return s.RecordLiteral(fields, at=self.at(node))
-        return s.RecordSet(fields, at=self.at(node))
+            return s.RecordLiteral(fields, at=self.span_of(node))
+        return s.RecordSet(fields, at=self.span_of(node))
 
-    def dot(self, node: Node) -> s.Expr:
-        record, name = self.named(node)
-        return s.Dot(self.expression(record), self.text(name), at=self.at(node))
+    def parse_field_access(self, node: Node) -> s.Expr:
+        record, name = self.named_children(node)
+        return s.Dot(self.convert_expression(record), self.source_text(name), at=self.span_of(node))
 
-    def index(self, node: Node) -> s.Expr:
-        function, *args = self.named(node)
+    def parse_function_application(self, node: Node) -> s.Expr:
+        function, *args = self.named_children(node)
         return s.Index(
-            self.expression(function), tuple(map(self.expression, args)), at=self.at(node)
+            self.convert_expression(function),
+            tuple(map(self.convert_expression, args)),
+            at=self.span_of(node),
         )
 
-    def excepted(self, node: Node) -> s.Expr:
-        function, *updates = self.named(node)
+    def parse_except(self, node: Node) -> s.Expr:
+        function, *updates = self.named_children(node)
         return s.Except(
-            self.expression(function), tuple(map(self.update, updates)), at=self.at(node)
+            self.convert_expression(function),
+            tuple(map(self.parse_except_update, updates)),
+            at=self.span_of(node),
         )
 
-    def update(self, node: Node) -> s.Update:
+    def parse_except_update(self, node: Node) -> s.Update:
         specifier = node.child_by_field_name("update_specifier")
-        found = [c for c in self.named(node) if c.type == "except_update_specifier"]
+        found = [c for c in self.named_children(node) if c.type == "except_update_specifier"]
         if not found:
             assert specifier is not None
             found = [specifier]
         path: list[s.Expr] = []
-        for step in self.named(found[0]):
-            inside = self.named(step)
+        for step in self.named_children(found[0]):
+            inside = self.named_children(step)
             if step.type == "except_update_record_field":
-                path.append(s.String(self.text(inside[0]), at=self.at(step)))
+                path.append(s.String(self.source_text(inside[0]), at=self.span_of(step)))
             elif len(inside) == 1:
-                path.append(self.expression(inside[0]))
+                path.append(self.convert_expression(inside[0]))
             else:
-                keys = tuple(map(self.expression, inside))
-                path.append(s.TupleLiteral(keys, at=self.at(step)))
-        return s.Update(tuple(path), self.field(node, "new_val"), at=self.at(node))
+                keys = tuple(map(self.convert_expression, inside))
+                path.append(s.TupleLiteral(keys, at=self.span_of(step)))
+        return s.Update(tuple(path), self.parse_child(node, "new_val"), at=self.span_of(node))
 
-    def previous(self, node: Node) -> s.Expr:
-        return s.Apply(s.AT, at=self.at(node))
+    def parse_at_sign(self, node: Node) -> s.Expr:
+        return s.Apply(s.AT, at=self.span_of(node))
 
-    def box(self, node: Node) -> s.Expr:
-        parts = [c for c in self.named(node) if "bracket" not in c.type]
-        action, subscript = map(self.expression, parts)
+    def parse_subscripted_action(self, node: Node) -> s.Expr:
+        parts = [c for c in self.named_children(node) if "bracket" not in c.type]
+        action, subscript = map(self.convert_expression, parts)
         angle = node.type == "step_expr_no_stutter"
-        return s.Box(action, subscript, angle, at=self.at(node))
+        return s.Box(action, subscript, angle, at=self.span_of(node))
 
-    def fairness(self, node: Node) -> s.Expr:
-        subscript, action = map(self.expression, self.named(node))
-        strong = self.text(node).startswith("SF_")
-        return s.Fair(strong, subscript, action, at=self.at(node))
+    def parse_fairness(self, node: Node) -> s.Expr:
+        subscript, action = map(self.convert_expression, self.named_children(node))
+        strong = self.source_text(node).startswith("SF_")
+        return s.Fair(strong, subscript, action, at=self.span_of(node))
 
-    def conditional(self, node: Node) -> s.Expr:
-        return s.If(*(self.field(node, x) for x in ("if", "then", "else")), at=self.at(node))
+    def parse_if(self, node: Node) -> s.Expr:
+        return s.If(
+            *(self.parse_child(node, x) for x in ("if", "then", "else")), at=self.span_of(node)
+        )
 
-    def case(self, node: Node) -> s.Expr:
+    def parse_case(self, node: Node) -> s.Expr:
         arms, other = [], None
-        for arm in self.named(node):
-            parts = [c for c in self.named(arm) if c.type != "case_arrow"]
+        for arm in self.named_children(node):
+            parts = [c for c in self.named_children(arm) if c.type != "case_arrow"]
             if arm.type == "case_arm":
-                arms.append((self.expression(parts[0]), self.expression(parts[1])))
+                arms.append((self.convert_expression(parts[0]), self.convert_expression(parts[1])))
             elif arm.type == "other_arm":
-                other = self.expression(parts[-1])
-        return s.Case(tuple(arms), other, at=self.at(node))
+                other = self.convert_expression(parts[-1])
+        return s.Case(tuple(arms), other, at=self.span_of(node))
 
-    def let(self, node: Node) -> s.Expr:
+    def parse_let(self, node: Node) -> s.Expr:
         definitions = tuple(
-            self.definition(c)
+            self.parse_definition(c)
             for c in node.children_by_field_name("definitions")
             if c.type in ("operator_definition", "function_definition", "module_definition")
         )
         recursive = tuple(
-            self.declared(x)
+            self.parse_declaration(x)
             for c in node.children
             if c.type == "recursive_declaration"
-            for x in self.named(c)
+            for x in self.named_children(c)
         )
-        return s.Let(definitions, self.field(node, "expression"), recursive, at=self.at(node))
+        return s.Let(
+            definitions, self.parse_child(node, "expression"), recursive, at=self.span_of(node)
+        )
 
-    def lambda_(self, node: Node) -> s.Expr:
-        *names, body = self.named(node)
-        found = tuple(self.text(c) for c in names if c.type == "identifier")
-        return s.Lambda(found, self.expression(body), at=self.at(node))
+    def parse_lambda(self, node: Node) -> s.Expr:
+        *names, body = self.named_children(node)
+        found = tuple(self.source_text(c) for c in names if c.type == "identifier")
+        return s.Lambda(found, self.convert_expression(body), at=self.span_of(node))
 
 
-READERS: dict[str, Callable[[_Reader, Any], s.Expr]] = {
-    "nat_number": _Reader.number,
-    "binary_number": _Reader.number,
-    "octal_number": _Reader.number,
-    "hex_number": _Reader.number,
-    "string": _Reader.string,
-    "boolean": _Reader.name,
-    **dict.fromkeys(SETS, _Reader.name),
-    "identifier_ref": _Reader.name,
-    "identifier": _Reader.name,
-    "parentheses": _Reader.inner,
-    "label": _Reader.label,
-    "subexpression": _Reader.subexpression,
-    "bound_op": _Reader.bound_op,
-    "bound_nonfix_op": _Reader.symbol_op,
-    "prefixed_op": _Reader.prefixed,
-    "bound_prefix_op": _Reader.operation,
-    "bound_infix_op": _Reader.operation,
-    "bound_postfix_op": _Reader.operation,
-    "bounded_quantification": _Reader.quantified,
-    "unbounded_quantification": _Reader.quantified,
-    "choose": _Reader.choose,
-    "finite_set_literal": _Reader.set_literal,
-    "set_filter": _Reader.set_filter,
-    "set_map": _Reader.set_map,
-    "function_evaluation": _Reader.index,
-    "function_literal": _Reader.function_literal,
-    "set_of_functions": _Reader.function_set,
-    "record_literal": _Reader.record,
-    "set_of_records": _Reader.record,
-    "record_value": _Reader.dot,
-    "except": _Reader.excepted,
-    "prev_func_val": _Reader.previous,
-    "tuple_literal": _Reader.tuple_literal,
-    "step_expr_or_stutter": _Reader.box,
-    "step_expr_no_stutter": _Reader.box,
-    "fairness": _Reader.fairness,
-    "if_then_else": _Reader.conditional,
-    "case": _Reader.case,
-    "let_in": _Reader.let,
-    "conj_list": _Reader.junction,
-    "disj_list": _Reader.junction,
-    "lambda": _Reader.lambda_,
+READERS: dict[str, Callable[[_SyntaxTreeBuilder, Any], s.Expr]] = {
+    "nat_number": _SyntaxTreeBuilder.parse_number,
+    "binary_number": _SyntaxTreeBuilder.parse_number,
+    "octal_number": _SyntaxTreeBuilder.parse_number,
+    "hex_number": _SyntaxTreeBuilder.parse_number,
+    "string": _SyntaxTreeBuilder.parse_string,
+    "boolean": _SyntaxTreeBuilder.parse_name,
+    **dict.fromkeys(SETS, _SyntaxTreeBuilder.parse_name),
+    "identifier_ref": _SyntaxTreeBuilder.parse_name,
+    "identifier": _SyntaxTreeBuilder.parse_name,
+    "parentheses": _SyntaxTreeBuilder.parse_parentheses,
+    "label": _SyntaxTreeBuilder.parse_label,
+    "subexpression": _SyntaxTreeBuilder.parse_subexpression,
+    "bound_op": _SyntaxTreeBuilder.parse_application,
+    "bound_nonfix_op": _SyntaxTreeBuilder.parse_nonfix_application,
+    "prefixed_op": _SyntaxTreeBuilder.parse_instance_member,
+    "bound_prefix_op": _SyntaxTreeBuilder.parse_operation,
+    "bound_infix_op": _SyntaxTreeBuilder.parse_operation,
+    "bound_postfix_op": _SyntaxTreeBuilder.parse_operation,
+    "bounded_quantification": _SyntaxTreeBuilder.parse_quantifier,
+    "unbounded_quantification": _SyntaxTreeBuilder.parse_quantifier,
+    "choose": _SyntaxTreeBuilder.parse_choose,
+    "finite_set_literal": _SyntaxTreeBuilder.parse_set_literal,
+    "set_filter": _SyntaxTreeBuilder.parse_set_filter,
+    "set_map": _SyntaxTreeBuilder.parse_set_map,
+    "function_evaluation": _SyntaxTreeBuilder.parse_function_application,
+    "function_literal": _SyntaxTreeBuilder.parse_function_literal,
+    "set_of_functions": _SyntaxTreeBuilder.parse_function_set,
+    "record_literal": _SyntaxTreeBuilder.parse_record,
+    "set_of_records": _SyntaxTreeBuilder.parse_record,
+    "record_value": _SyntaxTreeBuilder.parse_field_access,
+    "except": _SyntaxTreeBuilder.parse_except,
+    "prev_func_val": _SyntaxTreeBuilder.parse_at_sign,
+    "tuple_literal": _SyntaxTreeBuilder.parse_tuple_literal,
+    "step_expr_or_stutter": _SyntaxTreeBuilder.parse_subscripted_action,
+    "step_expr_no_stutter": _SyntaxTreeBuilder.parse_subscripted_action,
+    "fairness": _SyntaxTreeBuilder.parse_fairness,
+    "if_then_else": _SyntaxTreeBuilder.parse_if,
+    "case": _SyntaxTreeBuilder.parse_case,
+    "let_in": _SyntaxTreeBuilder.parse_let,
+    "conj_list": _SyntaxTreeBuilder.parse_junction_list,
+    "disj_list": _SyntaxTreeBuilder.parse_junction_list,
+    "lambda": _SyntaxTreeBuilder.parse_lambda,
 }
 """The method that converts each type of tree-sitter node."""

@@ -6,7 +6,7 @@ the ranges that SANY gives them.
 
 from __future__ import annotations
 
-__all__ = ["binds_tighter", "chains"]
+__all__ = ["binds_tighter", "is_associative_chain"]
 
 RANGES = {
     name: bounds
@@ -49,6 +49,6 @@ def binds_tighter(inner: str, outer: str) -> bool:
     return RANGES.get(inner, RELATIONS)[0] > RANGES.get(outer, RELATIONS)[1]
 
 
-def chains(inner: str, outer: str) -> bool:
+def is_associative_chain(inner: str, outer: str) -> bool:
     """Whether ``a inner b outer c`` is read from left to right as one repeated operator."""
     return inner == outer and inner in ASSOCIATIVE

@@ -67,18 +67,18 @@ class Replacements:
             return Origin(node, (node,), not meaning.scope.declared, {})
         return None
 
-    def marked(self, meaning: Meaning, origin: Origin) -> Meaning:
+    def copy_with_origin(self, meaning: Meaning, origin: Origin) -> Meaning:
         made = copy(meaning)
         self.kept.append(made)
         self.origins[id(made)] = origin
         return made
 
-    def localise(self, names: dict[str, Meaning], context: Context) -> None:
+    def record_context(self, names: dict[str, Meaning], context: Context) -> None:
         """Record the context in which these names are used."""
         for name in self.names:
             if name in names and (old := self.origin(names[name])):
                 origin = Origin(old.node, old.bodies, old.closed, context)
-                names[name] = self.marked(names[name], origin)
+                names[name] = self.copy_with_origin(names[name], origin)
 
     def instantiate(
         self, names: dict[str, Meaning], instance: s.Instance, scope: Scope, *, exported: bool
@@ -92,7 +92,7 @@ class Replacements:
                 node = instance.at, old.node
                 bodies = old.bodies if old.closed else (node, *old.bodies)
                 origin = Origin(node, bodies, not scope.declared, old.context)
-                names[name] = self.marked(names[name], origin)
+                names[name] = self.copy_with_origin(names[name], origin)
 
     def replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:
         """Return a definition's replacement and the context in which to evaluate it."""

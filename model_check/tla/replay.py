@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ..answers.counterexample import Behaviour
 from .config import Given
 from .evaluate.values import Function, ModelValue, Value, show
-from .export.layout import block, hanging
+from .export.layout import format_multiline, hanging_indent
 from .model import STANDARD_SETS, Model
 from .parse import parse_expression
 from .syntax import NOWHERE
@@ -36,9 +36,9 @@ def replaying(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
     ]
     for i, state in enumerate(states):
         fields = ", ".join(f"{n} |-> {show(v)}" for n, v in state.items())
-        text = block(parse_expression(f"[{fields}]"))
+        text = format_multiline(parse_expression(f"[{fields}]"))
         after = " >>" if state is states[-1] else ","
-        lines += hanging("   << " if i == 0 else "      ", text, after)
+        lines += hanging_indent("   << " if i == 0 else "      ", text, after)
     lines += ["", "ReplayInit ==", *(f"   /\\ {v} = TheBehaviour[1].{v}" for v in variables)]
     lines += ["", "ReplayNext ==", '   /\\ TLCGet("level") < Len(TheBehaviour)']
     lines += [f'   /\\ {v}\' = TheBehaviour[TLCGet("level") + 1].{v}' for v in variables]

@@ -15,10 +15,10 @@ from .reader import Reader
 from .sets import MANY, LazySet
 from .values import function
 
-__all__ = ["BINDERS", "bind", "rule_of"]
+__all__ = ["BINDERS", "compile_bounds", "compile_domain_and_rule"]
 
 
-def bind(
+def compile_bounds(
     x: Reader, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[tuple[ast.expr, ast.expr]], Scope]:
     """Compile quantifier bounds. Return the loop target and the set for each name or pattern, and
@@ -32,21 +32,21 @@ def bind(
                 e.at,
                 "TLA202",
             )
-        over = elements(x, bound.domain, scope, frame)
+        over = compile_iterable(x, bound.domain, scope, frame)
         codes = {name: x.code.fresh(name) for name in bound.names}
         names.update({name: Local(code) for name, code in codes.items()})
         if bound.tuple:
-            found.append((store_all(x, list(codes.values())), over))
+            found.append((tuple_target(x, list(codes.values())), over))
         else:
             found += [(x.code.store(code), over) for code in codes.values()]
     return found, scope.inside(names)
 
 
-def store_all(x: Reader, codes: Sequence[str]) -> ast.expr:
+def tuple_target(x: Reader, codes: Sequence[str]) -> ast.expr:
     return ast.Tuple([x.code.store(c) for c in codes], ast.Store(), **x.code.where)
 
 
-def elements(x: Reader, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+def compile_iterable(x: Reader, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
     """Compile a set for iteration. A small constant set is sorted, so that every run iterates in
     the same order. An integer range is not built as a set."""
     known = x.known(e, scope)
@@ -59,22 +59,22 @@ def elements(x: Reader, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
     return x.code.call("each", x.expression(e, scope, frame))
 
 
-def generators(
+def compile_generators(
     x: Reader, bounds: Sequence[s.Bound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
-    found, inside = bind(x, bounds, scope, frame, e)
+    found, inside = compile_bounds(x, bounds, scope, frame, e)
     return [ast.comprehension(target, over, [], 0) for target, over in found], inside
 
 
-def quantified(x: Reader, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
+def compile_quantifier(x: Reader, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal(e)
-    over, inside = generators(x, e.bounds, scope, frame, e)
+    over, inside = compile_generators(x, e.bounds, scope, frame, e)
     body = x.truth(e.body, inside, frame)
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
 
 
-def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
+def compile_choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") -> ast.expr:
     """Compile a CHOOSE. If ``field`` is given, only that field of the result is used."""
     if e.bound.domain is None:
         where = x.code.constant(f"{e.at.line}:{e.at.column + 1}")
@@ -84,14 +84,16 @@ def choose(x: Reader, e: s.Choose, scope: Scope, frame: Frame, field: str = "") 
         body = x.code.call("unless_false", x.truth(e.body, inside, frame), x.code.name(name))
         return x.code.call(x.code.function([name], body), value)
     over = x.expression(e.bound.domain, scope, frame)
-    test = predicate(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
+    test = compile_predicate(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
     if x.choices is None:
         return x.code.call("choose", over, test)
     line = x.code.constant(x.code.where["lineno"])
     return x.code.call("chosen", line, over, test, x.code.constant(field))
 
 
-def predicate(x: Reader, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+def compile_predicate(
+    x: Reader, bound: s.Bound, body: s.Expr, scope: Scope, frame: Frame
+) -> ast.expr:
     """Compile to ``lambda x: body``, where ``x`` may be a tuple pattern."""
     codes = {name: x.code.fresh(name) for name in bound.names}
     inside = scope.inside({name: Local(code) for name, code in codes.items()})
@@ -99,34 +101,36 @@ def predicate(x: Reader, bound: s.Bound, body: s.Expr, scope: Scope, frame: Fram
     return x.code.call("spread", test) if bound.tuple else test
 
 
-def filtered(x: Reader, e: s.Filter, scope: Scope, frame: Frame) -> ast.expr:
+def compile_set_filter(x: Reader, e: s.Filter, scope: Scope, frame: Frame) -> ast.expr:
     assert e.bound.domain is not None
     known = x.known(e.bound.domain, scope)
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
         over = x.expression(e.bound.domain, scope, frame)
-        return x.code.call("Filtered", over, predicate(x, e.bound, e.body, scope, frame))
-    (target,), inside = generators(x, (e.bound,), scope, frame, e)
+        return x.code.call("Filtered", over, compile_predicate(x, e.bound, e.body, scope, frame))
+    (target,), inside = compile_generators(x, (e.bound,), scope, frame, e)
     target.ifs = [x.truth(e.body, inside, frame)]
-    return x.code.call("set_of", x.code.comprehension(load(x, target.target), [target]))
+    return x.code.call("set_of", x.code.comprehension(load_target(x, target.target), [target]))
 
 
-def image(x: Reader, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
-    over, inside = generators(x, e.bounds, scope, frame, e)
+def compile_set_map(x: Reader, e: s.Image, scope: Scope, frame: Frame) -> ast.expr:
+    over, inside = compile_generators(x, e.bounds, scope, frame, e)
     body = x.expression(e.body, inside, frame)
     return x.code.call("set_of", x.code.comprehension(body, over))
 
 
-def function_literal(x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def compile_function_literal(
+    x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
+) -> ast.expr:
     r"""Compile ``[x \in S |-> e]``. It is a tuple if S is 1..n, which is usually known
     statically."""
     code = x.code
-    known = domain_known(x, e, scope)
+    known = constant_domain(x, e, scope)
     domains = [found[0] for b in e.bounds if b.domain and (found := x.known(b.domain, scope))]
     if any(isinstance(domain, LazySet) and not domain.finite for domain in domains):
-        return code.call("LazyFunction", *rule_of(x, e, scope, frame))
-    over, inside = generators(x, e.bounds, scope, frame, e)
+        return code.call("LazyFunction", *compile_domain_and_rule(x, e, scope, frame))
+    over, inside = compile_generators(x, e.bounds, scope, frame, e)
     body = x.expression(e.body, inside, frame)
-    keys = [load(x, g.target) for g in over]
+    keys = [load_target(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
     if known is not None and len(over) == 1 and len(known):
         shape = function(dict.fromkeys(known, 0))
@@ -137,7 +141,7 @@ def function_literal(x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
     return code.call("function", code.entries(key, body, over))
 
 
-def domain_known(x: Reader, e: s.FunctionLiteral, scope: Scope) -> Any:
+def constant_domain(x: Reader, e: s.FunctionLiteral, scope: Scope) -> Any:
     """Return a function's domain if it is a single constant set, else None."""
     if len(e.bounds) != 1 or len(e.bounds[0].names) != 1 or e.bounds[0].domain is None:
         return None
@@ -145,13 +149,13 @@ def domain_known(x: Reader, e: s.FunctionLiteral, scope: Scope) -> Any:
     return None if known is None else known[0]
 
 
-def load(x: Reader, target: Any) -> ast.expr:
+def load_target(x: Reader, target: Any) -> ast.expr:
     if isinstance(target, ast.Tuple):
-        return x.code.tuple([load(x, i) for i in target.elts])
+        return x.code.tuple([load_target(x, i) for i in target.elts])
     return x.code.name(target.id)
 
 
-def rule_of(
+def compile_domain_and_rule(
     x: Reader, e: s.FunctionLiteral, scope: Scope, frame: Frame
 ) -> tuple[ast.expr, ast.expr]:
     """Compile a function's domain, and the Python function that computes one entry."""
@@ -159,8 +163,10 @@ def rule_of(
     if len(e.bounds) == 1 and len(e.bounds[0].names) == 1:
         domain = e.bounds[0].domain
         assert domain is not None
-        return x.expression(domain, scope, frame), predicate(x, e.bounds[0], e.body, scope, frame)
-    _, inside = bind(x, e.bounds, scope, frame, e)
+        return x.expression(domain, scope, frame), compile_predicate(
+            x, e.bounds[0], e.body, scope, frame
+        )
+    _, inside = compile_bounds(x, e.bounds, scope, frame, e)
     names = [n for b in e.bounds for n in b.names]
     codes = {n: inside.names[n].code for n in names}  # type: ignore[union-attr]  # bind makes Locals
     body, parameters = x.expression(e.body, inside, frame), []
@@ -179,41 +185,43 @@ def rule_of(
     return parts[0] if len(parts) == 1 else code.call("Products", *parts), code.call("spread", rule)
 
 
-def function_set(x: Reader, e: s.FunctionSet, scope: Scope, frame: Frame) -> ast.expr:
+def compile_function_set(x: Reader, e: s.FunctionSet, scope: Scope, frame: Frame) -> ast.expr:
     parts = (x.expression(p, scope, frame) for p in (e.domain, e.range))
     return x.code.call("Functions", *parts)
 
 
-def fields(x: Reader, e: s.RecordLiteral | s.RecordSet, scope: Scope, frame: Frame) -> ast.expr:
+def compile_record(
+    x: Reader, e: s.RecordLiteral | s.RecordSet, scope: Scope, frame: Frame
+) -> ast.expr:
     keys: list[ast.expr | None] = [x.code.constant(name) for name, _ in e.fields]
     values = [x.expression(value, scope, frame) for _, value in e.fields]
     kind = "Function" if isinstance(e, s.RecordLiteral) else "Records"
     return x.code.call(kind, ast.Dict(keys, values, **x.code.where))
 
 
-def set_literal(x: Reader, e: s.SetLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def compile_set_literal(x: Reader, e: s.SetLiteral, scope: Scope, frame: Frame) -> ast.expr:
     items = [x.expression(i, scope, frame) for i in e.items]
     return x.code.call("set_of", x.code.tuple(items))
 
 
-def tuple_literal(x: Reader, e: s.TupleLiteral, scope: Scope, frame: Frame) -> ast.expr:
+def compile_tuple_literal(x: Reader, e: s.TupleLiteral, scope: Scope, frame: Frame) -> ast.expr:
     return x.code.tuple([x.expression(i, scope, frame) for i in e.items])
 
 
-def index(x: Reader, e: s.Index, scope: Scope, frame: Frame) -> ast.expr:
+def compile_function_application(x: Reader, e: s.Index, scope: Scope, frame: Frame) -> ast.expr:
     of = x.expression(e.function, scope, frame)
     keys = [x.expression(a, scope, frame) for a in e.args]
     return x.code.call("apply", of, keys[0] if len(keys) == 1 else x.code.tuple(keys))
 
 
-def dot(x: Reader, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
+def compile_field_access(x: Reader, e: s.Dot, scope: Scope, frame: Frame) -> ast.expr:
     if isinstance(e.record, s.Choose) and x.choices is not None:
-        chosen = choose(x, e.record, scope, frame, e.field)
+        chosen = compile_choose(x, e.record, scope, frame, e.field)
         return x.code.call("apply", chosen, x.code.constant(e.field))
     return x.code.call("apply", x.expression(e.record, scope, frame), x.code.constant(e.field))
 
 
-def excepted(x: Reader, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
+def compile_except(x: Reader, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
     """Compile ``[f EXCEPT ![a].b = e]``, applying the updates in order."""
     found = x.expression(e.function, scope, frame)
     for update in e.updates:
@@ -228,12 +236,12 @@ def excepted(x: Reader, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
     return found
 
 
-def conditional(x: Reader, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
+def compile_if(x: Reader, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
     test = x.truth(e.test, scope, frame)
     return x.code.conditional(test, *(x.expression(p, scope, frame) for p in (e.then, e.orelse)))
 
 
-def case(x: Reader, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
+def compile_case(x: Reader, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     found = x.code.call("no_case") if e.other is None else x.expression(e.other, scope, frame)
     for test, value in reversed(e.arms):
         found = x.code.conditional(
@@ -242,26 +250,26 @@ def case(x: Reader, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     return found
 
 
-def operator(x: Reader, e: s.Lambda, scope: Scope, frame: Frame) -> ast.expr:
+def compile_lambda(x: Reader, e: s.Lambda, scope: Scope, frame: Frame) -> ast.expr:
     return x.function(e, scope, len(e.names), frame)
 
 
 BINDERS: dict[type[Any], Callable[[Reader, Any, Scope, Frame], ast.expr]] = {
-    s.Quantified: quantified,
-    s.Choose: choose,
-    s.Filter: filtered,
-    s.Image: image,
-    s.FunctionLiteral: function_literal,
-    s.FunctionSet: function_set,
-    s.RecordLiteral: fields,
-    s.RecordSet: fields,
-    s.SetLiteral: set_literal,
-    s.TupleLiteral: tuple_literal,
-    s.Index: index,
-    s.Dot: dot,
-    s.Except: excepted,
-    s.If: conditional,
-    s.Case: case,
-    s.Lambda: operator,
+    s.Quantified: compile_quantifier,
+    s.Choose: compile_choose,
+    s.Filter: compile_set_filter,
+    s.Image: compile_set_map,
+    s.FunctionLiteral: compile_function_literal,
+    s.FunctionSet: compile_function_set,
+    s.RecordLiteral: compile_record,
+    s.RecordSet: compile_record,
+    s.SetLiteral: compile_set_literal,
+    s.TupleLiteral: compile_tuple_literal,
+    s.Index: compile_function_application,
+    s.Dot: compile_field_access,
+    s.Except: compile_except,
+    s.If: compile_if,
+    s.Case: compile_case,
+    s.Lambda: compile_lambda,
 }
 """The function that compiles each kind of node."""

@@ -28,7 +28,7 @@ from ..names import (
     Substituted,
     Variable,
 )
-from .binders import BINDERS, rule_of
+from .binders import BINDERS, compile_domain_and_rule
 from .choices import IN_ORDER, Choices
 from .code import FILENAME, Code
 from .frames import CLOSED, Frame, Parts, Whole
@@ -478,7 +478,7 @@ class Expressions:
         itself = code.fresh(definition.name)
         scope = defined.scope.inside({definition.name: Local(itself)})
         assert isinstance(definition.body, s.FunctionLiteral)
-        domain, rule = rule_of(self, definition.body, scope, frame)
+        domain, rule = compile_domain_and_rule(self, definition.body, scope, frame)
         return code.call("recursive", domain, code.function([itself], rule))
 
     def called(self, defined: Defined, level: int, args: Sequence[Given], frame: Frame) -> ast.expr:

@@ -18,7 +18,7 @@ from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
 from ..names import Computed, Defined, Local, Meaning, Scope, Substituted, Variable
-from .binders import bind
+from .binders import compile_bounds
 from .expressions import Expressions, simple
 from .frames import Frame, Parts, Whole
 from .levels import NEXT, NOW, mentions, strict
@@ -594,7 +594,7 @@ class Steps:
         self, e: s.Quantified, scope: Scope, frame: Frame, place: _Place, then: _Then
     ) -> list[ast.stmt]:
         r"""Compile ``\E`` to a loop, which gives one step for each choice."""
-        over, inside = bind(self.x, e.bounds, scope, frame, e)
+        over, inside = compile_bounds(self.x, e.bounds, scope, frame, e)
         if place.head:
             chosen = [(n, m.code) for n, m in inside.names.items() if isinstance(m, Local)]
             place = replace(place, arguments=(*place.arguments, *chosen))

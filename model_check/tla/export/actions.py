@@ -17,9 +17,9 @@ from ...frontend.coercion import is_ordered_domain
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort, MapSort, SeqSort, Sort, TupleSort, records_of
-from .expressions import Scope, Writer
+from .expressions import ExpressionWriter, Scope
 
-__all__ = ["Actions"]
+__all__ = ["ActionWriter"]
 
 STEP = "   "
 AND = " /\\ "
@@ -27,7 +27,7 @@ Block = tuple[n.Stmt, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class _Change:
+class _LoopUpdate:
     """What one loop iteration does to a field: it sets a map entry or adds a set element."""
 
     field: str
@@ -37,50 +37,50 @@ class _Change:
     tests: tuple[str, ...]
 
 
-class Actions:
+class ActionWriter:
     """Writes actions as TLA+ text. ``first`` is true while it writes the initial predicate."""
 
-    def __init__(self, writer: Writer) -> None:
+    def __init__(self, writer: ExpressionWriter) -> None:
         self.w = writer
         self.fields = [f.name for f in writer.spec.fields]
         self.w.effects = self.effects
         self.first = False
         self.fixed: set[str] = set()
 
-    def name(self, a: n.Action, fixed: tuple[str, ...]) -> str:
+    def action_name(self, a: n.Action, fixed: tuple[str, ...]) -> str:
         drawn = [p.name for p in a.parameters if p.drawn and p.name in fixed]
         return "_of_".join([self.w.names.actions[a.name], *drawn])
 
-    def action(self, a: n.Action, fixed: tuple[str, ...] = ()) -> list[str]:
+    def write_action(self, a: n.Action, fixed: tuple[str, ...] = ()) -> list[str]:
         """Return the lines of an action's definition. A value drawn from a set becomes a parameter
         only if it is in ``fixed``."""
         scope, passed = Scope(), [p.name for p in a.parameters if not p.drawn or p.name in fixed]
         for name in passed:
-            scope = scope.bind(**{name: self.w.fresh(name, scope)})
+            scope = scope.bind(**{name: self.w.fresh_name(name, scope)})
         given = [scope.locals[name] for name in passed]
-        head = self.name(a, fixed) + (f"({', '.join(given)})" if given else "")
+        head = self.action_name(a, fixed) + (f"({', '.join(given)})" if given else "")
         self.fixed = set(fixed)
-        return [f"{head} ==", *self.indented(self.conjuncts(a.body, scope))]
+        return [f"{head} ==", *self.indent(self.write_conjuncts(a.body, scope))]
 
-    def initial(self, a: n.Action) -> list[str]:
+    def write_init(self, a: n.Action) -> list[str]:
         self.first = True
         scope, heads = Scope(), []
         for p in a.parameters:
             if not p.drawn:
-                name = self.w.fresh(p.name, scope)
+                name = self.w.fresh_name(p.name, scope)
                 scope = scope.bind(**{p.name: name})
-                heads.append(f"{name} \\in {self.w.all(p.sort)}")
-        lines = self.conjuncts(a.body, scope)
+                heads.append(f"{name} \\in {self.w.write_sort(p.sort)}")
+        lines = self.write_conjuncts(a.body, scope)
         self.first = False
         if heads:
-            return ["Init ==", f"{STEP}\\E {', '.join(heads)} :", *self.indented(lines, 2)]
-        return ["Init ==", *self.indented(lines)]
+            return ["Init ==", f"{STEP}\\E {', '.join(heads)} :", *self.indent(lines, 2)]
+        return ["Init ==", *self.indent(lines)]
 
-    def indented(self, lines: Iterable[str], times: int = 1) -> list[str]:
+    def indent(self, lines: Iterable[str], times: int = 1) -> list[str]:
         return [STEP * times + line for line in lines]
 
     # ------------------------------------------------------------------------------ statements
-    def conjuncts(self, body: Block, scope: Scope) -> list[str]:
+    def write_conjuncts(self, body: Block, scope: Scope) -> list[str]:
         """Write one conjunct per line. What follows a binding is indented under it."""
         lines: list[str] = []
         for i, statement in enumerate(body):
@@ -88,78 +88,82 @@ class Actions:
             match statement:
                 case n.Require(condition):
                     parts = condition.parts if isinstance(condition, n.And) else (condition,)
-                    lines += [f"/\\ {self.w.of(p, scope)}" for p in parts]
+                    lines += [f"/\\ {self.w.write(p, scope)}" for p in parts]
                 case n.Choose(name, _, domain) if name in self.fixed:
-                    lines.append(f"/\\ {scope.locals[name]} \\in {self.w.elements(domain, scope)}")
+                    lines.append(
+                        f"/\\ {scope.locals[name]} \\in {self.w.write_element_set(domain, scope)}"
+                    )
                 case n.Choose(name, sort, domain):
-                    made = self.w.fresh(name, scope)
-                    over = self.drawn(sort, domain, scope)
-                    inner = self.conjuncts(rest, scope.bind(**{name: made}))
-                    return [*lines, f"/\\ \\E {made} \\in {over} :", *self.indented(inner, 2)]
+                    made = self.w.fresh_name(name, scope)
+                    over = self.parameter_domain(sort, domain, scope)
+                    inner = self.write_conjuncts(rest, scope.bind(**{name: made}))
+                    return [*lines, f"/\\ \\E {made} \\in {over} :", *self.indent(inner, 2)]
                 case n.Let(name, value):
-                    made = self.w.fresh(name, scope)
-                    text = self.w.of(value, scope)
-                    inner = self.conjuncts(rest, scope.bind(**{name: made}))
+                    made = self.w.fresh_name(name, scope)
+                    text = self.w.write(value, scope)
+                    inner = self.write_conjuncts(rest, scope.bind(**{name: made}))
                     return [
                         *lines,
                         f"/\\ LET {made} == {text}",
                         f"{STEP}IN",
-                        *self.indented(inner, 2),
+                        *self.indent(inner, 2),
                     ]
                 case n.Assign(field, value):
-                    text = self.w.of(value, scope)
-                    if self.again(field, rest):
-                        return [*lines, *self.named({field: text}, rest, scope)]
-                    lines.append(f"/\\ {self.next(field)} = {text}")
-                    scope = scope.change(field, self.next(field))
+                    text = self.w.write(value, scope)
+                    if self.is_assigned_later(field, rest):
+                        return [*lines, *self.write_intermediate_values({field: text}, rest, scope)]
+                    lines.append(f"/\\ {self.primed(field)} = {text}")
+                    scope = scope.assign_field(field, self.primed(field))
                 case n.Branch() | n.Loop():
-                    tests, after = self.effect(statement, scope)
+                    tests, after = self.execute_statement(statement, scope)
                     lines += [f"/\\ {t}" for t in tests]
                     later = {}
                     for field, text in after.fields.items():
                         if text == scope.fields.get(field):
                             continue
-                        if self.again(field, rest):
+                        if self.is_assigned_later(field, rest):
                             later[field] = text
                         else:
-                            lines.append(f"/\\ {self.next(field)} = {text}")
-                            scope = scope.change(field, self.next(field))
+                            lines.append(f"/\\ {self.primed(field)} = {text}")
+                            scope = scope.assign_field(field, self.primed(field))
                     scope = replace(scope, locals=after.locals)
                     if later:
-                        return [*lines, *self.named(later, rest, scope)]
+                        return [*lines, *self.write_intermediate_values(later, rest, scope)]
                 case _:
                     raise Unsupported(f"{type(statement).__name__} cannot be exported to TLA+")
-        return [*lines, *self.stays(scope)]
+        return [*lines, *self.write_frame_condition(scope)]
 
-    def named(self, values: dict[str, str], rest: Block, scope: Scope) -> list[str]:
+    def write_intermediate_values(
+        self, values: dict[str, str], rest: Block, scope: Scope
+    ) -> list[str]:
         """Bind intermediate values of fields in a LET, then write the remaining statements in
         it."""
         definitions = []
         for field, text in values.items():
-            made = self.w.fresh(f"next_{field}", scope)
+            made = self.w.fresh_name(f"next_{field}", scope)
             definitions.append(f"{made} == {text}")
-            scope = scope.change(field, made).bind(**{f"#{made}": made})
-        inner = self.conjuncts(rest, scope)
+            scope = scope.assign_field(field, made).bind(**{f"#{made}": made})
+        inner = self.write_conjuncts(rest, scope)
         return [
             f"/\\ LET {definitions[0]}",
             *(f"{STEP}    {d}" for d in definitions[1:]),
             f"{STEP}IN",
-            *self.indented(inner, 2),
+            *self.indent(inner, 2),
         ]
 
-    def next(self, field: str) -> str:
+    def primed(self, field: str) -> str:
         return field if self.first else f"{field}'"
 
-    def again(self, field: str, rest: Block) -> bool:
+    def is_assigned_later(self, field: str, rest: Block) -> bool:
         """Whether one of the remaining statements may assign the field."""
         return field in walk.fields_written(rest)
 
-    def stays(self, scope: Scope) -> list[str]:
+    def write_frame_condition(self, scope: Scope) -> list[str]:
         """Write the conjuncts for the fields that have no next value yet."""
         lines = [
-            f"/\\ {self.next(f)} = {text}"
+            f"/\\ {self.primed(f)} = {text}"
             for f, text in scope.fields.items()
-            if text != self.next(f)
+            if text != self.primed(f)
         ]
         same = [f for f in self.fields if f not in scope.fields]
         if same and not self.first:
@@ -168,47 +172,47 @@ class Actions:
             )
         return lines or ["/\\ TRUE"]
 
-    def drawn(self, sort: Sort, domain: n.Expr, scope: Scope) -> str:
+    def parameter_domain(self, sort: Sort, domain: n.Expr, scope: Scope) -> str:
         """Write the set of a collection's elements that have the sort of a parameter."""
-        over = self.w.elements(domain, scope)
+        over = self.w.write_element_set(domain, scope)
         inner = getattr(domain.sort, "of", None)
         wanted, there = records_of(sort), records_of(inner) if inner is not None else ()
         if wanted and set(wanted) != set(there):
-            name = self.w.fresh("m", scope)
+            name = self.w.fresh_name("m", scope)
             types = ", ".join(f'"{r.name}"' for r in wanted)
             test = f"= {types}" if len(wanted) == 1 else f"\\in {{{types}}}"
             return f"{{{name} \\in {over} : {name}.type {test}}}"
         return over
 
     # --------------------------------------------------------------------------------- effects
-    def effect(self, statement: n.Stmt, scope: Scope) -> tuple[list[str], Scope]:
+    def execute_statement(self, statement: n.Stmt, scope: Scope) -> tuple[list[str], Scope]:
         """Execute a statement symbolically. Return its guards and the resulting fields and
         locals."""
         match statement:
             case n.Require(condition):
-                return [self.w.of(condition, scope)], scope
+                return [self.w.write(condition, scope)], scope
             case n.Let(name, value):
-                return [], scope.bind(**{name: self.w.of(value, scope)})
+                return [], scope.bind(**{name: self.w.write(value, scope)})
             case n.Assign(field, value):
-                return [], scope.change(field, self.w.of(value, scope))
+                return [], scope.assign_field(field, self.w.write(value, scope))
             case n.Branch(test, then, orelse):
-                return self.branch(self.w.of(test, scope), then, orelse, scope)
+                return self.merge_branches(self.w.write(test, scope), then, orelse, scope)
             case n.Loop():
-                if is_apart(statement, scope):
+                if has_independent_iterations(statement, scope):
                     with suppress(Unsupported):
-                        return [], self.loop(statement, scope)
-                return self.w.rounds(statement, scope)
+                        return [], self.execute_parallel_loop(statement, scope)
+                return self.w.execute_sequential_loop(statement, scope)
             case _:
                 raise Unsupported(f"{type(statement).__name__} in a branch cannot be exported")
 
     def effects(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
         tests: list[str] = []
         for statement in body:
-            more, scope = self.effect(statement, scope)
+            more, scope = self.execute_statement(statement, scope)
             tests += more
         return tests, scope
 
-    def branch(
+    def merge_branches(
         self, test: str, then: Block, orelse: Block, scope: Scope
     ) -> tuple[list[str], Scope]:
         """Execute both branches and merge them: each differing value becomes an IF on the test."""
@@ -225,25 +229,31 @@ class Actions:
         return tests, Scope(names, fields)
 
     # ----------------------------------------------------------------------------------- loops
-    def loop(self, loop: n.Loop, scope: Scope) -> Scope:
+    def execute_parallel_loop(self, loop: n.Loop, scope: Scope) -> Scope:
         """Execute all iterations of a loop at once. They must be independent of each other."""
-        made = self.w.fresh(loop.name, scope)
-        other = self.w.fresh(f"{made}_", scope)
-        changes = list(self.round(loop.body, scope.bind(**{loop.name: made}), ()))
-        twins = list(self.round(loop.body, scope.bind(**{loop.name: other}), ()))
-        over = None if isinstance(loop.domain, n.All) else self.w.elements(loop.domain, scope)
+        made = self.w.fresh_name(loop.name, scope)
+        other = self.w.fresh_name(f"{made}_", scope)
+        changes = list(self.iteration_updates(loop.body, scope.bind(**{loop.name: made}), ()))
+        twins = list(self.iteration_updates(loop.body, scope.bind(**{loop.name: other}), ()))
+        over = (
+            None if isinstance(loop.domain, n.All) else self.w.write_element_set(loop.domain, scope)
+        )
         for change, twin in zip(changes, twins, strict=True):
             before = scope.fields.get(change.field, change.field)
             sort = self.w.spec.field(change.field).sort
             if change.key is None:
-                text = self.added(loop, (change, made), (twin, other), before, sort, scope)
+                text = self.write_set_additions(
+                    loop, (change, made), (twin, other), before, sort, scope
+                )
             else:
                 assert isinstance(sort, MapSort)
-                text = self.entries(loop, change, made, before, sort, over)
-            scope = scope.change(change.field, text)
+                text = self.write_map_updates(loop, change, made, before, sort, over)
+            scope = scope.assign_field(change.field, text)
         return scope
 
-    def round(self, body: Block, scope: Scope, tests: tuple[str, ...]) -> Iterable[_Change]:
+    def iteration_updates(
+        self, body: Block, scope: Scope, tests: tuple[str, ...]
+    ) -> Iterable[_LoopUpdate]:
         """Yield the updates of one iteration, each with the conditions under which it happens."""
         changed: set[str] = set()
         for statement in body:
@@ -252,26 +262,26 @@ class Actions:
                 case n.Let(name, value):
                     if read & changed:
                         raise Unsupported("cannot export a loop that reads a field it has changed")
-                    scope = scope.bind(**{name: self.w.of(value, scope)})
+                    scope = scope.bind(**{name: self.w.write(value, scope)})
                 case n.Branch(test, then, orelse):
-                    asked = self.w.of(test, scope)
-                    yield from self.round(then, scope, (*tests, asked))
-                    yield from self.round(orelse, scope, (*tests, f"~{asked}"))
+                    asked = self.w.write(test, scope)
+                    yield from self.iteration_updates(then, scope, (*tests, asked))
+                    yield from self.iteration_updates(orelse, scope, (*tests, f"~{asked}"))
                 case n.Assign(field, n.Put(n.Field(), key, value)):
                     if (read - {field}) & changed:
                         raise Unsupported("cannot export a loop that reads a field it has changed")
-                    yield _Change(field, key, value, scope, tests)
+                    yield _LoopUpdate(field, key, value, scope, tests)
                 case n.Assign(field, n.With(n.Field(), element)):
-                    yield _Change(field, None, element, scope, tests)
+                    yield _LoopUpdate(field, None, element, scope, tests)
                 case _:
                     raise Unsupported("can only export loops that set map entries or add to sets")
             changed |= walk.fields_written([statement])
 
-    def added(
+    def write_set_additions(
         self,
         loop: n.Loop,
-        change: tuple[_Change, str],
-        twin: tuple[_Change, str],
+        change: tuple[_LoopUpdate, str],
+        twin: tuple[_LoopUpdate, str],
         before: str,
         sort: Sort,
         scope: Scope,
@@ -279,16 +289,22 @@ class Actions:
         """Write a set with the elements that all iterations add. The filter and the element each
         need their own bound name."""
         (first, made), (second, other) = change, twin
-        over = self.w.elements(loop.domain, scope)
+        over = self.w.write_element_set(loop.domain, scope)
         if first.tests:
             over = f"{{{made} \\in {over} : {AND.join(first.tests)}}}"
-        new = f"{{{self.w.of(second.value, second.scope)} : {other} \\in {over}}}"
+        new = f"{{{self.w.write(second.value, second.scope)} : {other} \\in {over}}}"
         if isinstance(sort, BagSort):
             return f"({before} (+) SetToBag({new}))"
         return f"({before} \\cup {new})"
 
-    def entries(
-        self, loop: n.Loop, change: _Change, made: str, before: str, sort: MapSort, over: str | None
+    def write_map_updates(
+        self,
+        loop: n.Loop,
+        change: _LoopUpdate,
+        made: str,
+        before: str,
+        sort: MapSort,
+        over: str | None,
     ) -> str:
         """Write a map with the entries that all iterations set."""
         assert change.key is not None
@@ -301,18 +317,20 @@ class Actions:
                 continue
             name = f"k{i + 1}"
             names.append(name)
-            tests.append(f"{name} = {self.w.of(part, change.scope)}")
+            tests.append(f"{name} = {self.w.write(part, change.scope)}")
         if made not in names:
             raise Unsupported("cannot export a loop whose iterations set the same entry")
         tests += [f"{made} \\in {over}"] * (over is not None) + list(change.tests)
-        bounds = ", ".join(f"{x} \\in {self.w.all(s)}" for x, s in zip(names, sorts, strict=True))
-        value = self.w.of(change.value, change.scope)
+        bounds = ", ".join(
+            f"{x} \\in {self.w.write_sort(s)}" for x, s in zip(names, sorts, strict=True)
+        )
+        value = self.w.write(change.value, change.scope)
         if tests:
             value = f"IF {AND.join(tests)} THEN {value} ELSE {before}[{', '.join(names)}]"
         return f"[{bounds} |-> {value}]"
 
 
-def is_apart(loop: n.Loop, scope: Scope) -> bool:
+def has_independent_iterations(loop: n.Loop, scope: Scope) -> bool:
     """Whether all iterations of a loop can be expressed at once.
 
     The front end guarantees this for loops over unordered collections, except that a bag counts how

@@ -25,9 +25,9 @@ from ...ir.sorts import (
     UnionSort,
     records_of,
 )
-from .names import Names
+from .names import NameTable
 
-__all__ = ["NOTHING", "Scope", "Writer"]
+__all__ = ["NOTHING", "ExpressionWriter", "Scope"]
 
 NOTHING = "None"
 
@@ -44,7 +44,7 @@ class Scope:
         hidden = {f"#{self.locals[x]}": self.locals[x] for x in names if x in self.locals}
         return replace(self, locals={**self.locals, **hidden, **names})
 
-    def change(self, name: str, text: str) -> Scope:
+    def assign_field(self, name: str, text: str) -> Scope:
         return replace(self, fields={**self.fields, name: text})
 
 
@@ -82,13 +82,13 @@ HELPERS = {
 """Helper operators, whose definitions are added to a module that uses them."""
 
 
-class Writer:
+class ExpressionWriter:
     """Writes expressions as TLA+ text, and records in ``used`` which :data:`HELPERS` it needs."""
 
     effects: Callable[[tuple[n.Stmt, ...], Scope], tuple[list[str], Scope]]
     """Executes statements symbolically. The action writer sets it."""
 
-    def __init__(self, spec: n.Spec, names: Names, tagged: frozenset[str]) -> None:
+    def __init__(self, spec: n.Spec, names: NameTable, tagged: frozenset[str]) -> None:
         self.spec = spec
         self.names = names
         self.tagged = tagged  # records that need a `type` field to be distinguished
@@ -96,11 +96,11 @@ class Writer:
         self.used: dict[str, None] = {}
         self.soft: set[str] = set()  # names bound by LET, which may depend on the state
 
-    def helper(self, name: str, *args: str) -> str:
+    def call_helper(self, name: str, *args: str) -> str:
         self.used[name] = None
         return f"{name}({', '.join(args)})"
 
-    def fresh(self, name: str, scope: Scope) -> str:
+    def fresh_name(self, name: str, scope: Scope) -> str:
         """Choose a name for a bound variable that differs from every name in scope."""
         name = re.sub(r"\W+", "_", name)
         made = name if name[:1].islower() or name[:1] == "_" else name.lower()
@@ -109,7 +109,7 @@ class Writer:
         return made
 
     # ----------------------------------------------------------------------------------- sets
-    def all(self, sort: Sort) -> str:
+    def write_sort(self, sort: Sort) -> str:
         """Write the set of all values of a finite sort."""
         match sort:
             case BoolSort():
@@ -119,37 +119,38 @@ class Writer:
             case EnumSort():
                 return "{" + ", ".join(f'"{m}"' for m in sort.members) + "}"
             case OptionSort():
-                return f"({self.all(sort.of)} \\cup {{{NOTHING}}})"
+                return f"({self.write_sort(sort.of)} \\cup {{{NOTHING}}})"
             case TupleSort():
-                return "(" + " \\X ".join(map(self.all, sort.items)) + ")"
+                return "(" + " \\X ".join(map(self.write_sort, sort.items)) + ")"
             case RecordSort():
                 tag = [f'type : {{"{sort.name}"}}'] if sort.name in self.tagged else []
-                return f"[{', '.join(tag + [f'{f} : {self.all(of)}' for f, of in sort.fields])}]"
+                fields = [f"{f} : {self.write_sort(of)}" for f, of in sort.fields]
+                return f"[{', '.join(tag + fields)}]"
             case UnionSort():
-                return "(" + " \\cup ".join(map(self.all, records_of(sort))) + ")"
+                return "(" + " \\cup ".join(map(self.write_sort, records_of(sort))) + ")"
             case _:
                 raise Unsupported(f"TLA+ cannot list all values of {sort}")
 
-    def elements(self, e: n.Expr, scope: Scope) -> str:
+    def write_element_set(self, e: n.Expr, scope: Scope) -> str:
         """Write the set of a collection's distinct elements."""
-        text = self.of(e, scope)
+        text = self.write(e, scope)
         match e.sort:
             case BagSort():
                 return f"(DOMAIN {text})"
             case SeqSort() if isinstance(e, n.Range):
                 return text
             case SeqSort():
-                return self.helper("Elements", text)
+                return self.call_helper("Elements", text)
             case _:
                 return text
 
     # ----------------------------------------------------------------------------- expressions
-    def of(self, e: n.Expr, scope: Scope) -> str:  # one case for each kind of node
+    def write(self, e: n.Expr, scope: Scope) -> str:  # one case for each kind of node
         """Write an expression, in parentheses if it could otherwise be regrouped."""
         e = cast("n.AnyExpr", e)
         match e:
             case n.Literal(value, sort):
-                return self.literal(value, sort)
+                return self.write_literal(value, sort)
             case n.First():
                 return "0"
             case n.Var(name):
@@ -161,123 +162,139 @@ class Writer:
             case n.Constant(name):
                 return self.names.constants[name]
             case n.Record(sort, args):
-                parts = [f"{f} |-> {self.of(a, scope)}"
+                parts = [f"{f} |-> {self.write(a, scope)}"
                          for (f, _), a in zip(sort.fields, args, strict=True)]  # fmt: skip
                 tag = [f'type |-> "{sort.name}"'] if sort.name in self.tagged else []
                 return f"[{', '.join(tag + parts)}]"
             case n.Attr(of, name):
-                return f"{self.of(of, scope)}.{name}"
+                return f"{self.write(of, scope)}.{name}"
             case n.IsRecord(of, record):
-                return f'({self.of(of, scope)}.type = "{record.name}")'
+                return f'({self.write(of, scope)}.type = "{record.name}")'
             case n.As(of) | n.Some(of) | n.Unwrap(of) | n.Members(of):
-                return self.of(of, scope)
+                return self.write(of, scope)
             case n.Tuple(items) | n.Seq(items):
-                return "<<" + ", ".join(self.of(i, scope) for i in items) + ">>"
+                return "<<" + ", ".join(self.write(i, scope) for i in items) + ">>"
             case n.Item(of, index):
-                return f"{self.of(of, scope)}[{index + 1}]"
+                return f"{self.write(of, scope)}[{index + 1}]"
             case n.IsNone(of):
-                return f"({self.of(of, scope)} = {NOTHING})"
+                return f"({self.write(of, scope)} = {NOTHING})"
             case n.Not(n.IsNone(of)):
-                return f"({self.of(of, scope)} # {NOTHING})"
+                return f"({self.write(of, scope)} # {NOTHING})"
             case n.Not(n.Eq(left, right)):
-                return f"({self.of(left, scope)} # {self.of(right, scope)})"
+                return f"({self.write(left, scope)} # {self.write(right, scope)})"
             case n.Not(of):
-                return f"~{self.of(of, scope)}"
+                return f"~{self.write(of, scope)}"
             case n.And(parts):
-                return self.joined(" /\\ ", parts, scope)
+                return self.write_infix(" /\\ ", parts, scope)
             case n.Or(parts):
-                return self.joined(" \\/ ", parts, scope)
+                return self.write_infix(" \\/ ", parts, scope)
             case n.Implies(left, right):
-                return self.joined(" => ", (left, right), scope)
+                return self.write_infix(" => ", (left, right), scope)
             case n.If(test, then, orelse):
-                parts = [self.of(x, scope) for x in (test, then, orelse)]
+                parts = [self.write(x, scope) for x in (test, then, orelse)]
                 return f"(IF {parts[0]} THEN {parts[1]} ELSE {parts[2]})"
             case n.Eq(left, right):
-                return self.joined(" = ", (left, right), scope)
+                return self.write_infix(" = ", (left, right), scope)
             case n.Lt(left, right):
-                return self.joined(" < ", (left, right), scope)
+                return self.write_infix(" < ", (left, right), scope)
             case n.Le(left, right):
-                return self.joined(" <= ", (left, right), scope)
+                return self.write_infix(" <= ", (left, right), scope)
             case n.Add(left, right):
-                return self.joined(" + ", (left, right), scope)
+                return self.write_infix(" + ", (left, right), scope)
             case n.Sub(left, right):
-                return self.joined(" - ", (left, right), scope)
+                return self.write_infix(" - ", (left, right), scope)
             case n.Mul(left, right):
-                return self.joined(" * ", (left, right), scope)
+                return self.write_infix(" * ", (left, right), scope)
             case n.Div(left, right):
-                return self.helper("Quotient", self.of(left, scope), self.of(right, scope))
+                return self.call_helper(
+                    "Quotient",
+                    self.write(left, scope),
+                    self.write(right, scope),
+                )
             case n.Mod(left, right):
-                return self.helper("Remainder", self.of(left, scope), self.of(right, scope))
+                return self.call_helper(
+                    "Remainder",
+                    self.write(left, scope),
+                    self.write(right, scope),
+                )
             case n.Min(left, right):
-                return self.helper("Smaller", self.of(left, scope), self.of(right, scope))
+                return self.call_helper(
+                    "Smaller",
+                    self.write(left, scope),
+                    self.write(right, scope),
+                )
             case n.Max(left, right):
-                return self.helper("Larger", self.of(left, scope), self.of(right, scope))
+                return self.call_helper(
+                    "Larger",
+                    self.write(left, scope),
+                    self.write(right, scope),
+                )
             case n.Get(of, key):
-                return f"{self.of(of, scope)}[{self.key(key, scope)}]"
+                return f"{self.write(of, scope)}[{self.write_key(key, scope)}]"
             case n.Put():
-                return self.put(e, scope)
+                return self.write_except(e, scope)
             case n.Fill(value, sort):
                 assert isinstance(sort, MapSort)
-                over = self.all(sort.key)
-                return f"[{self.fresh('k', scope)} \\in {over} |-> {self.of(value, scope)}]"
+                over = self.write_sort(sort.key)
+                return f"[{self.fresh_name('k', scope)} \\in {over} |-> {self.write(value, scope)}]"
             case n.MapOf(names, value, sort):
-                return self.map_of(names, value, sort, scope)
+                return self.write_map_comprehension(names, value, sort, scope)
             case n.In(of, collection):
-                return f"({self.of(of, scope)} \\in {self.elements(collection, scope)})"
+                return f"({self.write(of, scope)} \\in {self.write_element_set(collection, scope)})"
             case n.With(collection, element):
-                return self.changed("\\cup", "(+)", collection, element, scope)
+                return self.write_add_or_remove("\\cup", "(+)", collection, element, scope)
             case n.Without(collection, element):
-                return self.changed("\\", "(-)", collection, element, scope)
+                return self.write_add_or_remove("\\", "(-)", collection, element, scope)
             case n.Count(bag, element):
-                return f"CopiesIn({self.of(element, scope)}, {self.of(bag, scope)})"
+                return f"CopiesIn({self.write(element, scope)}, {self.write(bag, scope)})"
             case n.UnionOf(left, right):
-                return self.joined(" \\cup ", (left, right), scope)
+                return self.write_infix(" \\cup ", (left, right), scope)
             case n.Intersect(left, right):
-                return self.joined(" \\cap ", (left, right), scope)
+                return self.write_infix(" \\cap ", (left, right), scope)
             case n.Minus(left, right):
-                return self.joined(" \\ ", (left, right), scope)
+                return self.write_infix(" \\ ", (left, right), scope)
             case n.Within(left, right):
-                return self.joined(" \\subseteq ", (left, right), scope)
+                return self.write_infix(" \\subseteq ", (left, right), scope)
             case n.SetOf(items, BagSort()):
-                inner = ", ".join(self.of(i, scope) for i in items)
+                inner = ", ".join(self.write(i, scope) for i in items)
                 return f"SetToBag({{{inner}}})" if items else "EmptyBag"
             case n.SetOf(items):
-                return "{" + ", ".join(self.of(i, scope) for i in items) + "}"
+                return "{" + ", ".join(self.write(i, scope) for i in items) + "}"
             case n.Size(of):
-                return self.size(of, scope)
+                return self.write_size(of, scope)
             case n.At(of, index):
-                return f"{self.of(of, scope)}[{self.plus_one(index, scope)}]"
+                return f"{self.write(of, scope)}[{self.plus_one(index, scope)}]"
             case n.Slice(of, low, high):
-                text = self.of(of, scope)
-                first = "0" if low is None else self.of(low, scope)
-                last = f"Len({text})" if high is None else self.of(high, scope)
-                return self.helper("Slice", text, first, last)
+                text = self.write(of, scope)
+                first = "0" if low is None else self.write(low, scope)
+                last = f"Len({text})" if high is None else self.write(high, scope)
+                return self.call_helper("Slice", text, first, last)
             case n.Concat(left, right):
-                return self.joined(" \\o ", (left, right), scope)
+                return self.write_infix(" \\o ", (left, right), scope)
             case n.All(of):
-                return self.all(of)
+                return self.write_sort(of)
             case n.Range(low, high):
-                return f"({self.of(low, scope)}..{self.less_one(high, scope)})"
+                return f"({self.write(low, scope)}..{self.less_one(high, scope)})"
             case n.Of(collection, record):
-                name = self.fresh("m", scope)
-                over = self.elements(collection, scope)
+                name = self.fresh_name("m", scope)
+                over = self.write_element_set(collection, scope)
                 return f'{{{name} \\in {over} : {name}.type = "{record.name}"}}'
             case n.Fold():
-                return self.fold(e, scope)
+                return self.write_fold(e, scope)
             case n.Bind(name, value, body):
-                made = self.fresh(name, scope)
+                made = self.fresh_name(name, scope)
                 self.soft.add(made)
-                inner = self.of(body, scope.bind(**{name: made}))
-                return f"(LET {made} == {self.of(value, scope)} IN {inner})"
+                inner = self.write(body, scope.bind(**{name: made}))
+                return f"(LET {made} == {self.write(value, scope)} IN {inner})"
             case n.Call(function, args):
-                return self.call(function, args, scope)
+                return self.write_call(function, args, scope)
             case _:
                 assert_never(e)
 
-    def joined(self, sign: str, parts: tuple[n.Expr, ...], scope: Scope) -> str:
-        return "(" + sign.join(self.of(p, scope) for p in parts) + ")"
+    def write_infix(self, sign: str, parts: tuple[n.Expr, ...], scope: Scope) -> str:
+        return "(" + sign.join(self.write(p, scope) for p in parts) + ")"
 
-    def literal(self, value: bool | int | None, sort: Sort) -> str:
+    def write_literal(self, value: bool | int | None, sort: Sort) -> str:
         if value is None:
             return NOTHING
         if isinstance(sort, OptionSort):
@@ -288,36 +305,41 @@ class Writer:
             return "TRUE" if value else "FALSE"
         return str(value) if value >= 0 else f"({value})"
 
-    def key(self, key: n.Expr, scope: Scope) -> str:
+    def write_key(self, key: n.Expr, scope: Scope) -> str:
         if isinstance(key, n.Tuple):
-            return ", ".join(self.of(i, scope) for i in key.items)
-        return self.of(key, scope)
+            return ", ".join(self.write(i, scope) for i in key.items)
+        return self.write(key, scope)
 
-    def put(self, e: n.Put, scope: Scope) -> str:
+    def write_except(self, e: n.Put, scope: Scope) -> str:
         """Write a map update as an EXCEPT. Of several updates to one entry, the last one wins."""
-        entry = f"![{self.key(e.key, scope)}] = {self.of(e.value, scope)}"
-        return f"[{self.of(e.of, scope)} EXCEPT {entry}]"
+        entry = f"![{self.write_key(e.key, scope)}] = {self.write(e.value, scope)}"
+        return f"[{self.write(e.of, scope)} EXCEPT {entry}]"
 
-    def map_of(self, names: tuple[str, ...], value: n.Expr, sort: Sort, scope: Scope) -> str:
+    def write_map_comprehension(
+        self, names: tuple[str, ...], value: n.Expr, sort: Sort, scope: Scope
+    ) -> str:
         assert isinstance(sort, MapSort)
         keys = sort.key.items if isinstance(sort.key, TupleSort) and len(names) > 1 else (sort.key,)
         bounds, inner = [], scope
         for name, key in zip(names, keys, strict=True):
-            made = self.fresh(name, inner)
+            made = self.fresh_name(name, inner)
             inner = inner.bind(**{name: made})
-            bounds.append(f"{made} \\in {self.all(key)}")
-        return f"[{', '.join(bounds)} |-> {self.of(value, inner)}]"
+            bounds.append(f"{made} \\in {self.write_sort(key)}")
+        return f"[{', '.join(bounds)} |-> {self.write(value, inner)}]"
 
-    def changed(
+    def write_add_or_remove(
         self, on_set: str, on_bag: str, collection: n.Expr, element: n.Expr, scope: Scope
     ) -> str:
-        whole, item = self.of(collection, scope), self.of(element, scope)
+        whole, item = (
+            self.write(collection, scope),
+            self.write(element, scope),
+        )
         if isinstance(collection.sort, BagSort):
             return f"({whole} {on_bag} SetToBag({{{item}}}))"
         return f"({whole} {on_set} {{{item}}})"
 
-    def size(self, of: n.Expr, scope: Scope) -> str:
-        text = self.of(of, scope)
+    def write_size(self, of: n.Expr, scope: Scope) -> str:
+        text = self.write(of, scope)
         match of.sort:
             case SeqSort() if not isinstance(of, n.Range):
                 return f"Len({text})"
@@ -329,129 +351,137 @@ class Writer:
     def plus_one(self, index: n.Expr, scope: Scope) -> str:
         if isinstance(index, n.Literal) and isinstance(index.value, int):
             return str(index.value + 1)
-        return f"{self.of(index, scope)} + 1"
+        return f"{self.write(index, scope)} + 1"
 
     def less_one(self, index: n.Expr, scope: Scope) -> str:
         if isinstance(index, n.Literal) and isinstance(index.value, int):
             return str(index.value - 1)
-        return f"({self.of(index, scope)} - 1)"
+        return f"({self.write(index, scope)} - 1)"
 
     # ----------------------------------------------------------------------------- quantifiers
-    def fold(self, e: n.Fold, scope: Scope) -> str:
+    def write_fold(self, e: n.Fold, scope: Scope) -> str:
         match e.op:
             case n.Op.ALL:
-                return self.quantified("\\A", " => ", e, scope)
+                return self.write_quantifier("\\A", " => ", e, scope)
             case n.Op.ANY:
-                return self.quantified("\\E", " /\\ ", e, scope)
+                return self.write_quantifier("\\E", " /\\ ", e, scope)
             case n.Op.SET:
-                return self.set_of(e.body, e.generators, scope)
+                return self.write_set_comprehension(e.body, e.generators, scope)
             case n.Op.MIN | n.Op.MAX:
-                values = self.set_of(e.body, e.generators, scope)
+                values = self.write_set_comprehension(e.body, e.generators, scope)
                 name = "Least" if e.op is n.Op.MIN else "Greatest"
-                found = self.helper(name, values)
+                found = self.call_helper(name, values)
                 if e.default is None:
                     return found
-                return f"(IF {values} = {{}} THEN {self.of(e.default, scope)} ELSE {found})"
+                return f"(IF {values} = {{}} THEN {self.write(e.default, scope)} ELSE {found})"
             case n.Op.LOOP:
                 raise InternalError(f"{e.span}: helpers are exported as they are written")
             case n.Op.SUM:
-                return self.sum(e, scope)
+                return self.write_sum(e, scope)
             case n.Op.SEQ:
-                return self.sequence(e, scope)
+                return self.write_sequence_comprehension(e, scope)
 
-    def quantified(self, sign: str, link: str, e: n.Fold, scope: Scope) -> str:
+    def write_quantifier(self, sign: str, link: str, e: n.Fold, scope: Scope) -> str:
         """Write one quantifier for each generator."""
         heads = []
         for g in e.generators:
-            over = self.elements(g.domain, scope)
-            name = self.fresh(g.name, scope)
+            over = self.write_element_set(g.domain, scope)
+            name = self.fresh_name(g.name, scope)
             scope = scope.bind(**{g.name: name})
             heads.append(f"{sign} {name} \\in {over} : ")
             if g.where is not None:
-                heads.append(self.of(g.where, scope) + link)
-        return "(" + "".join(heads) + self.of(e.body, scope) + ")"
+                heads.append(self.write(g.where, scope) + link)
+        return "(" + "".join(heads) + self.write(e.body, scope) + ")"
 
-    def set_of(self, body: n.Expr, generators: tuple[n.Generator, ...], scope: Scope) -> str:
+    def write_set_comprehension(
+        self, body: n.Expr, generators: tuple[n.Generator, ...], scope: Scope
+    ) -> str:
         """Write the set of all values of the body."""
         g, *rest = generators
-        over = self.elements(g.domain, scope)
-        name = self.fresh(g.name, scope)
+        over = self.write_element_set(g.domain, scope)
+        name = self.fresh_name(g.name, scope)
         inner = scope.bind(**{g.name: name})
         if g.where is not None:
             # A set filter binds a name of its own.
-            other = self.fresh(f"{g.name}_", inner)
-            test = self.of(g.where, scope.bind(**{g.name: other}))
+            other = self.fresh_name(f"{g.name}_", inner)
+            test = self.write(g.where, scope.bind(**{g.name: other}))
             over = f"{{{other} \\in {over} : {test}}}"
         if rest:
-            return f"UNION {{{self.set_of(body, tuple(rest), inner)} : {name} \\in {over}}}"
+            each = self.write_set_comprehension(body, tuple(rest), inner)
+            return f"UNION {{{each} : {name} \\in {over}}}"
         if body == n.Var(g.name, g.sort):
             return over
-        return f"{{{self.of(body, inner)} : {name} \\in {over}}}"
+        return f"{{{self.write(body, inner)} : {name} \\in {over}}}"
 
-    def sum(self, e: n.Fold, scope: Scope) -> str:
+    def write_sum(self, e: n.Fold, scope: Scope) -> str:
         """Write a sum as that of a function, the body, over the set of the generator's values."""
         if e.generators[1:]:
             inner = replace(e, generators=e.generators[1:])
             e = replace(e, body=inner, generators=e.generators[:1])
         (g,) = e.generators
-        first = self.fresh(g.name, scope)
-        second = self.fresh(f"{first}_", scope.bind(**{g.name: first}))
+        first = self.fresh_name(g.name, scope)
+        second = self.fresh_name(f"{first}_", scope.bind(**{g.name: first}))
         if isinstance(g.domain.sort, SeqSort) and not isinstance(g.domain, n.Range):
-            text = self.of(g.domain, scope)
+            text = self.write(g.domain, scope)
             over = f"DOMAIN {text}"
             here, there = (
                 scope.bind(**{g.name: f"{text}[{at}]", "#": at}) for at in (first, second)
             )
         else:
-            over = self.elements(g.domain, scope)
+            over = self.write_element_set(g.domain, scope)
             here, there = (scope.bind(**{g.name: at}) for at in (first, second))
         if g.where is not None:
-            over = f"{{{first} \\in {over} : {self.of(g.where, here)}}}"
+            over = f"{{{first} \\in {over} : {self.write(g.where, here)}}}"
         if e.body == n.Literal(1, e.body.sort):
             return f"Cardinality({over})"
-        return self.helper("Sum", f"[{second} \\in {over} |-> {self.of(e.body, there)}]", over)
+        return self.call_helper(
+            "Sum", f"[{second} \\in {over} |-> {self.write(e.body, there)}]", over
+        )
 
-    def sequence(self, e: n.Fold, scope: Scope) -> str:
+    def write_sequence_comprehension(self, e: n.Fold, scope: Scope) -> str:
         """Write ``tuple(body for x in s if where)``, in the order of ``s``."""
         if e.generators[1:]:
             rows = replace(
                 e, body=replace(e, generators=e.generators[1:]), generators=e.generators[:1]
             )
-            a, b = self.fresh("a", scope), self.fresh("b", scope)
-            return self.helper(
-                "Fold", f"LAMBDA {a}, {b} : {a} \\o {b}", "<<>>", self.sequence(rows, scope)
+            a, b = self.fresh_name("a", scope), self.fresh_name("b", scope)
+            return self.call_helper(
+                "Fold",
+                f"LAMBDA {a}, {b} : {a} \\o {b}",
+                "<<>>",
+                self.write_sequence_comprehension(rows, scope),
             )
         (g,) = e.generators
-        name = self.fresh(g.name, scope)
-        at, every = (self.fresh(x, scope.bind(**{"#": name})) for x in ("i", "all"))
+        name = self.fresh_name(g.name, scope)
+        at, every = (self.fresh_name(x, scope.bind(**{"#": name})) for x in ("i", "all"))
         inner = scope.bind(**{g.name: name, f"#{at}": at, f"#{every}": every})
-        whole = self.listed(g.domain, scope)
+        whole = self.write_as_sequence(g.domain, scope)
         if g.where is not None:
-            test = self.of(g.where, inner)
+            test = self.write(g.where, inner)
             whole = f"SelectSeq({whole}, LAMBDA {name} : {test})"
         if e.body == n.Var(g.name, g.sort):
             return whole
-        body = self.of(e.body, inner)
+        body = self.write(e.body, inner)
         return (
             f"(LET {every} == {whole} "
             f"IN [{at} \\in DOMAIN {every} |-> LET {name} == {every}[{at}] IN {body}])"
         )
 
-    def listed(self, e: n.Expr, scope: Scope) -> str:
+    def write_as_sequence(self, e: n.Expr, scope: Scope) -> str:
         """Write the domain of a loop as a sequence."""
         if isinstance(e, n.Range):
-            at = self.fresh("i", scope)
-            low, high = (self.of(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
+            at = self.fresh_name("i", scope)
+            low, high = (self.write(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
             return f"[{at} \\in 1..({high} - {low}) |-> {low} + {at} - 1]"
         if isinstance(e, n.All) and isinstance(e.of, EnumSort):
-            return f"<<{self.all(e.of)[1:-1]}>>"
+            return f"<<{self.write_sort(e.of)[1:-1]}>>"
         return (
-            self.of(e, scope)
+            self.write(e, scope)
             if isinstance(e.sort, SeqSort)
-            else self.helper("InOrder", self.elements(e, scope))
+            else self.call_helper("InOrder", self.write_element_set(e, scope))
         )
 
-    def rounds(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
+    def execute_sequential_loop(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
         """Execute a loop as a fold. The accumulator carries the locals and fields that the loop
         changes, and whether its guards have held."""
         inside = list(walk.statements_in(loop.body))
@@ -466,7 +496,7 @@ class Writer:
         )
         count = len(names) + len(fields) + guarded
 
-        def packed(at: Scope, test: str) -> str:
+        def pack_accumulator(at: Scope, test: str) -> str:
             parts = [
                 *(at.locals[x] for x in names),
                 *(at.fields.get(x, x) for x in fields),
@@ -474,7 +504,7 @@ class Writer:
             ]
             return parts[0] if count == 1 else f"<<{', '.join(parts)}>>"
 
-        def unpacked(text: str) -> tuple[list[str], Scope]:
+        def unpack_accumulator(text: str) -> tuple[list[str], Scope]:
             parts = iter([text] if count == 1 else [f"{text}[{i + 1}]" for i in range(count)])
             given = {x: next(parts) for x in names}
             made = Scope(
@@ -482,57 +512,60 @@ class Writer:
             )
             return list(parts), made
 
-        before, each = (self.names.fresh(self.fresh(x, scope)) for x in ("before", loop.name + "_"))
-        held, first = unpacked(before)
+        before, each = (
+            self.names.fresh_name(self.fresh_name(x, scope)) for x in ("before", loop.name + "_")
+        )
+        held, first = unpack_accumulator(before)
         tests, last = self.effects(loop.body, first.bind(**{loop.name: each}))
-        step = packed(last, "TRUE")
+        step = pack_accumulator(last, "TRUE")
         if guarded:
             test = " /\\ ".join(held + tests)
-            step = f"IF {test} THEN {step} ELSE {packed(first, 'FALSE')}"
-        return unpacked(
-            self.helper(
+            step = f"IF {test} THEN {step} ELSE {pack_accumulator(first, 'FALSE')}"
+        return unpack_accumulator(
+            self.call_helper(
                 "Fold",
                 f"LAMBDA {before}, {each} : {step}",
-                packed(scope, "TRUE"),
-                self.listed(loop.domain, scope),
+                pack_accumulator(scope, "TRUE"),
+                self.write_as_sequence(loop.domain, scope),
             )
         )
 
     # --------------------------------------------------------------------------------- helpers
-    def call(self, name: str, args: tuple[n.Expr, ...], scope: Scope) -> str:
+    def write_call(self, name: str, args: tuple[n.Expr, ...], scope: Scope) -> str:
         """Write a call. It is inlined if a field that it reads has already been assigned."""
         function = self.functions[name]
-        texts = [self.of(a, scope) for a in args]
+        texts = [self.write(a, scope) for a in args]
         if any(r in scope.fields for r in function.reads):
             given = dict(zip((p for p, _ in function.parameters), texts, strict=True))
-            return (
-                f"({self.block(function.body, replace(scope, locals={**scope.locals, **given}))})"
-            )
+            inner = replace(scope, locals={**scope.locals, **given})
+            return f"({self.write_function_body(function.body, inner)})"
         made, prime = self.names.functions[name], ""
-        if name[-1] == "'" and name[:-1] in self.functions and all(map(self.rigid, texts)):
+        if name[-1] == "'" and name[:-1] in self.functions and all(map(self.is_rigid, texts)):
             made, prime = self.names.functions[name[:-1]], "'"
         return (f"{made}({', '.join(texts)})" if texts else made) + prime
 
-    def rigid(self, text: str) -> bool:
+    def is_rigid(self, text: str) -> bool:
         """Whether an argument is a name that has the same value in the next state."""
         return text.isidentifier() and text not in self.soft
 
-    def block(self, body: tuple[n.Stmt, ...], scope: Scope) -> str:
+    def write_function_body(self, body: tuple[n.Stmt, ...], scope: Scope) -> str:
         """Write the value that a helper or property returns."""
         first, *rest = body
         match first:
             case n.Return(value):
                 assert value is not None
-                return self.of(value, scope)
+                return self.write(value, scope)
             case n.Let(name, value):
-                made = self.fresh(name, scope)
+                made = self.fresh_name(name, scope)
                 self.soft.add(made)
-                inner = self.block(tuple(rest), scope.bind(**{name: made}))
-                return f"LET {made} == {self.of(value, scope)} IN {inner}"
+                inner = self.write_function_body(tuple(rest), scope.bind(**{name: made}))
+                return f"LET {made} == {self.write(value, scope)} IN {inner}"
             case n.Branch(test, then, orelse):
-                yes = self.block((*then, *rest), scope)
-                no = self.block((*orelse, *rest), scope)
-                return f"IF {self.of(test, scope)} THEN {yes} ELSE {no}"
+                yes = self.write_function_body((*then, *rest), scope)
+                no = self.write_function_body((*orelse, *rest), scope)
+                return f"IF {self.write(test, scope)} THEN {yes} ELSE {no}"
             case _:
                 assert isinstance(first, n.Loop)
-                return self.block(tuple(rest), self.rounds(first, scope)[1])
+                return self.write_function_body(
+                    tuple(rest), self.execute_sequential_loop(first, scope)[1]
+                )

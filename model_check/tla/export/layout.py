@@ -12,7 +12,7 @@ from functools import cache
 
 from .. import syntax as s
 
-__all__ = ["block", "definition", "flat", "hanging"]
+__all__ = ["format_definition", "format_inline", "format_multiline", "hanging_indent"]
 
 WIDTH = 78
 STEP = "   "
@@ -41,7 +41,7 @@ Open = (s.Quantified, s.Choose, s.If, s.Let, s.Case, s.Lambda)
 """Constructs that extend as far to the right as possible."""
 
 
-def range_of(e: s.Expr) -> tuple[int, int]:
+def precedence_range(e: s.Expr) -> tuple[int, int]:
     """Return the precedence range of the outermost operator."""
     if isinstance(e, s.Apply) and e.args and not e.path:
         if len(e.args) > 1 and e.name in INFIX:
@@ -53,17 +53,17 @@ def range_of(e: s.Expr) -> tuple[int, int]:
     return TIGHTEST
 
 
-def bare(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> bool:
+def can_omit_parentheses(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> bool:
     """Whether an operand needs no parentheses."""
     if isinstance(e, Open):
         return last
     if isinstance(e, s.Apply) and e.name == parent and parent in CHAINS:
         return True
-    return range_of(e)[0] > around[1]
+    return precedence_range(e)[0] > around[1]
 
 
 # -------------------------------------------------------------------------------- on one line
-def flat(e: s.Expr, *, last: bool = True) -> str:
+def format_inline(e: s.Expr, *, last: bool = True) -> str:
     """Format an expression on one line. ``last`` is true if nothing follows it."""
     match e:
         case s.Number(value):
@@ -71,305 +71,348 @@ def flat(e: s.Expr, *, last: bool = True) -> str:
         case s.String(value):
             return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
         case s.Apply():
-            return applied(e, last=last)
+            return format_application(e, last=last)
         case s.Part(of, steps):
-            return "!".join([flat(of), *steps])
+            return "!".join([format_inline(of), *steps])
         case s.Quantified(kind, over, body):
-            return f"{kind} {bounds(over)} : {flat(body)}"
+            return f"{kind} {format_bounds(over)} : {format_inline(body)}"
         case s.Choose(bound, body):
-            return f"CHOOSE {bounds((bound,))} : {flat(body)}"
+            return f"CHOOSE {format_bounds((bound,))} : {format_inline(body)}"
         case s.Filter(bound, body):
-            return f"{{{bounds((bound,))} : {flat(body)}}}"
+            return f"{{{format_bounds((bound,))} : {format_inline(body)}}}"
         case s.Image(body, over):
-            return f"{{{flat(body)} : {bounds(over)}}}"
+            return f"{{{format_inline(body)} : {format_bounds(over)}}}"
         case s.SetLiteral(items):
-            return f"{{{listed(items)}}}"
+            return f"{{{format_list(items)}}}"
         case s.TupleLiteral(items):
-            return f"<<{listed(items)}>>"
+            return f"<<{format_list(items)}>>"
         case s.FunctionLiteral(over, body):
-            return f"[{bounds(over)} |-> {flat(body)}]"
+            return f"[{format_bounds(over)} |-> {format_inline(body)}]"
         case s.FunctionSet(domain, values):
-            return f"[{flat(domain)} -> {flat(values)}]"
+            return f"[{format_inline(domain)} -> {format_inline(values)}]"
         case s.RecordLiteral(fields):
-            return f"[{', '.join(f'{n} |-> {flat(v)}' for n, v in fields)}]"
+            return f"[{', '.join(f'{n} |-> {format_inline(v)}' for n, v in fields)}]"
         case s.RecordSet(fields):
-            return f"[{', '.join(f'{n} : {flat(v)}' for n, v in fields)}]"
+            return f"[{', '.join(f'{n} : {format_inline(v)}' for n, v in fields)}]"
         case s.Index(function, args):
-            return f"{tight(function)}[{listed(args)}]"
+            return f"{format_postfix_operand(function)}[{format_list(args)}]"
         case s.Dot(record, name):
-            return f"{tight(record)}.{name}"
+            return f"{format_postfix_operand(record)}.{name}"
         case s.Except(function, updates):
-            return f"[{flat(function)} EXCEPT {', '.join(map(update, updates))}]"
+            return f"[{format_inline(function)} EXCEPT {', '.join(map(format_update, updates))}]"
         case s.If(test, then, orelse):
-            return f"IF {flat(test)} THEN {flat(then)} ELSE {flat(orelse)}"
+            return (
+                f"IF {format_inline(test)} THEN {format_inline(then)} ELSE {format_inline(orelse)}"
+            )
         case s.Case():
-            return "CASE " + " [] ".join(arms(e))
+            return "CASE " + " [] ".join(format_case_arms(e))
         case s.Let(definitions, body):
-            inner = " ".join(f"{head(d)} == {flat(whole(d))}" for d in definitions)
-            return f"LET {inner} IN {flat(body)}"
+            inner = " ".join(
+                f"{format_definition_head(d)} == {format_inline(definition_body(d))}"
+                for d in definitions
+            )
+            return f"LET {inner} IN {format_inline(body)}"
         case s.Lambda(names, body):
-            return f"LAMBDA {', '.join(names)} : {flat(body)}"
+            return f"LAMBDA {', '.join(names)} : {format_inline(body)}"
         case s.Box(action, subscript, angle):
             left, right = ("<<", ">>") if angle else ("[", "]")
-            return f"{left}{flat(action)}{right}_{below(subscript)}"
+            return f"{left}{format_inline(action)}{right}_{format_subscript(subscript)}"
         case s.Fair(strong, subscript, action):
-            return f"{'SF' if strong else 'WF'}_{below(subscript)}({flat(action)})"
+            return (
+                f"{'SF' if strong else 'WF'}_{format_subscript(subscript)}({format_inline(action)})"
+            )
 
 
-def listed(items: Sequence[s.Expr]) -> str:
-    return ", ".join(map(flat, items))
+def format_list(items: Sequence[s.Expr]) -> str:
+    return ", ".join(map(format_inline, items))
 
 
-def bounds(over: Sequence[s.Bound]) -> str:
-    return ", ".join(map(bound_text, over))
+def format_bounds(over: Sequence[s.Bound]) -> str:
+    return ", ".join(map(format_bound, over))
 
 
-def bound_text(bound: s.Bound) -> str:
+def format_bound(bound: s.Bound) -> str:
     names = ", ".join(bound.names)
     if bound.tuple:
         names = f"<<{names}>>"
-    return names if bound.domain is None else f"{names} \\in {flat(bound.domain, last=False)}"
+    return (
+        names if bound.domain is None else f"{names} \\in {format_inline(bound.domain, last=False)}"
+    )
 
 
-def update(u: s.Update) -> str:
-    return f"!{selected(u)} = {flat(u.value)}"
+def format_update(u: s.Update) -> str:
+    return f"!{format_update_path(u)} = {format_inline(u.value)}"
 
 
-def selected(u: s.Update) -> str:
+def format_update_path(u: s.Update) -> str:
     found = ""
     for step in u.path:
         match step:
             case s.String(name) if name.isidentifier():
                 found += f".{name}"
             case s.TupleLiteral(items):
-                found += f"[{listed(items)}]"
+                found += f"[{format_list(items)}]"
             case _:
-                found += f"[{flat(step)}]"
+                found += f"[{format_inline(step)}]"
     return found
 
 
-def arms(e: s.Case) -> list[str]:
-    found = [f"{flat(test, last=False)} -> {flat(value, last=False)}" for test, value in e.arms]
-    return found if e.other is None else [*found, f"OTHER -> {flat(e.other)}"]
+def format_case_arms(e: s.Case) -> list[str]:
+    found = [
+        f"{format_inline(test, last=False)} -> {format_inline(value, last=False)}"
+        for test, value in e.arms
+    ]
+    return found if e.other is None else [*found, f"OTHER -> {format_inline(e.other)}"]
 
 
-def below(subscript: s.Expr) -> str:
+def format_subscript(subscript: s.Expr) -> str:
     """Format a subscript. Anything but a name or a tuple needs parentheses."""
     plain = isinstance(subscript, s.TupleLiteral) or (
         isinstance(subscript, s.Apply) and not subscript.args and not subscript.path
     )
-    return flat(subscript) if plain else f"({flat(subscript)})"
+    return format_inline(subscript) if plain else f"({format_inline(subscript)})"
 
 
-def tight(e: s.Expr) -> str:
+def format_postfix_operand(e: s.Expr) -> str:
     """Format the operand of a function application, a field access or a postfix operator."""
-    text = flat(e, last=False)
-    return f"({text})" if isinstance(e, Open) or range_of(e) < (15, 15) else text
+    text = format_inline(e, last=False)
+    return f"({text})" if isinstance(e, Open) or precedence_range(e) < (15, 15) else text
 
 
-def called(e: s.Apply) -> str:
+def qualified_name(e: s.Apply) -> str:
     """Return the name of an operator, prefixed with its instances."""
-    path = "".join(f"{n}({listed(given)})!" if given else f"{n}!" for n, given in e.path)
+    path = "".join(f"{n}({format_list(given)})!" if given else f"{n}!" for n, given in e.path)
     return path + SHOWN.get(e.name, e.name)
 
 
-def applied(e: s.Apply, *, last: bool) -> str:
+def format_application(e: s.Apply, *, last: bool) -> str:
     name, args, path = e.name, e.args, e.path
     if args and not path:
         if len(args) > 1 and name in INFIX:
-            sign = called(e)
-            parts = [operand(a, name, INFIX[name], last=last and a is args[-1]) for a in args]
+            sign = qualified_name(e)
+            parts = [
+                format_operand(a, name, INFIX[name], last=last and a is args[-1]) for a in args
+            ]
             return (sign if sign == ".." else f" {sign} ").join(parts)
         if len(args) == 1 and name in PREFIX:
-            inner = operand(args[0], name, PREFIX[name], last=last)
-            return f"{called(e)} {inner}" if name in WORDS else f"{called(e)}{inner}"
+            inner = format_operand(args[0], name, PREFIX[name], last=last)
+            return (
+                f"{qualified_name(e)} {inner}" if name in WORDS else f"{qualified_name(e)}{inner}"
+            )
         if len(args) == 1 and name in POSTFIX:
-            return tight(args[0]) + name
-    return f"{called(e)}({listed(args)})" if args else called(e)
+            return format_postfix_operand(args[0]) + name
+    return f"{qualified_name(e)}({format_list(args)})" if args else qualified_name(e)
 
 
-def operand(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> str:
-    text = flat(e, last=last)
-    return text if bare(e, parent, around, last=last) else f"({text})"
+def format_operand(e: s.Expr, parent: str, around: tuple[int, int], *, last: bool) -> str:
+    text = format_inline(e, last=last)
+    return text if can_omit_parentheses(e, parent, around, last=last) else f"({text})"
 
 
 # --------------------------------------------------------------------------- on several lines
-def indented(lines: Sequence[str], by: str = STEP) -> list[str]:
+def indent(lines: Sequence[str], by: str = STEP) -> list[str]:
     return [by + line for line in lines]
 
 
-def hanging(first: str, lines: Sequence[str], after: str = "") -> list[str]:
+def hanging_indent(first: str, lines: Sequence[str], after: str = "") -> list[str]:
     """Put ``first`` before the first line, and align the other lines after it."""
-    found = [first + lines[0], *indented(lines[1:], " " * len(first))]
+    found = [first + lines[0], *indent(lines[1:], " " * len(first))]
     found[-1] += after
     return found
 
 
 @cache
-def block(e: s.Expr, room: int = WIDTH) -> list[str]:
+def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
     """Format an expression on as many lines as it needs, each at most ``room`` characters wide."""
-    text = flat(e)
+    text = format_inline(e)
     if len(text) <= room:
         return [text]
     match e:
         case s.Apply("/\\" | "\\/" as sign, args, ()) if len(args) > 1:
-            return [line for a in args for line in hanging(f"{sign} ", block(a, room - 3))]
+            return [
+                line
+                for a in args
+                for line in hanging_indent(f"{sign} ", format_multiline(a, room - 3))
+            ]
         case s.Apply("~" | "[]" | "<>" as sign, (inner,), ()):
             if isinstance(inner, s.Box):
-                return hanging(sign, block(inner, room - 2))
-            return hanging(f"{sign}(", block(inner, room - 4), ")")
+                return hanging_indent(sign, format_multiline(inner, room - 2))
+            return hanging_indent(f"{sign}(", format_multiline(inner, room - 4), ")")
         case s.Apply(name, (inner,), ()) if name in WORDS:
-            lines = side(inner, name, PREFIX[name], room - len(name) - 1, last=True)
-            return hanging(f"{name} ", lines)
+            lines = wrap_operand(inner, name, PREFIX[name], room - len(name) - 1, last=True)
+            return hanging_indent(f"{name} ", lines)
         case s.Apply(name, (left, right), ()) if name in INFIX:
-            return infix(e, left, right, room)
+            return wrap_infix(e, left, right, room)
         case s.Apply(_, args) if args:
-            return inside(f"{called(e)}(", args, ")", room)
+            return wrap_items(f"{qualified_name(e)}(", args, ")", room)
         case s.Quantified(kind, over, body):
-            return [f"{kind} {bounds(over)} :", *indented(block(body, room - 3))]
+            return [f"{kind} {format_bounds(over)} :", *indent(format_multiline(body, room - 3))]
         case s.Choose(bound, body):
-            return [f"CHOOSE {bounds((bound,))} :", *indented(block(body, room - 3))]
+            return [
+                f"CHOOSE {format_bounds((bound,))} :",
+                *indent(format_multiline(body, room - 3)),
+            ]
         case s.Filter(bound, body):
-            return around(f"{{{bounds((bound,))} :", body, "}", room)
+            return wrap_binder(f"{{{format_bounds((bound,))} :", body, "}", room)
         case s.Image(body, over):
-            lines = hanging("{", block(body, room - 3))
+            lines = hanging_indent("{", format_multiline(body, room - 3))
             match over:
                 case (s.Bound((name,), domain, False),) if domain is not None:
                     first = f" : {name} \\in "
-                    return [*lines, *hanging(first, block(domain, room - len(first) - 1), "}")]
+                    return [
+                        *lines,
+                        *hanging_indent(
+                            first, format_multiline(domain, room - len(first) - 1), "}"
+                        ),
+                    ]
                 case _:
-                    return [*lines, f" : {bounds(over)}}}"]
+                    return [*lines, f" : {format_bounds(over)}}}"]
         case s.FunctionLiteral(over, body):
-            return around(f"[{bounds(over)} |->", body, "]", room)
+            return wrap_binder(f"[{format_bounds(over)} |->", body, "]", room)
         case s.SetLiteral(items):
-            return inside("{", items, "}", room)
+            return wrap_items("{", items, "}", room)
         case s.TupleLiteral(items):
-            return inside("<<", items, ">>", room)
+            return wrap_items("<<", items, ">>", room)
         case s.RecordLiteral(fields):
-            return several("[", [(f"{n} |-> ", v) for n, v in fields], "]", room)
+            return wrap_labelled_items("[", [(f"{n} |-> ", v) for n, v in fields], "]", room)
         case s.RecordSet(fields):
-            return several("[", [(f"{n} : ", v) for n, v in fields], "]", room)
+            return wrap_labelled_items("[", [(f"{n} : ", v) for n, v in fields], "]", room)
         case s.Except(function, updates):
-            parts = [(f"!{selected(u)} = ", u.value) for u in updates]
-            return [f"[{flat(function)} EXCEPT", *several(STEP, parts, "]", room)]
+            parts = [(f"!{format_update_path(u)} = ", u.value) for u in updates]
+            return [
+                f"[{format_inline(function)} EXCEPT",
+                *wrap_labelled_items(STEP, parts, "]", room),
+            ]
         case s.If(test, then, orelse):
-            lines = hanging("IF ", block(test, room - 3))
-            return [*lines, *hanging("THEN ", block(then, room - 5)),
-                    *hanging("ELSE ", block(orelse, room - 5))]  # fmt: skip
+            lines = hanging_indent("IF ", format_multiline(test, room - 3))
+            return [*lines, *hanging_indent("THEN ", format_multiline(then, room - 5)),
+                    *hanging_indent("ELSE ", format_multiline(orelse, room - 5))]  # fmt: skip
         case s.Case():
             return [
                 line
-                for i, arm in enumerate(named_arms(e))
-                for line in hanging(
-                    f"{'  []' if i else 'CASE'} {arm[0]} -> ", block(arm[1], room // 2)
+                for i, arm in enumerate(labelled_case_arms(e))
+                for line in hanging_indent(
+                    f"{'  []' if i else 'CASE'} {arm[0]} -> ", format_multiline(arm[1], room // 2)
                 )
             ]
         case s.Let(definitions, body):
             lines = []
             for i, d in enumerate(definitions):
-                lines += hanging("    " if i else "LET ", definition(d, room - 4))
-            return [*lines, *hanging("IN  ", block(body, room - 4))]
+                lines += hanging_indent("    " if i else "LET ", format_definition(d, room - 4))
+            return [*lines, *hanging_indent("IN  ", format_multiline(body, room - 4))]
         case s.Box(action, subscript, angle):
-            after = f"{'>>' if angle else ']'}_{below(subscript)}"
-            return hanging("<<" if angle else "[", block(action, room - 2), after)
+            after = f"{'>>' if angle else ']'}_{format_subscript(subscript)}"
+            return hanging_indent("<<" if angle else "[", format_multiline(action, room - 2), after)
         case _:
             return [text]
 
 
-def named_arms(e: s.Case) -> list[tuple[str, s.Expr]]:
+def labelled_case_arms(e: s.Case) -> list[tuple[str, s.Expr]]:
     """Return each arm of a CASE as its formatted test and its value."""
-    found = [(flat(test), value) for test, value in e.arms]
+    found = [(format_inline(test), value) for test, value in e.arms]
     return found if e.other is None else [*found, ("OTHER", e.other)]
 
 
-def infix(e: s.Apply, left: s.Expr, right: s.Expr, room: int) -> list[str]:
+def wrap_infix(e: s.Apply, left: s.Expr, right: s.Expr, room: int) -> list[str]:
     """Format an infix operation that does not fit on one line."""
-    sign, ranges = called(e), INFIX[e.name]
-    before = f"{operand(left, e.name, ranges, last=False)} {sign}"
+    sign, ranges = qualified_name(e), INFIX[e.name]
+    before = f"{format_operand(left, e.name, ranges, last=False)} {sign}"
     if ranges[0] >= 5 and len(before) < room * 2 // 3:
-        below = [before, *indented(side(right, e.name, ranges, room - 3, last=True))]
-        beside = side(right, e.name, ranges, room - len(before) - 1, last=True)
-        beside = hanging(f"{before} ", beside)
+        below = [before, *indent(wrap_operand(right, e.name, ranges, room - 3, last=True))]
+        beside = wrap_operand(right, e.name, ranges, room - len(before) - 1, last=True)
+        beside = hanging_indent(f"{before} ", beside)
         fits = max(map(len, beside)) <= room
         return beside if fits and len(beside) <= len(below) else below
     return [
-        *side(left, e.name, ranges, room, last=False),
-        *hanging(f"{sign} ", side(right, e.name, ranges, room - len(sign) - 1, last=True)),
+        *wrap_operand(left, e.name, ranges, room, last=False),
+        *hanging_indent(
+            f"{sign} ", wrap_operand(right, e.name, ranges, room - len(sign) - 1, last=True)
+        ),
     ]
 
 
-def side(e: s.Expr, parent: str, ranges: tuple[int, int], room: int, *, last: bool) -> list[str]:
-    lines = block(e, room - 1)
+def wrap_operand(
+    e: s.Expr, parent: str, ranges: tuple[int, int], room: int, *, last: bool
+) -> list[str]:
+    lines = format_multiline(e, room - 1)
     listing = len(lines) > 1 and isinstance(e, s.Apply) and e.name in ("/\\", "\\/")
-    if bare(e, parent, ranges, last=last) or (listing and parent == "=>"):
+    if can_omit_parentheses(e, parent, ranges, last=last) or (listing and parent == "=>"):
         return lines
-    return hanging("(", lines, ")")
+    return hanging_indent("(", lines, ")")
 
 
-def around(first: str, body: s.Expr, after: str, room: int) -> list[str]:
-    lines = indented(block(body, room - 4))
+def wrap_binder(first: str, body: s.Expr, after: str, room: int) -> list[str]:
+    lines = indent(format_multiline(body, room - 4))
     lines[-1] += after
     return [first, *lines]
 
 
-def inside(first: str, items: Sequence[s.Expr], after: str, room: int) -> list[str]:
-    return several(first, [("", i) for i in items], after, room)
+def wrap_items(first: str, items: Sequence[s.Expr], after: str, room: int) -> list[str]:
+    return wrap_labelled_items(first, [("", i) for i in items], after, room)
 
 
-def several(first: str, items: Sequence[tuple[str, s.Expr]], after: str, room: int) -> list[str]:
+def wrap_labelled_items(
+    first: str, items: Sequence[tuple[str, s.Expr]], after: str, room: int
+) -> list[str]:
     """Format comma-separated items: one per line if they are labelled, else as many as fit."""
     if items and items[0][0]:
         lines = []
         for i, (name, value) in enumerate(items):
             before = (" " * len(first) if i else first) + name
             comma = "," if i + 1 < len(items) else after
-            lines += hanging(before, block(value, room - len(before) - 1), comma)
+            lines += hanging_indent(before, format_multiline(value, room - len(before) - 1), comma)
         return lines
     by = " " * len(first)
     lines = [first]
     for i, (name, value) in enumerate(items):
         comma = "," if i + 1 < len(items) else after
-        text = name + flat(value) + comma
+        text = name + format_inline(value) + comma
         if len(lines[-1]) + len(text) + 1 <= room or lines[-1] in (first, by):
             space = " " if lines[-1] not in (first, by) else ""
             if len(lines[-1]) + len(text) > room:
-                found = hanging(lines[-1] + space + name, block(value, room - len(by + name) - 1))
+                found = hanging_indent(
+                    lines[-1] + space + name, format_multiline(value, room - len(by + name) - 1)
+                )
                 found[-1] += comma
                 lines[-1:] = [*found, by] if comma == "," else found
                 continue
             lines[-1] += space + text
         else:
-            found = hanging(by + name, block(value, room - len(by + name) - 1))
+            found = hanging_indent(by + name, format_multiline(value, room - len(by + name) - 1))
             found[-1] += comma
             lines += found
     return [line for line in lines if line.strip()]
 
 
 # --------------------------------------------------------------------------------- definitions
-def head(d: s.Definition) -> str:
+def format_definition_head(d: s.Definition) -> str:
     if d.function and isinstance(d.body, s.FunctionLiteral):
-        return f"{d.name}[{bounds(d.body.bounds)}]"
+        return f"{d.name}[{format_bounds(d.body.bounds)}]"
     given = ", ".join(
         f"{p.name}({', '.join('_' * p.arity)})" if p.arity else p.name for p in d.parameters
     )
     return f"{d.name}({given})" if given else d.name
 
 
-def whole(d: s.Definition) -> s.Expr:
+def definition_body(d: s.Definition) -> s.Expr:
     """Return the expression to the right of ``==``."""
     assert not isinstance(d.body, s.Instance)
     return d.body.body if d.function and isinstance(d.body, s.FunctionLiteral) else d.body
 
 
-def definition(d: s.Definition, room: int = WIDTH, *, spread: bool = False) -> list[str]:
+def format_definition(d: s.Definition, room: int = WIDTH, *, spread: bool = False) -> list[str]:
     """Format a definition, on one line if it fits. ``spread`` puts each conjunct on its own
     line."""
-    first, body = f"{head(d)} ==", whole(d)
-    text = f"{first} {flat(body)}"
+    first, body = f"{format_definition_head(d)} ==", definition_body(d)
+    text = f"{first} {format_inline(body)}"
     if len(text) <= room and not spread:
         return [text]
     if spread and isinstance(body, s.Apply) and body.name == "/\\" and not body.path:
-        lines = [line for a in body.args for line in hanging("/\\ ", block(a, room - 6))]
+        lines = [
+            line
+            for a in body.args
+            for line in hanging_indent("/\\ ", format_multiline(a, room - 6))
+        ]
     else:
-        lines = block(body, room - 3)
-    return [first, *indented(lines)]
+        lines = format_multiline(body, room - 3)
+    return [first, *indent(lines)]

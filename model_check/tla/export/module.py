@@ -24,13 +24,13 @@ from ...ir.sorts import UnionSort
 from ...passes.inline_effects import inline_effects
 from .. import syntax as s
 from ..parse import parse_definitions, parse_expression
-from .actions import STEP, Actions
-from .expressions import HELPERS, NOTHING, Scope, Writer
-from .layout import block, definition, hanging
-from .names import Names, camel
-from .tidy import tidy
+from .actions import STEP, ActionWriter
+from .expressions import HELPERS, NOTHING, ExpressionWriter, Scope
+from .layout import format_definition, format_multiline, hanging_indent
+from .names import NameTable, camel_case
+from .simplify import simplify
 
-__all__ = ["Exported", "export"]
+__all__ = ["ExportedModule", "export"]
 
 WIDTH = 77
 MOST_STATES = 1_000_000
@@ -46,7 +46,7 @@ KINDS = n.PropertyKind
 
 
 @dataclass(frozen=True, slots=True)
-class Exported:
+class ExportedModule:
     """The text of an exported module and of its configuration.
 
     ``deadlock`` is true if a state without successors is an error. ``left`` lists what could not be
@@ -67,10 +67,10 @@ class Exported:
         yield from ((f"{name}.tla", text) for name, text in self.abstract.items())
 
 
-def export(model: Model, name: str | None = None) -> Exported:
+def export(model: Model, name: str | None = None) -> ExportedModule:
     """Translate a model to TLA+. **Errors** Unsupported for a construct that cannot be exported."""
     spec = inline_effects(read(model.protocol, model))
-    return _Exporter(model, spec, name or model.protocol.__name__).exported()
+    return _Exporter(model, spec, name or model.protocol.__name__).export_module()
 
 
 class _Exporter:
@@ -79,9 +79,9 @@ class _Exporter:
     def __init__(self, model: Model, spec: n.Spec, name: str) -> None:
         self.model, self.spec, self.name = model, spec, name
         self.abstract: dict[str, str] = {}
-        self.names = Names(self.spec)
-        self.writer = Writer(self.spec, self.names, tagged(self.spec))
-        self.actions = Actions(self.writer)
+        self.names = NameTable(self.spec)
+        self.writer = ExpressionWriter(self.spec, self.names, records_needing_tags(self.spec))
+        self.actions = ActionWriter(self.writer)
         self.universe = model.universe()
         self.left: list[str] = []
         self.claims: list[str] = []
@@ -90,56 +90,62 @@ class _Exporter:
         self.elements: dict[str, None] = {}
         self.values: list[str] = []
 
-    def exported(self) -> Exported:
-        constants = list(self.constants())
-        functions = dict(self.functions())
-        initial = self.laid(self.actions.initial(self.spec.init))
-        steps = [line for a in self.spec.actions for line in self.action(a)]
-        claims = list(self.properties())
+    def export_module(self) -> ExportedModule:
+        constants = list(self.write_constants())
+        functions = dict(self.write_helpers())
+        initial = self.pretty_print(self.actions.write_init(self.spec.init))
+        steps = [line for a in self.spec.actions for line in self.write_action(a)]
+        claims = list(self.write_properties())
         # Then Next refers to properties.
         ends = self.model.deadlock and self.spec.properties_of_kind(KINDS.TERMINAL)
-        last = [*claims, *self.next(), ""] if ends else [*self.next(), "", *claims]
+        last = (
+            [*claims, *self.write_next_and_spec(), ""]
+            if ends
+            else [*self.write_next_and_spec(), "", *claims]
+        )
         rest = [*initial, "", *steps, *last]
-        rest = [*constants, *self.needed(functions, "\n".join(rest)), *rest]
+        rest = [*constants, *self.used_definitions(functions, "\n".join(rest)), *rest]
         helpers = [line for h in HELPERS if h in self.writer.used for line in [*HELPERS[h], ""]]
         declared = [*self.names.sorts.values(), *self.names.constants.values()]
-        declared += [*self.elements, *([NOTHING] if self.says(NOTHING, rest) else [])]
+        declared += [*self.elements, *([NOTHING] if self.mentions(NOTHING, rest) else [])]
         variables = [f.name for f in self.spec.fields]
         head = f" MODULE {self.name} "
         dashes = "-" * max(4, (WIDTH - len(head)) // 2)
         lines = [
             f"{dashes}{head}{dashes}",
-            *comment(self.spec.doc),
-            f"EXTENDS {', '.join(self.extends([*helpers, *rest]))}",
+            *format_comment(self.spec.doc),
+            f"EXTENDS {', '.join(self.required_modules([*helpers, *rest]))}",
             "",
             *helpers,  # first, for the names that they bind may be those of variables
-            *listing("CONSTANTS", declared),
+            *format_declaration("CONSTANTS", declared),
             "",
-            *listing("VARIABLES", variables),
+            *format_declaration("VARIABLES", variables),
             "",
-            *definition(s.Definition("vars", (), s.TupleLiteral(tuple(map(s.Apply, variables))))),
+            *format_definition(
+                s.Definition("vars", (), s.TupleLiteral(tuple(map(s.Apply, variables))))
+            ),
             "",
             *rest,
             "=" * WIDTH,
         ]
-        return Exported(
+        return ExportedModule(
             self.name,
             "\n".join(line.rstrip() for line in lines) + "\n",
-            "\n".join(self.configuration(declared)) + "\n",
+            "\n".join(self.write_configuration(declared)) + "\n",
             self.model.deadlock,
             tuple(self.left),
             self.abstract,
         )
 
-    def says(self, word: str, lines: list[str]) -> bool:
+    def mentions(self, word: str, lines: list[str]) -> bool:
         return re.search(rf"\b{re.escape(word)}\b", "\n".join(lines)) is not None
 
-    def extends(self, lines: list[str]) -> list[str]:
+    def required_modules(self, lines: list[str]) -> list[str]:
         """List the standard modules that the text needs."""
         text = "\n".join(line for line in lines if not line.startswith("\\*"))
         return [m for m, words in MODULES.items() if re.search(words, text)] or ["Naturals"]
 
-    def needed(self, functions: dict[str, list[str]], text: str) -> list[str]:
+    def used_definitions(self, functions: dict[str, list[str]], text: str) -> list[str]:
         """Keep the function definitions that ``text`` uses, directly or indirectly."""
         kept: dict[str, list[str]] = {}
         for name, lines in reversed(functions.items()):
@@ -148,113 +154,123 @@ class _Exporter:
                 text += "\n".join(lines)
         return [line for lines in reversed(kept.values()) for line in lines]
 
-    def laid(self, lines: list[str], *, spread: bool = True) -> list[str]:
+    def pretty_print(self, lines: list[str], *, spread: bool = True) -> list[str]:
         """Parse a generated definition, simplify it and format it."""
         (made,) = parse_definitions("\n".join(lines), self.name)
         assert not isinstance(made.body, s.Instance)
-        return definition(replace(made, body=tidy(made.body)), spread=spread)
+        return format_definition(replace(made, body=simplify(made.body)), spread=spread)
 
-    def constants(self) -> Iterator[str]:
+    def write_constants(self) -> Iterator[str]:
         """Define the constants that contain tuples, which a configuration file cannot express."""
         for name, _ in self.spec.constants:
             found = self.universe.constants[name]
-            text = value(found)
+            text = format_value(found)
             if "<<" in text:
                 made = f"{self.names.constants[name]}Value"
                 self.values.append(made)
-                self.elements.update(dict.fromkeys(elements_in(found)))
+                self.elements.update(dict.fromkeys(model_values_in(found)))
                 yield f"{made} == {text}"
 
-    def functions(self) -> Iterator[tuple[str, list[str]]]:
+    def write_helpers(self) -> Iterator[tuple[str, list[str]]]:
         """Write the helper functions, each after those that it calls."""
         done: set[str] = set()
 
-        def go(f: n.Function) -> Iterator[tuple[str, list[str]]]:
+        def write_with_callees(f: n.Function) -> Iterator[tuple[str, list[str]]]:
             if f.name in done or f.result is None:
                 return
             done.add(f.name)
-            for called in calls(f):
-                yield from go(self.spec.function(called))
+            for called in called_functions(f):
+                yield from write_with_callees(self.spec.function(called))
             scope = Scope()
             for name, _ in f.parameters:
-                scope = scope.bind(**{name: self.writer.fresh(name, scope)})
+                scope = scope.bind(**{name: self.writer.fresh_name(name, scope)})
             given = ", ".join(scope.locals[p] for p, _ in f.parameters)
             made = self.names.functions[f.name]
             head = made + (f"({given})" if given else "")
-            text = [f"{head} ==", STEP + self.writer.block(f.body, scope)]
-            yield made, [*comment(f.doc), *self.laid(text, spread=False), ""]
+            text = [f"{head} ==", STEP + self.writer.write_function_body(f.body, scope)]
+            yield made, [*format_comment(f.doc), *self.pretty_print(text, spread=False), ""]
 
         for f in self.spec.functions:
-            yield from go(f)
+            yield from write_with_callees(f)
 
-    def action(self, a: n.Action) -> list[str]:
-        return [*comment(a.doc), *self.laid(self.actions.action(a)), ""]
+    def write_action(self, a: n.Action) -> list[str]:
+        return [*format_comment(a.doc), *self.pretty_print(self.actions.write_action(a)), ""]
 
-    def choice(self, a: n.Action, fixed: tuple[str, ...] = ()) -> str:
+    def write_action_call(self, a: n.Action, fixed: tuple[str, ...] = ()) -> str:
         """Write a call of an action, existentially quantified over the parameters not in
         ``fixed``."""
         scope, heads = Scope(), []
         for p in a.parameters:
             if p.drawn and p.name not in fixed:
                 continue
-            name = self.writer.fresh(p.name, scope)
+            name = self.writer.fresh_name(p.name, scope)
             scope = scope.bind(**{p.name: name})
             if p.name not in fixed:
-                heads.append(f"{name} \\in {self.writer.all(p.sort)}")
+                heads.append(f"{name} \\in {self.writer.write_sort(p.sort)}")
         given = ", ".join(scope.locals[p.name] for p in a.parameters if p.name in scope.locals)
-        name = self.actions.name(a, fixed)
+        name = self.actions.action_name(a, fixed)
         if name != self.names.actions[a.name]:
-            self.singled[name] = [*self.laid(self.actions.action(a, fixed)), ""]
+            self.singled[name] = [*self.pretty_print(self.actions.write_action(a, fixed)), ""]
         call = name + (f"({given})" if given else "")
         return f"\\E {', '.join(heads)} : {call}" if heads else call
 
-    def next(self) -> list[str]:
-        lines = ["Next ==", *(f"{STEP}\\/ {self.choice(a)}" for a in self.spec.actions)]
+    def write_next_and_spec(self) -> list[str]:
+        lines = ["Next ==", *(f"{STEP}\\/ {self.write_action_call(a)}" for a in self.spec.actions)]
         ends = [self.names.properties[p.name] for p in self.spec.properties_of_kind(KINDS.TERMINAL)]
         if ends and self.model.deadlock:
             lines.append(f"{STEP}\\/ ({OR.join(ends)}) /\\ UNCHANGED vars")
         try:
-            fair = list(self.fairness())
+            fair = list(self.write_fairness())
         except Unsupported as error:
             self.left.append(f"fairness and liveness properties: {error}")
             self.unfair, fair = True, []
         parts = ["Init", "[][Next]_vars", *fair]
         spec = ["Spec ==", *(f"{STEP}/\\ {p}" for p in parts)]
         singled = [line for each in self.singled.values() for line in each if fair]
-        return [*self.laid(lines), "", *singled, *self.laid(spec, spread=bool(fair))]
+        return [
+            *self.pretty_print(lines),
+            "",
+            *singled,
+            *self.pretty_print(spec, spread=bool(fair)),
+        ]
 
-    def fairness(self) -> Iterator[str]:
+    def write_fairness(self) -> Iterator[str]:
         actions = {a.name: a for a in self.spec.actions}
         for assumed in self.model.fairness:
             sign = "SF" if assumed.strength is Strength.STRONG else "WF"
-            parts = [self.choice(actions[name], assumed.each) for name in assumed.actions]
+            parts = [
+                self.write_action_call(actions[name], assumed.each) for name in assumed.actions
+            ]
             text = f"{sign}_vars({OR.join(f'({p})' for p in parts)})"
             first = actions[assumed.actions[0]]
             over = [
-                f"{self.writer.fresh(p.name, Scope())} \\in {self.choices(assumed.actions, p)}"
+                f"{self.writer.fresh_name(p.name, Scope())} \\in "
+                + self.fairness_domain(assumed.actions, p)
                 for p in first.parameters
                 if p.name in assumed.each
             ]
             yield f"\\A {', '.join(over)} : {text}" if over else text
 
-    def choices(self, actions: Sequence[str], p: n.Parameter) -> str:
+    def fairness_domain(self, actions: Sequence[str], p: n.Parameter) -> str:
         """Write the set of parameter values for which fairness is assumed.
 
         TLC needs a finite set. If the sort is not finite, this lists the values with which a step
         is enabled in some reachable state.
         """
         with suppress(Unsupported):
-            return self.writer.all(p.sort)
-        found = {given[p.name] for action, given in self.steps if action in actions}
-        self.elements.update(dict.fromkeys(sorted(x for each in found for x in elements_in(each))))
-        name = self.names.fresh(f"{self.names.actions[actions[0]]}Choices")
-        text = f"{name} == {value(frozenset(found), self.writer.tagged)}"
-        said = comment(f"Each {p.name} that occurs with the constants of {self.name}.cfg.")
-        self.singled[name] = [*said, *self.laid([text], spread=False), ""]
+            return self.writer.write_sort(p.sort)
+        found = {given[p.name] for action, given in self.reachable_steps if action in actions}
+        self.elements.update(
+            dict.fromkeys(sorted(x for each in found for x in model_values_in(each)))
+        )
+        name = self.names.fresh_name(f"{self.names.actions[actions[0]]}Choices")
+        text = f"{name} == {format_value(frozenset(found), self.writer.tagged)}"
+        said = format_comment(f"Each {p.name} that occurs with the constants of {self.name}.cfg.")
+        self.singled[name] = [*said, *self.pretty_print([text], spread=False), ""]
         return name
 
     @cached_property
-    def steps(self) -> list[tuple[str, Mapping[str, Any]]]:
+    def reachable_steps(self) -> list[tuple[str, Mapping[str, Any]]]:
         """Every action and arguments enabled in some reachable state. **Errors** Unsupported."""
         system = Interpreter(read(self.model.protocol, self.model), self.model)
         states = ReachableStates(system.initial(), system.successors, within=system.within)
@@ -268,41 +284,41 @@ class _Exporter:
         return [(step.action, system.show_arguments(step)) for step in found.values()]
 
     # ------------------------------------------------------------------------------ properties
-    def properties(self) -> Iterator[str]:
+    def write_properties(self) -> Iterator[str]:
         """Write the assumptions, invariants, step invariants and liveness properties."""
         for p in self.spec.properties:
             scope, heads = Scope(), []
             for x in p.parameters:
-                name = self.writer.fresh(x.name, scope)
+                name = self.writer.fresh_name(x.name, scope)
                 scope = scope.bind(**{x.name: name})
-                heads.append(f"{name} \\in {self.writer.all(x.sort)}")
-            text = self.claim(p, scope)
-            yield from comment(p.doc)
+                heads.append(f"{name} \\in {self.writer.write_sort(x.sort)}")
+            text = self.property_formula(p, scope)
+            yield from format_comment(p.doc)
             if heads:
                 text = f"\\A {', '.join(heads)} : {text}"
             if p.kind is KINDS.ASSUMPTION and self.model.assume:
                 (made,) = parse_definitions(f"It == {text}", self.name)
                 assert not isinstance(made.body, s.Instance)
-                yield from hanging("ASSUME ", block(tidy(made.body)))
+                yield from hanging_indent("ASSUME ", format_multiline(simplify(made.body)))
             else:
-                yield from self.laid(
+                yield from self.pretty_print(
                     [f"{self.names.properties[p.name]} ==", STEP + text], spread=False
                 )
             yield ""
         for r in self.spec.refinements:
-            yield from self.refinement(r)
+            yield from self.write_refinement(r)
 
-    def refinement(self, r: n.Refinement) -> Iterator[str]:
+    def write_refinement(self, r: n.Refinement) -> Iterator[str]:
         """Write an INSTANCE of the abstract module and the property that this module refines it."""
         name = r.abstract.name + "_" * (r.abstract.name == self.name)
         plain = replace(self.model, fairness=(), deadlock=False)
         inner = _Exporter(plain, replace(r.abstract, refinements=()), name)
-        self.abstract[name] = inner.exported().module
+        self.abstract[name] = inner.export_module().module
         scope = Scope()
         for binding in r.bindings:
-            text = self.writer.of(binding.value, scope)
+            text = self.writer.write(binding.value, scope)
             scope = scope.bind(**{binding.name: text})
-        given = [(field, self.writer.of(e, scope)) for field, e in r.mapping]
+        given = [(field, self.writer.write(e, scope)) for field, e in r.mapping]
         given += [
             (there, here)
             for inside, outside in (
@@ -312,10 +328,10 @@ class _Exporter:
             for x, there in inside.items()
             if (here := outside.get(x, there)) != there
         ]
-        made = camel(r.name)
-        yield from comment(r.doc)
+        made = camel_case(r.name)
+        yield from format_comment(r.doc)
         lines = [
-            hanging(f"{to} <- ", block(tidy(parse_expression(text))))
+            hanging_indent(f"{to} <- ", format_multiline(simplify(parse_expression(text))))
             for to, text in given
             if to != text
         ]
@@ -329,8 +345,8 @@ class _Exporter:
         if self.model.properties is None or r.name in self.model.properties:
             self.claims.append(f"Refines{made}")
 
-    def claim(self, p: n.Property, scope: Scope) -> str:
-        text = self.writer.block(p.body, scope)
+    def property_formula(self, p: n.Property, scope: Scope) -> str:
+        text = self.writer.write_function_body(p.body, scope)
         match p.kind:
             case KINDS.STEP_INVARIANT:
                 return f"[][{text}]_vars"
@@ -346,16 +362,20 @@ class _Exporter:
                 return text
 
     # --------------------------------------------------------------------------- configuration
-    def configuration(self, declared: list[str]) -> list[str]:
+    def write_configuration(self, declared: list[str]) -> list[str]:
         lines = ["SPECIFICATION Spec", *["CHECK_DEADLOCK FALSE"] * (not self.model.deadlock)]
         lines += ["CONSTANTS"]
         for sort, pool in self.universe.elements.items():
             if sort.__name__ in self.names.sorts:
-                lines.append(f"{STEP}{self.names.sorts[sort.__name__]} = {value(frozenset(pool))}")
+                lines.append(
+                    f"{STEP}{self.names.sorts[sort.__name__]} = {format_value(frozenset(pool))}"
+                )
         for name, _ in self.spec.constants:
             found, made = self.universe.constants[name], self.names.constants[name]
             sign = "<-" if f"{made}Value" in self.values else "="
-            lines.append(f"{STEP}{made} {sign} {f'{made}Value' if sign == '<-' else value(found)}")
+            lines.append(
+                f"{STEP}{made} {sign} {f'{made}Value' if sign == '<-' else format_value(found)}"
+            )
         lines += [f"{STEP}{x} = {x}" for x in self.elements]
         if NOTHING in declared:
             lines.append(f"{STEP}{NOTHING} = {NOTHING}")
@@ -374,13 +394,13 @@ class _Exporter:
         return [*lines, *(f"PROPERTY {name}" for name in self.claims)]
 
 
-def listing(word: str, names: Sequence[str]) -> list[str]:
+def format_declaration(word: str, names: Sequence[str]) -> list[str]:
     """Format a declaration such as ``CONSTANTS a, b, c``."""
     lines = textwrap.wrap(", ".join(names), WIDTH - len(word) - 1)
-    return hanging(f"{word} ", lines) if names else []
+    return hanging_indent(f"{word} ", lines) if names else []
 
 
-def value(x: Any, tags: frozenset[str] = frozenset()) -> str:
+def format_value(x: Any, tags: frozenset[str] = frozenset()) -> str:
     """Format a constant as a TLA+ value. A record gets a ``type`` field if it is in ``tags``."""
     match x:
         case None:
@@ -390,48 +410,49 @@ def value(x: Any, tags: frozenset[str] = frozenset()) -> str:
         case int():
             return str(x)
         case SubsetOf():
-            return value(x.members)
+            return format_value(x.members)
         case TotalOrder():
             return str(x.index)
         case LangSort():
             return repr(x)
         case tuple():
-            return "<<" + ", ".join(value(y, tags) for y in x) + ">>"
+            return "<<" + ", ".join(format_value(y, tags) for y in x) + ">>"
         case frozenset():
             return (
                 "{"
-                + ", ".join(sorted((value(y, tags) for y in x), key=lambda t: (len(t), t)))
+                + ", ".join(sorted((format_value(y, tags) for y in x), key=lambda t: (len(t), t)))
                 + "}"
             )
         case _ if is_dataclass(x):
             tag = [f'type |-> "{type(x).__name__}"'] * (type(x).__name__ in tags)
-            return f"[{', '.join(tag + [f'{f} |-> {value(y, tags)}' for f, y in vars(x).items()])}]"
+            fields = [f"{f} |-> {format_value(y, tags)}" for f, y in vars(x).items()]
+            return f"[{', '.join(tag + fields)}]"
         case _ if hasattr(x, "name"):
             return f'"{x.name}"'
         case _:
             raise Unsupported(f"a configuration of TLA+ cannot hold {x!r}")
 
 
-def elements_in(x: Any) -> Iterator[str]:
+def model_values_in(x: Any) -> Iterator[str]:
     """Yield the model values in a constant."""
     x = tuple(vars(x).values()) if is_dataclass(x) else x
     if isinstance(x, tuple | frozenset | SubsetOf):
         for inner in x:
-            yield from elements_in(inner)
+            yield from model_values_in(inner)
     elif isinstance(x, LangSort) and not isinstance(x, TotalOrder | SubsetOf):
         yield repr(x)
 
 
-def tagged(spec: n.Spec) -> frozenset[str]:
+def records_needing_tags(spec: n.Spec) -> frozenset[str]:
     """Find the records that need a ``type`` field: members of a union, and those without fields."""
     found = {r.name for r in spec.records if not r.fields}
-    for sort in every_sort(spec):
+    for sort in all_sorts(spec):
         if isinstance(sort, UnionSort):
             found |= {r.name for r in sort.records}
     return frozenset(found)
 
 
-def every_sort(spec: n.Spec) -> Iterator[Any]:
+def all_sorts(spec: n.Spec) -> Iterator[Any]:
     """Yield every sort that occurs in a specification, including nested ones."""
     waiting: list[Any] = [f.sort for f in spec.fields] + list(spec.records)
     for a in (spec.init, *spec.actions):
@@ -450,7 +471,7 @@ def every_sort(spec: n.Spec) -> Iterator[Any]:
         waiting += [inner for _, inner in getattr(sort, "fields", ())]
 
 
-def calls(f: n.Function) -> Iterator[str]:
+def called_functions(f: n.Function) -> Iterator[str]:
     for statement in walk.statements_in(f.body):
         for e in walk.expressions_of(statement):
             for inner in walk.subexpressions(e):
@@ -458,7 +479,7 @@ def calls(f: n.Function) -> Iterator[str]:
                     yield inner.function
 
 
-def comment(text: str) -> list[str]:
+def format_comment(text: str) -> list[str]:
     """Format the first paragraph of a docstring as a TLA+ comment."""
     paragraphs = text.strip().split("\n\n")
     first = " ".join(paragraphs[0].split()).replace("(*", "( *").replace("*)", "* )")

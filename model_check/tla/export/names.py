@@ -6,7 +6,7 @@ import re
 
 from ...ir import nodes as n
 
-__all__ = ["Names", "camel"]
+__all__ = ["NameTable", "camel_case"]
 
 WORDS = """
 ASSUME ASSUMPTION AXIOM CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS IF
@@ -23,14 +23,14 @@ RESERVED = frozenset(WORDS.split())
 """The keywords of TLA+, the names of its standard modules, and the names that we generate."""
 
 
-def camel(name: str) -> str:
+def camel_case(name: str) -> str:
     """Convert ``handle_vote`` to ``HandleVote``, and the next-state helper ``chosen'`` to
     ``ChosenAfter``."""
     name = re.sub(r"\W", "_", name.replace("'", "_after"))
     return "".join(part[:1].upper() + part[1:] for part in name.split("_") if part)
 
 
-class Names:
+class NameTable:
     """The TLA+ name of each part of a specification.
 
     Definitions are capitalised, and the names bound inside them are lower case. A name that would
@@ -40,13 +40,13 @@ class Names:
     def __init__(self, spec: n.Spec) -> None:
         self.fields = {f.name: f.name for f in spec.fields}
         self.taken = {*RESERVED, *self.fields}
-        self.constants = {name: self.fresh(camel(name)) for name, _ in spec.constants}
-        self.sorts = {sort.name: self.fresh(sort.name) for sort in spec.sorts}
-        self.actions = {a.name: self.fresh(camel(a.name)) for a in spec.actions}
-        self.functions = {f.name: self.fresh(camel(f.name)) for f in spec.functions}
-        self.properties = {p.name: self.fresh(camel(p.name)) for p in spec.properties}
+        self.constants = {name: self.fresh_name(camel_case(name)) for name, _ in spec.constants}
+        self.sorts = {sort.name: self.fresh_name(sort.name) for sort in spec.sorts}
+        self.actions = {a.name: self.fresh_name(camel_case(a.name)) for a in spec.actions}
+        self.functions = {f.name: self.fresh_name(camel_case(f.name)) for f in spec.functions}
+        self.properties = {p.name: self.fresh_name(camel_case(p.name)) for p in spec.properties}
 
-    def fresh(self, name: str) -> str:
+    def fresh_name(self, name: str) -> str:
         while name in self.taken:
             name += "_"
         self.taken.add(name)

@@ -24,16 +24,16 @@ from .symbols import (
     STATE,
     TEMPORAL,
     Exports,
-    Kind,
     Level,
     Symbol,
+    SymbolKind,
+    anonymous_parameter,
     built_in_module,
-    highest,
-    placeholder,
+    highest_level,
 )
-from .table import Table
+from .table import SymbolTable
 
-__all__ = ["Facts", "analyse"]
+__all__ = ["AnalysisResult", "analyse"]
 
 N = TypeVar("N", bound=s.Node)
 Finder = Callable[[str, Span | None], s.Module | None]
@@ -50,7 +50,7 @@ CHAINS = ("/\\", "\\/", "\\X")
 
 
 @dataclass(frozen=True, slots=True)
-class Facts:
+class AnalysisResult:
     """What semantic analysis found out for the evaluator.
 
     ``without_level`` holds the locations of the parameters whose level does not raise the level of
@@ -61,23 +61,23 @@ class Facts:
     used: set[str]
 
 
-def analyse(module: s.Module, find: Finder) -> Facts:
+def analyse(module: s.Module, find: Finder) -> AnalysisResult:
     """Check a module and all that it extends or instantiates. **Errors** TlaError."""
-    modules = _Modules(find)
+    modules = _ModuleCache(find)
     modules.check(module)
     return modules.facts
 
 
-class _Modules:
+class _ModuleCache:
     """Analyses each module once, and detects cyclic imports."""
 
     def __init__(self, find: Finder) -> None:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = Facts(set(), set())
+        self.facts = AnalysisResult(set(), set())
 
-    def named(self, name: str, at: Span) -> Exports:
+    def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
             cycle = " -> ".join([*self.open[self.open.index(name) :], name])
             advice = "move what both modules need into a third one"
@@ -89,27 +89,27 @@ class _Modules:
 
     def check(self, module: s.Module) -> Exports:
         self.open.append(module.name)
-        exports = _Analysis(self, Table(module)).module()
+        exports = _ModuleAnalyser(self, SymbolTable(module)).check_module()
         self.open.pop()
         return exports
 
 
-class _Analysis:
+class _ModuleAnalyser:
     """Analyses the units of one module in source order."""
 
-    def __init__(self, modules: _Modules, table: Table) -> None:
+    def __init__(self, modules: _ModuleCache, table: SymbolTable) -> None:
         self.modules, self.table = modules, table
         self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
 
     # ------------------------------------------------------------------------------- units
-    def module(self) -> Exports:
+    def check_module(self) -> Exports:
         table, module = self.table, self.table.module
         for name in module.extends:
-            other = self.imported(name, module.at)
+            other = self.imported_exports(name, module.at)
             for symbol in other.symbols.values():
                 table.merge(symbol, module.at, export=True, any_arity=True)
             for symbol, limit in other.limits.items():
-                self.restrict(symbol, limit)
+                self.restrict_level(symbol, limit)
             table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete
         units: list[tuple[s.Node, Callable[[], object]]] = []
 
@@ -117,81 +117,86 @@ class _Analysis:
             units.extend((node, partial(check, node)) for node in nodes)
 
         local = {id(instance) for instance, is_local in module.instances if is_local}
-        add(module.constants, lambda x: self.declare(x, Kind.CONSTANT, CONSTANT))
-        add(module.variables, lambda x: self.declare(x, Kind.VARIABLE, STATE))
-        add(module.recursive, self.announce)
-        add(module.definitions, lambda x: self.definition(x, export=not x.local))
-        add((x for x, _ in module.instances), lambda x: self.include(x, export=id(x) not in local))
-        add(module.statements, self.statement)
-        add(module.modules, self.inner_module)
-        for _, check in sorted(units, key=lambda unit: position(unit[0])):
+        add(module.constants, lambda x: self.declare(x, SymbolKind.CONSTANT, CONSTANT))
+        add(module.variables, lambda x: self.declare(x, SymbolKind.VARIABLE, STATE))
+        add(module.recursive, self.declare_recursive)
+        add(module.definitions, lambda x: self.check_definition(x, export=not x.local))
+        add(
+            (x for x, _ in module.instances),
+            lambda x: self.import_instance(x, export=id(x) not in local),
+        )
+        add(module.statements, self.check_statement)
+        add(module.modules, self.check_inner_module)
+        for _, check in sorted(units, key=lambda unit: source_position(unit[0])):
             check()
-        self.all_defined(module.recursive)
+        self.check_recursive_defined(module.recursive)
         return table.exports
 
-    def imported(self, name: str, at: Span) -> Exports:
-        return self.table.modules.get(name) or self.modules.named(name, at)
+    def imported_exports(self, name: str, at: Span) -> Exports:
+        return self.table.modules.get(name) or self.modules.exports_of(name, at)
 
-    def inner_module(self, module: s.Module) -> None:
+    def check_inner_module(self, module: s.Module) -> None:
         if module.name in self.table.modules:
             raise TlaError(
                 f"there is already a module {module.name}", "rename one", module.at, "TLA107"
             )
-        inner = _Analysis(self.modules, Table(module, self.table))
-        self.table.modules[module.name] = inner.module()
+        inner = _ModuleAnalyser(self.modules, SymbolTable(module, self.table))
+        self.table.modules[module.name] = inner.check_module()
 
-    def declare(self, declared: s.Parameter, kind: Kind, level: int) -> None:
-        self.table.merge(parameter(declared, kind, level), declared.at, export=True)
+    def declare(self, declared: s.Parameter, kind: SymbolKind, level: int) -> None:
+        self.table.merge(parameter_symbol(declared, kind, level), declared.at, export=True)
 
-    def announce(self, declared: s.Parameter) -> None:
+    def declare_recursive(self, declared: s.Parameter) -> None:
         """Declare an operator ahead of its definition: ``RECURSIVE Op(_)``."""
-        parameters = tuple(placeholder() for _ in range(declared.arity))
+        parameters = tuple(anonymous_parameter() for _ in range(declared.arity))
         level = Level(CONSTANT, frozenset(parameters))
-        symbol = Symbol(declared.name, Kind.OPERATOR, declared.at, parameters, level, pending=True)
+        symbol = Symbol(
+            declared.name, SymbolKind.OPERATOR, declared.at, parameters, level, pending=True
+        )
         self.table.define(symbol)
         self.announced.append(symbol)
 
-    def all_defined(self, announced: Iterable[s.Parameter]) -> None:
+    def check_recursive_defined(self, announced: Iterable[s.Parameter]) -> None:
         for x in announced:
             if self.table.visible[x.name].pending:
                 advice = f"define {x.name} after this line, or remove it from RECURSIVE"
                 raise TlaError(f"{x.name} is RECURSIVE and never defined", advice, x.at, "TLA105")
 
-    def statement(self, statement: s.Statement) -> None:
+    def check_statement(self, statement: s.Statement) -> None:
         level = Level()
         if statement.body is not None:
-            level = self.level(statement.body)
+            level = self.check_expression(statement.body)
             if statement.constant:
-                self.require(level, CONSTANT, "an assumption", statement.body.at)
+                self.require_level(level, CONSTANT, "an assumption", statement.body.at)
         if statement.name:
-            symbol = Symbol(statement.name, Kind.STATEMENT, statement.at, level=level)
+            symbol = Symbol(statement.name, SymbolKind.STATEMENT, statement.at, level=level)
             self.table.define(symbol, export=True)
 
-    def definition(self, definition: s.Definition, *, export: bool = False) -> None:
+    def check_definition(self, definition: s.Definition, *, export: bool = False) -> None:
         table, name, body = self.table, definition.name, definition.body
         old = table.visible.get(name)
         announced = old if old is not None and old.pending and old in self.announced else None
-        symbol = Symbol(name, Kind.OPERATOR, definition.at)
+        symbol = Symbol(name, SymbolKind.OPERATOR, definition.at)
         if announced is None:
-            with table.nested():
+            with table.nested_scope():
                 table.define(symbol)  # only to check that the name is new
         elif len(announced.parameters) != len(definition.parameters):
-            raise wrong_arity(announced, len(definition.parameters), definition.at)
-        with table.nested():
-            symbol.parameters = tuple(map(parameter, definition.parameters))
+            raise arity_error(announced, len(definition.parameters), definition.at)
+        with table.nested_scope():
+            symbol.parameters = tuple(map(parameter_symbol, definition.parameters))
             for x in symbol.parameters:
                 table.define(x)
             if isinstance(body, s.Instance):
-                symbol.kind = Kind.INSTANCE
-                symbol.members, substitution = self.instance(body)
+                symbol.kind = SymbolKind.INSTANCE
+                symbol.members, substitution = self.check_instance(body)
                 symbol.substitutions = (substitution,)
             elif definition.function:
                 assert isinstance(body, s.FunctionLiteral)
                 if not any(b.tuple for b in body.bounds):
                     symbol.indices = sum(len(b.names) for b in body.bounds)
-                symbol.level = self.binder(body.bounds, body.body, TEMPORAL, symbol)
+                symbol.level = self.check_binder(body.bounds, body.body, TEMPORAL, symbol)
             else:
-                symbol.level = self.level(body)
+                symbol.level = self.check_expression(body)
         if announced is not None:
             announced.pending = False
             if any(x.limit < ACTION for x in symbol.parameters):
@@ -204,23 +209,23 @@ class _Analysis:
         table.put(symbol, export=export)
 
     # --------------------------------------------------------------------------- instances
-    def include(self, instance: s.Instance, *, export: bool) -> None:
+    def import_instance(self, instance: s.Instance, *, export: bool) -> None:
         """Import the definitions of an INSTANCE that has no name."""
-        members, substitution = self.instance(instance)
+        members, substitution = self.check_instance(instance)
         for symbol in members.symbols.values():
             copy = symbol
             if substitution:
                 substitutions = (*symbol.substitutions, substitution)
-                level = symbol.level.replaced(substitution)
+                level = symbol.level.substitute(substitution)
                 copy = replace(symbol, level=level, substitutions=substitutions)
             self.table.merge(copy, instance.at, export=export)
         self.table.incomplete |= members.incomplete
         self.table.exports.incomplete |= members.incomplete and export
 
-    def instance(self, instance: s.Instance) -> tuple[Exports, dict[Symbol, Level]]:
+    def check_instance(self, instance: s.Instance) -> tuple[Exports, dict[Symbol, Level]]:
         """Check an INSTANCE. Return its definitions and the levels of the substituted
         expressions."""
-        module, at = self.imported(instance.module, instance.at), instance.at
+        module, at = self.imported_exports(instance.module, instance.at), instance.at
         declared = {x.name: x for x in module.declared}
         given: dict[str, s.Expr] = {}
         for name, e in instance.substitutions:
@@ -239,8 +244,8 @@ class _Analysis:
             e = given.get(name) or s.Apply(name, at=at)
             limit = module.limits.get(symbol, TEMPORAL) if constant else symbol.level.value
             what = f"what is substituted for {name}"
-            substitution[symbol], operator = self.argument(e, len(symbol.parameters))
-            self.require(substitution[symbol], limit, what, e.at)
+            substitution[symbol], operator = self.check_argument(e, len(symbol.parameters))
+            self.require_level(substitution[symbol], limit, what, e.at)
             if operator is not None and (
                 any(x.limit < ACTION for x in operator.parameters)
                 or (operator.name in BUILT_IN and operator.level.value > CONSTANT)
@@ -251,7 +256,7 @@ class _Analysis:
         return Exports(defined, incomplete=module.incomplete), substitution
 
     # ------------------------------------------------------------------------------ levels
-    def require(self, level: Level, limit: int, what: str, at: Span) -> None:
+    def require_level(self, level: Level, limit: int, what: str, at: Span) -> None:
         if level.value > limit:
             raise TlaError(
                 f"{what} is {LEVELS[level.value]}, and may be at most {LEVELS[limit]}",
@@ -260,29 +265,29 @@ class _Analysis:
                 "TLA108",
             )
         for symbol in level.symbols if limit < TEMPORAL else ():
-            self.restrict(symbol, limit)
+            self.restrict_level(symbol, limit)
 
-    def restrict(self, symbol: Symbol, limit: int) -> None:
-        if symbol.kind is Kind.BOUND:
+    def restrict_level(self, symbol: Symbol, limit: int) -> None:
+        if symbol.kind is SymbolKind.BOUND:
             symbol.limit = min(symbol.limit, limit)
         else:
             limits = self.table.exports.limits
             limits[symbol] = min(limits.get(symbol, TEMPORAL), limit)
 
-    def at_most(self, limit: int, parts: Iterable[s.Expr], what: str = "this part") -> Level:
+    def check_levels(self, limit: int, parts: Iterable[s.Expr], what: str = "this part") -> Level:
         """Check that no part exceeds the level ``limit``, and return the highest level."""
         levels = []
         for e in parts:
-            levels.append(self.level(e))
-            self.require(levels[-1], limit, what, e.at)
-        return highest(levels)
+            levels.append(self.check_expression(e))
+            self.require_level(levels[-1], limit, what, e.at)
+        return highest_level(levels)
 
     # ------------------------------------------------------------------------- expressions
-    def level(self, e: s.Expr) -> Level:  # one case for each kind of node
+    def check_expression(self, e: s.Expr) -> Level:  # one case for each kind of node
         """Check an expression that must have a value, and return its level."""
         match e:
             case s.Apply():
-                return self.apply(e)
+                return self.check_application(e)
             case s.Number() | s.String():
                 return Level()
             case s.Part(whole):
@@ -293,75 +298,75 @@ class _Analysis:
                 raise TlaError("a LAMBDA is not a value", advice, e.at, "TLA106")
             case s.Quantified(kind, bounds, body):
                 if kind in ("\\AA", "\\EE"):
-                    return self.hidden_variables(e)
-                return self.binder(bounds, body, TEMPORAL)
+                    return self.check_temporal_quantifier(e)
+                return self.check_binder(bounds, body, TEMPORAL)
             case s.Choose(bound, body) | s.Filter(bound, body):
-                return self.binder((bound,), body, ACTION)
+                return self.check_binder((bound,), body, ACTION)
             case s.Image(body, bounds):
-                return self.binder(bounds, body, ACTION)
+                return self.check_binder(bounds, body, ACTION)
             case s.FunctionLiteral(bounds, body):
-                return self.binder(bounds, body, TEMPORAL)
+                return self.check_binder(bounds, body, TEMPORAL)
             case s.SetLiteral(items) | s.TupleLiteral(items):
-                return self.at_most(ACTION, items)
+                return self.check_levels(ACTION, items)
             case s.FunctionSet(domain, values):
-                return self.at_most(ACTION, (domain, values))
+                return self.check_levels(ACTION, (domain, values))
             case s.RecordLiteral() | s.RecordSet():
-                return self.record(e)
+                return self.check_record(e)
             case s.Index(function, args):
                 self.check_index(e)
-                return self.at_most(ACTION, (function, *args))
+                return self.check_levels(ACTION, (function, *args))
             case s.Dot(record):
-                return self.at_most(ACTION, (record,))
+                return self.check_levels(ACTION, (record,))
             case s.Except():
-                return self.excepted(e)
+                return self.check_except(e)
             case s.If(test, then, orelse):
-                return self.at_most(TEMPORAL, (test, then, orelse))
+                return self.check_levels(TEMPORAL, (test, then, orelse))
             case s.Case(arms, other):
                 parts = [x for arm in arms for x in arm]
-                return self.at_most(TEMPORAL, parts if other is None else [*parts, other])
+                return self.check_levels(TEMPORAL, parts if other is None else [*parts, other])
             case s.Let():
-                return self.let(e)
+                return self.check_let(e)
             case s.Box(action, subscript) | s.Fair(_, subscript, action):
-                self.at_most(ACTION, (action,), "this formula")
-                self.at_most(STATE, (subscript,), "the subscript")
+                self.check_levels(ACTION, (action,), "this formula")
+                self.check_levels(STATE, (subscript,), "the subscript")
                 return Level(ACTION if isinstance(e, s.Box) else TEMPORAL)
             case _:
                 assert_never(e)
 
-    def binder(
+    def check_binder(
         self, bounds: Sequence[s.Bound], body: s.Expr, limit: int, itself: Symbol | None = None
     ) -> Level:
         """Check a construct that binds names. ``itself`` is the function being defined, which its
         body may apply recursively."""
-        domains = self.at_most(ACTION, [b.domain for b in bounds if b.domain], "this set")
-        with self.table.nested():
+        domains = self.check_levels(ACTION, [b.domain for b in bounds if b.domain], "this set")
+        with self.table.nested_scope():
             if itself is not None:
                 self.table.put(itself)
             for bound in bounds:
                 for name in bound.names:
-                    self.table.define(Symbol(name, Kind.BOUND, bound.at))
-            inner = self.at_most(limit, (body,))
+                    self.table.define(Symbol(name, SymbolKind.BOUND, bound.at))
+            inner = self.check_levels(limit, (body,))
         if inner.value == TEMPORAL:
             what = "the set of a quantifier over a temporal formula"
-            self.require(Level(domains.value), STATE, what, bounds[0].at)
-        return highest((domains, inner))
+            self.require_level(Level(domains.value), STATE, what, bounds[0].at)
+        return highest_level((domains, inner))
 
     def check_index(self, e: s.Index) -> None:
         """Check that ``f[a, b]`` has as many arguments as the definition of ``f``, if known."""
         if isinstance(e.function, s.Apply) and not e.function.path and len(e.args) > 1:
             f = self.table.visible.get(e.function.name)
             if f is not None and f.indices not in (0, len(e.args)):
-                what = f"the function {f.name} takes {arguments(f.indices)}, not {len(e.args)}"
+                what = f"the function {f.name} takes {format_arity(f.indices)}, not {len(e.args)}"
                 raise TlaError(what, f"look at the definition of {f.name}", e.at, "TLA106")
 
-    def hidden_variables(self, e: s.Quantified) -> Level:
-        with self.table.nested():
+    def check_temporal_quantifier(self, e: s.Quantified) -> Level:
+        with self.table.nested_scope():
             for name in e.bounds[0].names:
-                self.table.define(Symbol(name, Kind.BOUND, e.at))
-            self.level(e.body)
+                self.table.define(Symbol(name, SymbolKind.BOUND, e.at))
+            self.check_expression(e.body)
         return Level(TEMPORAL)
 
-    def record(self, e: s.RecordLiteral | s.RecordSet) -> Level:
+    def check_record(self, e: s.RecordLiteral | s.RecordSet) -> Level:
         seen: set[str] = set()
         for name, value in e.fields:
             if name in seen:
@@ -369,28 +374,28 @@ class _Analysis:
                 raise TlaError(what, "rename or remove one of the two", value.at, "TLA107")
             seen.add(name)
         limit = TEMPORAL if isinstance(e, s.RecordLiteral) else ACTION
-        return self.at_most(limit, [value for _, value in e.fields])
+        return self.check_levels(limit, [value for _, value in e.fields])
 
-    def excepted(self, e: s.Except) -> Level:
-        levels = [self.at_most(ACTION, (e.function,))]
+    def check_except(self, e: s.Except) -> Level:
+        levels = [self.check_levels(ACTION, (e.function,))]
         for update in e.updates:
-            levels.append(self.at_most(ACTION, update.path))
-            with self.table.nested():
-                self.table.put(Symbol(s.AT, Kind.BOUND, level=highest(levels)))
-                levels.append(self.at_most(ACTION, (update.value,)))
-        return highest(levels)
+            levels.append(self.check_levels(ACTION, update.path))
+            with self.table.nested_scope():
+                self.table.put(Symbol(s.AT, SymbolKind.BOUND, level=highest_level(levels)))
+                levels.append(self.check_levels(ACTION, (update.value,)))
+        return highest_level(levels)
 
-    def let(self, e: s.Let) -> Level:
+    def check_let(self, e: s.Let) -> Level:
         outer, self.announced = self.announced, []
-        with self.table.nested():
+        with self.table.nested_scope():
             units: list[s.Definition | s.Parameter] = [*e.recursive, *e.definitions]
-            for unit in sorted(units, key=position):
+            for unit in sorted(units, key=source_position):
                 if isinstance(unit, s.Definition):
-                    self.definition(unit)
+                    self.check_definition(unit)
                 else:
-                    self.announce(unit)
-            self.all_defined(e.recursive)
-            level = self.level(e.body)
+                    self.declare_recursive(unit)
+            self.check_recursive_defined(e.recursive)
+            level = self.check_expression(e.body)
         self.announced = outer
         return level
 
@@ -404,7 +409,7 @@ class _Analysis:
         for (prefix, args), name in zip(e.path, names[1:], strict=True):
             if symbol is None or symbol.members is None:
                 return None
-            given = self.arguments(symbol, args, e.at)
+            given = self.check_arguments(symbol, args, e.at)
             through = [*symbol.substitutions, given, *through]
             if name not in symbol.members.symbols and not symbol.members.incomplete:
                 advice = (
@@ -414,74 +419,76 @@ class _Analysis:
             symbol = symbol.members.symbols.get(name)
         if symbol is None:
             return None
-        if symbol.kind is Kind.INSTANCE:
+        if symbol.kind is SymbolKind.INSTANCE:
             what = f"{e.name} is an instance of a module, not a value"
             raise TlaError(what, f"write `{e.name}!Name` for what it defines", e.at, "TLA104")
         if symbol.home:
             self.modules.facts.used.add(symbol.name)
         level = symbol.level
         for substitution in through:
-            level = level.replaced(substitution)
+            level = level.substitute(substitution)
         return symbol, level
 
-    def apply(self, e: s.Apply) -> Level:
+    def check_application(self, e: s.Apply) -> Level:
         if e.name in CHAINS and not e.path:
             limit = BUILT_IN[e.name].parameters[0].limit
-            levels = [self.at_most(limit, (x,)) for x in e.args]
+            levels = [self.check_levels(limit, (x,)) for x in e.args]
             check_temporal(e, levels)
-            return highest(levels)
+            return highest_level(levels)
         found = self.resolve(e)
         if found is None:
             return Level()
         symbol, level = found
-        given = self.arguments(symbol, e.args, e.at)
-        if symbol.kind in (Kind.BOUND, Kind.CONSTANT):
+        given = self.check_arguments(symbol, e.args, e.at)
+        if symbol.kind in (SymbolKind.BOUND, SymbolKind.CONSTANT):
             if given:
                 symbol.applications += enumerate(given.values())
-            return highest((level, *given.values()))
+            return highest_level((level, *given.values()))
         if not e.path:
             check_temporal(e, list(given.values()))
-        return level.replaced(given)
+        return level.substitute(given)
 
-    def arguments(self, symbol: Symbol, args: Sequence[s.Expr], at: Span) -> dict[Symbol, Level]:
+    def check_arguments(
+        self, symbol: Symbol, args: Sequence[s.Expr], at: Span
+    ) -> dict[Symbol, Level]:
         """Check an operator's arguments, and return the level bound to each parameter."""
         if len(args) != len(symbol.parameters):
-            raise wrong_arity(symbol, len(args), at)
+            raise arity_error(symbol, len(args), at)
         given: dict[Symbol, Level] = {}
         operators: list[tuple[Symbol, Symbol]] = []
         for i, (formal, e) in enumerate(zip(symbol.parameters, args, strict=True)):
-            given[formal], operator = self.argument(e, len(formal.parameters))
+            given[formal], operator = self.check_argument(e, len(formal.parameters))
             what = f"argument {i + 1} of {symbol.name}"
             what = "the primed expression" if symbol.name == "'" else what
-            self.require(given[formal], formal.limit, what, e.at)
+            self.require_level(given[formal], formal.limit, what, e.at)
             if operator is not None:
                 operators.append((formal, operator))
         for formal, operator in operators:
             for i, level in list(formal.applications):
                 what = f"argument {i + 1} that {symbol.name} gives to {operator.name}"
-                self.require(level.replaced(given), operator.parameters[i].limit, what, at)
+                self.require_level(level.substitute(given), operator.parameters[i].limit, what, at)
         return given
 
-    def argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
+    def check_argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
         """Return an argument's level, and also its symbol if an operator of ``arity`` is
         expected."""
         if not arity:
-            return self.level(e), None
+            return self.check_expression(e), None
         if isinstance(e, s.Lambda):
-            parameters = tuple(parameter(s.Parameter(name, at=e.at)) for name in e.names)
-            with self.table.nested():
+            parameters = tuple(parameter_symbol(s.Parameter(name, at=e.at)) for name in e.names)
+            with self.table.nested_scope():
                 for x in parameters:
                     self.table.define(x)
-                level = self.level(e.body)
-            symbol = Symbol("the LAMBDA", Kind.OPERATOR, e.at, parameters)
+                level = self.check_expression(e.body)
+            symbol = Symbol("the LAMBDA", SymbolKind.OPERATOR, e.at, parameters)
         elif isinstance(e, s.Apply) and not e.args:
             if (found := self.resolve(e)) is None:
                 return Level(), None
             symbol, level = found
         elif isinstance(e, s.Part):
-            return self.level(e), None
+            return self.check_expression(e), None
         else:
-            symbol, level = Symbol("this expression", Kind.OPERATOR), Level()
+            symbol, level = Symbol("this expression", SymbolKind.OPERATOR), Level()
         if len(symbol.parameters) != arity or any(x.parameters for x in symbol.parameters):
             raise TlaError(
                 f"{symbol.name} must be an operator of {arity} value{'s' * (arity != 1)} here",
@@ -492,25 +499,27 @@ class _Analysis:
         return Level(level.value, level.symbols.difference(symbol.parameters)), symbol
 
 
-def position(node: s.Node) -> tuple[int, int]:
+def source_position(node: s.Node) -> tuple[int, int]:
     return node.at.line, node.at.column
 
 
-def parameter(declared: s.Parameter, kind: Kind = Kind.BOUND, level: int = CONSTANT) -> Symbol:
+def parameter_symbol(
+    declared: s.Parameter, kind: SymbolKind = SymbolKind.BOUND, level: int = CONSTANT
+) -> Symbol:
     """Create the symbol for a parameter, constant or variable, which can be substituted."""
-    parameters = tuple(placeholder() for _ in range(declared.arity))
+    parameters = tuple(anonymous_parameter() for _ in range(declared.arity))
     symbol = Symbol(declared.name, kind, declared.at, parameters)
     symbol.level = Level(level, frozenset([symbol]))
     return symbol
 
 
-def arguments(count: int) -> str:
+def format_arity(count: int) -> str:
     return f"{count} argument{'s' * (count != 1)}"
 
 
-def wrong_arity(symbol: Symbol, given: int, at: Span) -> TlaError:
+def arity_error(symbol: Symbol, given: int, at: Span) -> TlaError:
     return TlaError(
-        f"{symbol.name} takes {arguments(len(symbol.parameters))}, and is given {given}",
+        f"{symbol.name} takes {format_arity(len(symbol.parameters))}, and is given {given}",
         f"look at the definition of {symbol.name}",
         at,
         "TLA106",

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-__all__ = ["IN_EVERY_RELEASE", "IN_SOME_RELEASES", "STANDARD_EXTENDS", "signatures"]
+__all__ = ["IN_EVERY_RELEASE", "IN_SOME_RELEASES", "STANDARD_EXTENDS", "parse_signatures"]
 
 STANDARD_EXTENDS = {
     "Naturals": (), "Integers": ("Naturals",), "Reals": ("Integers",), "Sequences": (),
@@ -106,7 +106,7 @@ IN_SOME_RELEASES = {
 }
 
 
-def signatures(text: str) -> Iterator[tuple[str, tuple[int, ...]]]:
+def parse_signatures(text: str) -> Iterator[tuple[str, tuple[int, ...]]]:
     """Yield each name in a table entry with the arities of its parameters."""
     for word in text.split():
         name, _, arities = word.partition("(")

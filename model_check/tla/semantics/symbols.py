@@ -14,17 +14,27 @@ from functools import cache
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ..evaluate.library import EXTENDS, THEOREMS
-from .signatures import IN_EVERY_RELEASE, IN_SOME_RELEASES, STANDARD_EXTENDS, signatures
+from .signatures import IN_EVERY_RELEASE, IN_SOME_RELEASES, STANDARD_EXTENDS, parse_signatures
 
 __all__ = [
-    "ACTION", "BUILT_IN", "CONSTANT", "STATE", "TEMPORAL", "Exports", "Kind", "Level", "Symbol",
-    "built_in_module", "highest", "placeholder",
+    "ACTION",
+    "BUILT_IN",
+    "CONSTANT",
+    "STATE",
+    "TEMPORAL",
+    "Exports",
+    "Level",
+    "Symbol",
+    "SymbolKind",
+    "anonymous_parameter",
+    "built_in_module",
+    "highest_level",
 ]  # fmt: skip
 
 CONSTANT, STATE, ACTION, TEMPORAL = range(4)
 
 
-class Kind(Enum):
+class SymbolKind(Enum):
     """What a name denotes. The value is its description in a message."""
 
     CONSTANT = "a constant"
@@ -43,15 +53,15 @@ class Level:
     value: int = CONSTANT
     symbols: frozenset[Symbol] = frozenset()
 
-    def replaced(self, given: Mapping[Symbol, Level]) -> Level:
+    def substitute(self, given: Mapping[Symbol, Level]) -> Level:
         """Return the level after expressions are substituted for some symbols."""
         if self.symbols.isdisjoint(given):
             return self
         rest = Level(self.value, self.symbols.difference(given))
-        return highest([rest, *(given[x] for x in self.symbols if x in given)])
+        return highest_level([rest, *(given[x] for x in self.symbols if x in given)])
 
 
-def highest(levels: Iterable[Level]) -> Level:
+def highest_level(levels: Iterable[Level]) -> Level:
     """Return the level of an expression whose parts have these levels."""
     value, symbols = CONSTANT, frozenset[Symbol]()
     for level in levels:
@@ -73,7 +83,7 @@ class Symbol:
     """
 
     name: str
-    kind: Kind
+    kind: SymbolKind
     at: Span | None = None
     parameters: tuple[Symbol, ...] = ()
     level: Level = Level()
@@ -101,41 +111,43 @@ class Exports:
 
     @property
     def declared(self) -> list[Symbol]:
-        return [x for x in self.symbols.values() if x.kind in (Kind.CONSTANT, Kind.VARIABLE)]
+        return [
+            x for x in self.symbols.values() if x.kind in (SymbolKind.CONSTANT, SymbolKind.VARIABLE)
+        ]
 
 
-def placeholder(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
+def anonymous_parameter(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
     """Create a parameter without a name."""
-    return Symbol("_", Kind.BOUND, parameters=(ANONYMOUS,) * arity, limit=limit)
+    return Symbol("_", SymbolKind.BOUND, parameters=(ANONYMOUS,) * arity, limit=limit)
 
 
-ANONYMOUS = Symbol("_", Kind.BOUND)
+ANONYMOUS = Symbol("_", SymbolKind.BOUND)
 
 
-def operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
+def language_operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
     """Create a symbol for an operator of TLA+ itself. By default it has its arguments' level."""
-    parameters = tuple(placeholder(0, limit) for limit in limits)
+    parameters = tuple(anonymous_parameter(0, limit) for limit in limits)
     made = Level(CONSTANT, frozenset(parameters)) if level is None else Level(level)
-    return Symbol(name, Kind.OPERATOR, parameters=parameters, level=made)
+    return Symbol(name, SymbolKind.OPERATOR, parameters=parameters, level=made)
 
 
 BUILT_IN = {
     symbol.name: symbol
     for symbol in (
-        *(operator(name, ()) for name in ("TRUE", "FALSE", "BOOLEAN", "STRING")),
-        *(operator(name, [ACTION]) for name in ("SUBSET", "UNION", "DOMAIN")),
+        *(language_operator(name, ()) for name in ("TRUE", "FALSE", "BOOLEAN", "STRING")),
+        *(language_operator(name, [ACTION]) for name in ("SUBSET", "UNION", "DOMAIN")),
         *(
-            operator(name, [ACTION] * 2)
+            language_operator(name, [ACTION] * 2)
             for name in ("=", "#", "\\in", "\\notin", "\\subseteq", "\\", "\\cap", "\\cup", "\\X")
         ),
-        *(operator(name, [TEMPORAL] * 2) for name in ("/\\", "\\/", "=>", "<=>")),
-        operator("~", [TEMPORAL]),
-        operator("'", [STATE], ACTION),
-        operator("UNCHANGED", [STATE], ACTION),
-        operator("ENABLED", [ACTION], STATE),
-        operator("\\cdot", [ACTION] * 2, ACTION),
-        *(operator(name, [TEMPORAL], TEMPORAL) for name in ("[]", "<>")),
-        *(operator(name, [TEMPORAL] * 2, TEMPORAL) for name in ("~>", "-+->")),
+        *(language_operator(name, [TEMPORAL] * 2) for name in ("/\\", "\\/", "=>", "<=>")),
+        language_operator("~", [TEMPORAL]),
+        language_operator("'", [STATE], ACTION),
+        language_operator("UNCHANGED", [STATE], ACTION),
+        language_operator("ENABLED", [ACTION], STATE),
+        language_operator("\\cdot", [ACTION] * 2, ACTION),
+        *(language_operator(name, [TEMPORAL], TEMPORAL) for name in ("[]", "<>")),
+        *(language_operator(name, [TEMPORAL] * 2, TEMPORAL) for name in ("~>", "-+->")),
     )
 }
 """The operators that every module has."""
@@ -152,9 +164,9 @@ def built_in_module(name: str) -> Exports:
         for x in inherited.symbols.values():
             arities = tuple(len(p.parameters) for p in x.parameters)
             found.symbols[x.name] = x if standard else library_operator(x.name, arities, x.home)
-    for op, arities in signatures(IN_SOME_RELEASES.get(name, "")):
+    for op, arities in parse_signatures(IN_SOME_RELEASES.get(name, "")):
         found.symbols[op] = library_operator(op, arities, name)
-    for op, arities in signatures(IN_EVERY_RELEASE.get(name, "")):
+    for op, arities in parse_signatures(IN_EVERY_RELEASE.get(name, "")):
         found.symbols[op] = library_operator(op, arities, name, tentative=False)
     return found
 
@@ -162,6 +174,8 @@ def built_in_module(name: str) -> Exports:
 def library_operator(
     name: str, arities: tuple[int, ...], home: str, *, tentative: bool = True
 ) -> Symbol:
-    parameters = tuple(placeholder(arity) for arity in arities)
+    parameters = tuple(anonymous_parameter(arity) for arity in arities)
     level = Level(CONSTANT, frozenset(parameters))
-    return Symbol(name, Kind.OPERATOR, None, parameters, level, home=home, tentative=tentative)
+    return Symbol(
+        name, SymbolKind.OPERATOR, None, parameters, level, home=home, tentative=tentative
+    )

@@ -9,17 +9,17 @@ from difflib import get_close_matches
 from ....spec.lang.errors import Span, shown_path
 from .. import syntax as s
 from ..errors import TlaError
-from .signatures import IN_EVERY_RELEASE, signatures
-from .symbols import BUILT_IN, Exports, Kind, Symbol
+from .signatures import IN_EVERY_RELEASE, parse_signatures
+from .symbols import BUILT_IN, Exports, Symbol, SymbolKind
 
-__all__ = ["Table"]
+__all__ = ["SymbolTable"]
 
 
-class Table:
+class SymbolTable:
     """The names that are visible at one point of a module. For an inner module, ``outer`` is the
     table of the enclosing module."""
 
-    def __init__(self, module: s.Module, outer: Table | None = None) -> None:
+    def __init__(self, module: s.Module, outer: SymbolTable | None = None) -> None:
         self.module = module
         self.visible: dict[str, Symbol] = dict(BUILT_IN if outer is None else outer.visible)
         self.incomplete: bool = outer is not None and outer.incomplete
@@ -28,7 +28,7 @@ class Table:
         self.undo: list[tuple[str, Symbol | None]] = []
 
     @contextmanager
-    def nested(self) -> Iterator[None]:
+    def nested_scope(self) -> Iterator[None]:
         """Open a scope whose names are removed on exit."""
         depth = len(self.undo)
         yield
@@ -49,7 +49,7 @@ class Table:
         """Add a name that must be new. **Errors** TlaError."""
         old = self.visible.get(symbol.name)
         if old is not None and not old.tentative:
-            raise clash(symbol, old, symbol.at)
+            raise duplicate_name_error(symbol, old, symbol.at)
         self.put(symbol, export=export)
 
     def merge(
@@ -65,7 +65,7 @@ class Table:
         if not symbol.tentative and (
             old.kind is not symbol.kind or not alike or symbol.name in BUILT_IN
         ):
-            raise clash(symbol, old, at)
+            raise duplicate_name_error(symbol, old, at)
         if export and (old.home or old is symbol):
             self.exports.symbols.setdefault(symbol.name, old)
 
@@ -78,9 +78,11 @@ class Table:
         if found is not None or self.incomplete:
             return found
         shown = "unary -" if name == "-." else name
-        raise TlaError(f"{shown} is not defined here", self.advice(name, at), at, "TLA105")
+        raise TlaError(
+            f"{shown} is not defined here", self.advice_for_undefined(name, at), at, "TLA105"
+        )
 
-    def advice(self, name: str, at: Span) -> str:
+    def advice_for_undefined(self, name: str, at: Span) -> str:
         if name == s.AT:
             return "use @ only in the new value of an EXCEPT"
         module = self.module
@@ -95,18 +97,18 @@ class Table:
         close = get_close_matches(name, [n for n in self.visible if n.isidentifier()], n=1)
         advice = f"did you mean {close[0]}?" if close else "define it, or EXTEND a module that does"
         for home, text in IN_EVERY_RELEASE.items():
-            if name in dict(signatures(text)):
+            if name in dict(parse_signatures(text)):
                 return f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
         return advice
 
 
-def clash(new: Symbol, old: Symbol, at: Span | None) -> TlaError:
+def duplicate_name_error(new: Symbol, old: Symbol, at: Span | None) -> TlaError:
     """Build the error for a name that is introduced a second time."""
     if old.at is not None:
         before = f"{old.kind.value}, at {shown_path(old.at.file)}:{old.at.line}"
     else:
         before = f"defined by the module {old.home}" if old.home else "an operator of TLA+"
     advice = "rename or remove one of the two"
-    if new.kind is Kind.BOUND:
+    if new.kind is SymbolKind.BOUND:
         advice = f"choose another name, such as {new.name}1: in TLA+ no name may hide another"
     return TlaError(f"{new.name} is already {before}", advice, at, "TLA107")

@@ -12,31 +12,39 @@ from functools import partial
 from .. import syntax as s
 from ..evaluate.levels import NEXT, NOW, mentions
 from ..names import Defined, Scope
+from .base_translator import BaseTranslator
 from .code import (
     FALSE,
     TRUE,
-    Code,
     Thing,
-    compared,
-    joined,
-    negated,
-    number,
+    TypedCode,
+    int_literal,
+    make_comparison,
+    make_junction,
+    make_not,
 )
-from .fields import Store
-from .narrowing import line_of
-from .sets import Loops
-from .statements import Assertion, Branch, Draw, Line, Statement, Write, reaches
-from .texts import Texts
-from .types import BOOL, INT, NEVER, Never, Type, beyond, placed
-from .words import attribute
+from .fields import FieldWriter
+from .identifiers import attribute_name
+from .restrictions import format_location
+from .sets import Comprehension
+from .statements import (
+    Assertion,
+    Branch,
+    FieldUpdate,
+    GuardOrLocal,
+    ParameterChoice,
+    Statement,
+    reachability_condition,
+)
+from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, locate_errors
 
-__all__ = ["Method", "Methods", "enabled"]
+__all__ = ["ActionTranslator", "PartialMethod", "translate_enabled"]
 
 MOST_METHODS = 300
 
 
 @dataclass(frozen=True, slots=True)
-class Method:
+class PartialMethod:
     """An action method under construction. While it is ``unnamed``, it takes the name of the next
     definition that is expanded. ``nested`` is true inside an ``if``."""
 
@@ -51,53 +59,59 @@ class Method:
     unnamed: bool = True
     nested: bool = False
 
-    def then(self, *more: Statement) -> Method:
+    def append(self, *more: Statement) -> PartialMethod:
         return replace(self, body=(*self.body, *more))
 
 
-class Methods:
+class ActionTranslator:
     """Translates actions, or with ``first`` the initial predicate, where ``x = e`` assigns
     ``x``."""
 
-    def __init__(self, texts: Texts, *, first: bool = False) -> None:
+    def __init__(self, texts: BaseTranslator, *, first: bool = False) -> None:
         self.t, self.first = texts, first
         self.asserts = False
         self.drawn: dict[str, Type] = {}  # shared by all cases of Init, which become one method
 
-    def changes(self, e: s.Expr, scope: Scope) -> bool:
+    def may_assign(self, e: s.Expr, scope: Scope) -> bool:
         level = self.t.levels.of(e, scope)
         return bool(level & NOW if self.first else level & NEXT or mentions(e, "Assert"))
 
-    def enter(self, m: Method) -> None:
+    def enter_method(self, m: PartialMethod) -> None:
         t = self.t
         t.used, t.facts, t.nexts, t.middle = {**self.drawn, **m.used}, m.facts, m.nexts, m.middle
         t.work = 0
         t.state = "next" if self.first else "middle" if m.middle else "self"
 
-    def of(self, e: s.Expr, scope: Scope, m: Method) -> list[Method]:
+    def translate_conjunct(self, e: s.Expr, scope: Scope, m: PartialMethod) -> list[PartialMethod]:
         """Extend a method with one more conjunct. Return one method for each resulting case."""
-        self.enter(m)
-        with placed(e):
+        self.enter_method(m)
+        with locate_errors(e):
             try:
-                found = self.changed(e, scope, m) if self.changes(e, scope) else None
-                found = self.guarded(self.t.test(e, scope), m) if found is None else found
-            except Never:
+                found = self.translate_effect(e, scope, m) if self.may_assign(e, scope) else None
+                found = (
+                    self.add_guard(self.t.translate_set_or_condition(e, scope), m)
+                    if found is None
+                    else found
+                )
+            except UnreachableCode:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
-                self.t.narrowing.assume(f"no step gets past {line_of(e.at)}")
+                self.t.narrowing.assume(f"no step gets past {format_location(e.at)}")
                 return []
             if len(found) > MOST_METHODS:
-                raise beyond("an action with too many cases")
+                raise cannot_import("an action with too many cases")
             return found
 
-    def each(self, parts: Sequence[s.Expr], scope: Scope, found: list[Method]) -> list[Method]:
+    def translate_conjuncts(
+        self, parts: Sequence[s.Expr], scope: Scope, found: list[PartialMethod]
+    ) -> list[PartialMethod]:
         for part in parts:
-            found = [after for m in found for after in self.of(part, scope, m)]
+            found = [after for m in found for after in self.translate_conjunct(part, scope, m)]
         return found
 
-    def guarded(self, test: Code, m: Method) -> list[Method]:
+    def add_guard(self, test: TypedCode, m: PartialMethod) -> list[PartialMethod]:
         if test is FALSE:
             return []
-        said: list[Code] = []
+        said: list[TypedCode] = []
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
             how = part.how[1].how if part.how[:1] == ("not",) else part.how
             if how[:1] == ("class",) and how[1] in m.parameters and not m.nested:
@@ -105,20 +119,22 @@ class Methods:
                     m, parameters={**m.parameters, **part.yes}, facts={**m.facts, **part.yes}
                 )
             elif said and said[-1].yes:  # `require` does not narrow a type
-                said[-1] = joined("and", [said[-1], part])
+                said[-1] = make_junction("and", [said[-1], part])
             elif part is not TRUE:
                 said.append(part)
-        return [m.then(*[Line(part) for part in said])]
+        return [m.append(*[GuardOrLocal(part) for part in said])]
 
-    def changed(self, e: s.Expr, scope: Scope, m: Method) -> list[Method] | None:
+    def translate_effect(
+        self, e: s.Expr, scope: Scope, m: PartialMethod
+    ) -> list[PartialMethod] | None:
         """Translate a conjunct that may assign variables. Return None if it is only a guard."""
         t = self.t
         match e:
             case s.Apply("/\\", parts):
-                alone = sum(self.changes(part, scope) for part in parts) == 1
+                alone = sum(self.may_assign(part, scope) for part in parts) == 1
                 ways = [m]
                 for part in parts:
-                    ways = self.each(
+                    ways = self.translate_conjuncts(
                         [part], scope, [replace(x, unnamed=x.unnamed and alone) for x in ways]
                     )
                 if all(len(x.nexts) >= 0.9 * len(t.names) for x in ways):
@@ -127,70 +143,86 @@ class Methods:
                 return [replace(x, name=m.name, comment=m.comment) for x in ways]
             case s.Apply("Assert", (test, _)) if not self.first:
                 self.asserts = True
-                return [m.then(Assertion(t.test(test, scope)))]
+                return [m.append(Assertion(t.translate_set_or_condition(test, scope)))]
             case _ if len(m.nexts) == len(t.names) and not mentions(e, "Assert"):
                 return None
             case s.Box(action, subscript, angle):
                 stays = s.Apply("UNCHANGED", (subscript,))
                 if angle:
-                    return self.each([action, s.Apply("~", (stays,))], scope, [m])
-                return self.of(s.Apply("\\/", (action, stays)), scope, m)
+                    return self.translate_conjuncts([action, s.Apply("~", (stays,))], scope, [m])
+                return self.translate_conjunct(s.Apply("\\/", (action, stays)), scope, m)
             case s.Part():
-                return self.of(*t.levels.part(e, scope), m)
+                return self.translate_conjunct(*t.levels.part(e, scope), m)
             case s.Apply("\\/", parts):
-                return [x for part in parts for x in self.of(part, scope, renamed(m))]
+                return [
+                    x
+                    for part in parts
+                    for x in self.translate_conjunct(part, scope, allow_renaming(m))
+                ]
             case s.Quantified("\\E", bounds, body):
-                loops = Loops(t)
+                loops = Comprehension(t)
                 inside, _ = loops.bind(bounds, scope)
-                return self.each([body], inside, self.chosen(loops, m))
+                return self.translate_conjuncts([body], inside, self.add_parameters(loops, m))
             case s.If(test, then, orelse):
-                return self.branched(test, then, orelse, scope, m)
+                return self.translate_branch(test, then, orelse, scope, m)
             case s.Case(arms, other):
                 if other is None:
                     t.narrowing.partial.add("CASE")
-                found, rest = list[Method](), [renamed(m)]
+                found, rest = list[PartialMethod](), [allow_renaming(m)]
                 for test, then in arms:
-                    found += self.each([test, then], scope, rest)
-                    rest = self.each([s.Apply("~", (test,))], scope, rest)
-                return found + (self.each([other], scope, rest) if other else [])
+                    found += self.translate_conjuncts([test, then], scope, rest)
+                    rest = self.translate_conjuncts([s.Apply("~", (test,))], scope, rest)
+                return found + (self.translate_conjuncts([other], scope, rest) if other else [])
             case s.Let(definitions, body):
                 named: list[tuple[str, str]] = []
-                inside = t.levels.let(definitions, scope) if m.nested else t.let(e, scope, named)
-                m = replace(m, used=t.used).then(
-                    *[Line(Code(text, NEVER), name) for name, text in named]
+                inside = (
+                    t.levels.let(definitions, scope) if m.nested else t.bind_let(e, scope, named)
                 )
-                return self.of(body, inside, m)
+                m = replace(m, used=t.used).append(
+                    *[GuardOrLocal(TypedCode(text, NEVER), name) for name, text in named]
+                )
+                return self.translate_conjunct(body, inside, m)
             case s.Apply():
-                return self.applied(e, scope, m)
+                return self.translate_application(e, scope, m)
             case _:
                 return None
 
-    def applied(self, e: s.Apply, scope: Scope, m: Method) -> list[Method] | None:
+    def translate_application(
+        self, e: s.Apply, scope: Scope, m: PartialMethod
+    ) -> list[PartialMethod] | None:
         t = self.t
         match e.name, e.args:
             case "UNCHANGED", (of,):
-                inner, around = t.opened(of, scope)
+                inner, around = t.expand_aliases(of, scope)
                 if isinstance(inner, s.TupleLiteral):
-                    return self.each([s.Apply(e.name, (x,)) for x in inner.items], around, [m])
-                return self.of(s.Apply("=", (s.Apply("'", (of,)), of)), scope, m)
-            case "=", (left, right) if name := self.variable(left, scope, m):
-                return [self.assigned(name, t.of(right, scope), m)]
-            case "\\in", (left, right) if name := self.variable(left, scope, m):
-                loops = Loops(t)
-                value = loops.each(name, right, scope)
-                return [self.assigned(name, value, x) for x in self.chosen(loops, m)]
-            case "\\subseteq", (left, right) if self.variable(left, scope, m):
-                return self.of(s.Apply("\\in", (left, s.Apply("SUBSET", (right,)))), scope, m)
+                    return self.translate_conjuncts(
+                        [s.Apply(e.name, (x,)) for x in inner.items], around, [m]
+                    )
+                return self.translate_conjunct(s.Apply("=", (s.Apply("'", (of,)), of)), scope, m)
+            case "=", (left, right) if name := self.assigned_variable(left, scope, m):
+                return [self.add_assignment(name, t.translate(right, scope), m)]
+            case "\\in", (left, right) if name := self.assigned_variable(left, scope, m):
+                loops = Comprehension(t)
+                value = loops.iterate_over(name, right, scope)
+                return [self.add_assignment(name, value, x) for x in self.add_parameters(loops, m)]
+            case "\\subseteq", (left, right) if self.assigned_variable(left, scope, m):
+                return self.translate_conjunct(
+                    s.Apply("\\in", (left, s.Apply("SUBSET", (right,)))), scope, m
+                )
             case "\\cdot", (one, other) if not m.nexts and not m.middle:
-                ways = self.of(one, scope, replace(m, unnamed=False))
-                ways = [replace(x, body=guards(x.body), nexts={}, middle=x.nexts) for x in ways]
-                return [replace(x, middle={}) for x in self.each([other], scope, ways)]
+                ways = self.translate_conjunct(one, scope, replace(m, unnamed=False))
+                ways = [
+                    replace(x, body=without_writes(x.body), nexts={}, middle=x.nexts) for x in ways
+                ]
+                return [
+                    replace(x, middle={}) for x in self.translate_conjuncts([other], scope, ways)
+                ]
             case "=>", (test, then):
-                return self.branched(test, then, s.Apply("TRUE"), scope, m)
+                return self.translate_branch(test, then, s.Apply("TRUE"), scope, m)
             case _:
                 pass
         meaning, _ = t.levels.find(e, scope)
-        if (body := t.unfolded(e, scope)) is None:
+        if (body := t.expand_call(e, scope)) is None:
             return None
         if isinstance(meaning, Defined) and m.unnamed:
             said = meaning.definition
@@ -198,96 +230,116 @@ class Methods:
             m = replace(
                 m, name=said.name, comment=said.comment, unnamed=process or said.name == m.name
             )
-        return self.of(*body, m)
+        return self.translate_conjunct(*body, m)
 
-    def variable(self, e: s.Expr, scope: Scope, m: Method) -> str:
+    def assigned_variable(self, e: s.Expr, scope: Scope, m: PartialMethod) -> str:
         """Return the variable that this expression assigns, or an empty string."""
         found = self.t.machine.steps_of.variable(e, scope, primed=not self.first)
-        return "" if found is None or attribute(found.name) in m.nexts else attribute(found.name)
+        return (
+            ""
+            if found is None or attribute_name(found.name) in m.nexts
+            else attribute_name(found.name)
+        )
 
-    def chosen(self, loops: Loops, m: Method) -> list[Method]:
+    def add_parameters(self, loops: Comprehension, m: PartialMethod) -> list[PartialMethod]:
         for x, over in loops.names:
             m = replace(m, parameters={**m.parameters, x.text: x.type}, used=self.t.used)
-            draw = Draw(x.text, over)
-            m = replace(m, facts={**m.facts, draw.text: BOOL}).then(draw)
+            draw = ParameterChoice(x.text, over)
+            m = replace(m, facts={**m.facts, draw.text: BOOL}).append(draw)
             if self.first:
                 self.drawn[x.text] = x.type
-        return self.guarded(joined("and", loops.tests), m)
+        return self.add_guard(make_junction("and", loops.tests), m)
 
-    def branched(
-        self, e: s.Expr, then: s.Expr, orelse: s.Expr, scope: Scope, m: Method
-    ) -> list[Method]:
+    def translate_branch(
+        self, e: s.Expr, then: s.Expr, orelse: s.Expr, scope: Scope, m: PartialMethod
+    ) -> list[PartialMethod]:
         """Translate a conditional to an ``if``, or to a method per arm if an arm has choices."""
         t = self.t
-        test = t.test(e, scope)
+        test = t.translate_set_or_condition(e, scope)
         if test is TRUE or test is FALSE:
-            return self.of(then if test is TRUE else orelse, scope, m)
+            return self.translate_conjunct(then if test is TRUE else orelse, scope, m)
         inner = replace(m, body=(), unnamed=False, nested=True)
-        yes = self.of(then, scope, replace(inner, facts={**m.facts, **test.yes}))
-        no = self.of(orelse, scope, replace(inner, facts={**m.facts, **test.no}))
+        yes = self.translate_conjunct(then, scope, replace(inner, facts={**m.facts, **test.yes}))
+        no = self.translate_conjunct(orelse, scope, replace(inner, facts={**m.facts, **test.no}))
         if len(yes) == len(no) == 1 and not self.first:
             (a,), (b,) = yes, no
             if a.parameters == b.parameters == m.parameters and a.nexts.keys() == b.nexts.keys():
-                nexts = {n: partial(t.either, test, a.nexts[n], b.nexts[n]) for n in a.nexts}
-                return [replace(m, nexts={**nexts, **m.nexts}).then(Branch(test, a.body, b.body))]
-        found = self.each([then], scope, self.guarded(test, m))
-        return found + self.each([orelse], scope, self.guarded(negated(test), m))
+                nexts = {
+                    n: partial(t.make_conditional, test, a.nexts[n], b.nexts[n]) for n in a.nexts
+                }
+                return [replace(m, nexts={**nexts, **m.nexts}).append(Branch(test, a.body, b.body))]
+        found = self.translate_conjuncts([then], scope, self.add_guard(test, m))
+        return found + self.translate_conjuncts([orelse], scope, self.add_guard(make_not(test), m))
 
-    def assigned(self, name: str, value: Thing, m: Method) -> Method:
-        made = Store(self.t, self.t.fields, self.first).statements(name, value)
-        return replace(m, nexts={**m.nexts, name: lambda: value}).then(*made)
+    def add_assignment(self, name: str, value: Thing, m: PartialMethod) -> PartialMethod:
+        made = FieldWriter(self.t, self.t.fields, self.first).assign(name, value)
+        return replace(m, nexts={**m.nexts, name: lambda: value}).append(*made)
 
-    def initial(self, e: s.Expr, scope: Scope) -> Method:
+    def translate_init(self, e: s.Expr, scope: Scope) -> PartialMethod:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
         one."""
-        t, ways = self.t, self.of(e, scope, Method("init", unnamed=False))
+        t, ways = self.t, self.translate_conjunct(e, scope, PartialMethod("init", unnamed=False))
         if not ways or any(len(m.nexts) != len(t.names) for m in ways):
-            with placed(e):
-                raise beyond("an initial predicate that gives no state")
+            with locate_errors(e):
+                raise cannot_import("an initial predicate that gives no state")
         if len(ways) == 1:
             return ways[0]
         t.types.changes += not t.fields.padded
         t.fields.padded = True
-        case = t.local("case", INT)
+        case = t.declare_local("case", INT)
         shared = [x for x in ways[0].body if all(x in m.body for m in ways)]
         local = [
             x.name
             for m in ways
             for x in m.body
-            if isinstance(x, Line) and x.name and x not in shared
+            if isinstance(x, GuardOrLocal) and x.name and x not in shared
         ]
-        shared = [x for x in shared if not local or (isinstance(x, Line) and x.name)]
-        draws = {x.name: x for m in ways for x in m.body if isinstance(x, Draw)}
+        shared = [x for x in shared if not local or (isinstance(x, GuardOrLocal) and x.name)]
+        draws = {x.name: x for m in ways for x in m.body if isinstance(x, ParameterChoice)}
         *arms, rest = [
-            tuple(x for x in m.body if x not in shared and not isinstance(x, Draw)) for m in ways
+            tuple(x for x in m.body if x not in shared and not isinstance(x, ParameterChoice))
+            for m in ways
         ]
         for i, arm in reversed(list(enumerate(arms))):
-            rest = (Branch(compared(case, "==", number(i)), arm, rest),)
-        first = Draw(case.text, t.range(number(0), number(len(arms))))
-        body = (first, *draws.values(), *[x for x in shared if not isinstance(x, Draw)], *rest)
-        return Method("init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body)
+            rest = (Branch(make_comparison(case, "==", int_literal(i)), arm, rest),)
+        first = ParameterChoice(case.text, t.make_range(int_literal(0), int_literal(len(arms))))
+        body = (
+            first,
+            *draws.values(),
+            *[x for x in shared if not isinstance(x, ParameterChoice)],
+            *rest,
+        )
+        return PartialMethod(
+            "init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body
+        )
 
 
-def enabled(t: Texts, e: s.Expr, scope: Scope) -> Code:
+def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     if t.state != "self":
-        raise beyond("ENABLED in the next state")
+        raise cannot_import("ENABLED in the next state")
     nexts = t.nexts
     try:
-        with t.knowing():
-            ways = Methods(t).of(e, scope, Method("", used=t.used, facts=t.facts, nested=True))
+        with t.nested_scope():
+            ways = ActionTranslator(t).translate_conjunct(
+                e, scope, PartialMethod("", used=t.used, facts=t.facts, nested=True)
+            )
     finally:
         t.nexts, t.state = nexts, "self"
-    return joined("or", {x.text: x for x in (reaches(m.body) for m in ways)}.values())
-
-
-def guards(parts: Sequence[Statement]) -> tuple[Statement, ...]:
-    return tuple(
-        Branch(x.test, guards(x.then), guards(x.orelse)) if isinstance(x, Branch) else x
-        for x in parts
-        if not isinstance(x, Write)
+    return make_junction(
+        "or", {x.text: x for x in (reachability_condition(m.body) for m in ways)}.values()
     )
 
 
-def renamed(m: Method) -> Method:
+def without_writes(parts: Sequence[Statement]) -> tuple[Statement, ...]:
+    return tuple(
+        Branch(x.test, without_writes(x.then), without_writes(x.orelse))
+        if isinstance(x, Branch)
+        else x
+        for x in parts
+        if not isinstance(x, FieldUpdate)
+    )
+
+
+def allow_renaming(m: PartialMethod) -> PartialMethod:
     """Let one of several cases take its own name, provided it has assigned nothing yet."""
     return replace(m, unnamed=not m.nexts)

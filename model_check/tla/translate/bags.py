@@ -11,81 +11,97 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from .code import TRUE, Code, Thing, compared, joined, plus
-from .statements import Branch, Statement, Write
-from .types import INT, NEVER, only, typed
-from .values import Values
+from .code import TRUE, Thing, TypedCode, add_constant, make_comparison, make_junction
+from .statements import Branch, FieldUpdate, Statement
+from .types import INT, NEVER, make_type, single_form
+from .values import ValueBuilder
 
-__all__ = ["OPERATORS", "changed", "changes", "of_set"]
+__all__ = ["OPERATORS", "add_or_remove", "bag_update_statements", "singleton_bag"]
 
 
-def of_set(t: Values, thing: Thing) -> Code:
-    items = t.plain(thing)
+def singleton_bag(t: ValueBuilder, thing: Thing) -> TypedCode:
+    items = t.to_code(thing)
     if items.how[:1] != ("set",) or len(items.how) != 2:
-        raise t.types.no_bags()
-    return Code(f"Bag({items.text})", typed("bag", t.element(items)), how=("one", items.how[1]))
+        raise t.types.retry_without_bags()
+    return TypedCode(
+        f"Bag({items.text})", make_type("bag", t.element_type(items)), how=("one", items.how[1])
+    )
 
 
-def changed(how: str, t: Values, bag: Code, other: Code) -> Code:
+def add_or_remove(how: str, t: ValueBuilder, bag: TypedCode, other: TypedCode) -> TypedCode:
     if other.how[:1] != ("one",) or bag.how[:1] not in (("field",), ("add",), ("remove",), ("if",)):
-        raise t.types.no_bags()
+        raise t.types.retry_without_bags()
     type_ = t.types.join(bag.type, other.type)
     bag = replace(bag, type=type_)
-    return Code(f"{how}({bag.text}, {other.text})", type_, how=(how, bag, other.how[1]))
+    return TypedCode(f"{how}({bag.text}, {other.text})", type_, how=(how, bag, other.how[1]))
 
 
-def holds(t: Values, x: Code, bag: Code) -> Code:
+def bag_contains(t: ValueBuilder, x: TypedCode, bag: TypedCode) -> TypedCode:
     if bag.how[:1] == ("add",):
-        return joined("or", [holds(t, x, bag.how[1]), t.equal(x, bag.how[2])])
-    test = compared(x, "in", t.domain(bag))
+        return make_junction("or", [bag_contains(t, x, bag.how[1]), t.make_equality(x, bag.how[2])])
+    test = make_comparison(x, "in", t.domain(bag))
     return TRUE if test.text in t.facts else test
 
 
-def size(t: Values, bag: Code) -> Code:
+def bag_size(t: ValueBuilder, bag: TypedCode) -> TypedCode:
     match bag.how:
-        case ("field", _) if only(bag.type).kind == "bag":
-            return Code(f"len({bag.text})", INT)
+        case ("field", _) if single_form(bag.type).kind == "bag":
+            return TypedCode(f"len({bag.text})", INT)
         case ("add", base, _):
-            return plus(size(t, base), 1)
+            return add_constant(bag_size(t, base), 1)
         case ("remove", base, x):
-            before = size(t, base)
-            return t.plain(t.either(holds(t, x, base), lambda: plus(before, -1), lambda: before))
+            before = bag_size(t, base)
+            return t.to_code(
+                t.make_conditional(
+                    bag_contains(t, x, base), lambda: add_constant(before, -1), lambda: before
+                )
+            )
         case ("if", test, a, b):
-            return t.plain(t.either(test, lambda: size(t, a), lambda: size(t, b)))
+            return t.to_code(
+                t.make_conditional(test, lambda: bag_size(t, a), lambda: bag_size(t, b))
+            )
         case _:
-            raise t.types.no_bags()
+            raise t.types.retry_without_bags()
 
 
-def changes(t: Values, name: str, bag: Code) -> tuple[Statement, ...]:
+def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[Statement, ...]:
     match bag.how:
         case ("field", text) if text == f"self.{name}":
             return ()
         case ("empty",):
-            return (Write(name, (), "=", bag.text),)
+            return (FieldUpdate(name, (), "=", bag.text),)
         case ("one", x):
-            return Write(name, (), "=", "Bag()"), Write(name, (), "add", x.text)
+            return FieldUpdate(name, (), "=", "Bag()"), FieldUpdate(name, (), "add", x.text)
         case ("if", test, a, b):
-            return (Branch(test, changes(t, name, a), changes(t, name, b)),)
+            return (
+                Branch(test, bag_update_statements(t, name, a), bag_update_statements(t, name, b)),
+            )
         case ("add" | "remove" as how, base, x):
-            made, test = Write(name, (), how, x.text), TRUE if how == "add" else holds(t, x, base)
-            return (*changes(t, name, base), made if test is TRUE else Branch(test, (made,), ()))
+            made, test = (
+                FieldUpdate(name, (), how, x.text),
+                TRUE if how == "add" else bag_contains(t, x, base),
+            )
+            return (
+                *bag_update_statements(t, name, base),
+                made if test is TRUE else Branch(test, (made,), ()),
+            )
         case _:
-            raise t.types.no_bags()
+            raise t.types.retry_without_bags()
 
 
-def copies(t: Values, x: Thing, bag: Thing) -> Thing:
-    if only(t.plain(bag).type).kind != "bag":
-        raise t.types.no_bags()
-    return t.entry(bag, t.plain(x))
+def count_copies(t: ValueBuilder, x: Thing, bag: Thing) -> Thing:
+    if single_form(t.to_code(bag).type).kind != "bag":
+        raise t.types.retry_without_bags()
+    return t.read_entry(bag, t.to_code(x))
 
 
 OPERATORS: dict[str, Callable[..., Thing]] = {
-    "EmptyBag": lambda _: Code("Bag()", typed("bag", NEVER), how=("empty",)),
-    "SetToBag": of_set,
-    "\\oplus": partial(changed, "add"),
-    "\\ominus": partial(changed, "remove"),
-    "BagCardinality": size,
-    "BagToSet": Values.domain,
-    "BagIn": lambda t, x, bag: t.inside(x, t.domain(bag)),
-    "CopiesIn": copies,
+    "EmptyBag": lambda _: TypedCode("Bag()", make_type("bag", NEVER), how=("empty",)),
+    "SetToBag": singleton_bag,
+    "\\oplus": partial(add_or_remove, "add"),
+    "\\ominus": partial(add_or_remove, "remove"),
+    "BagCardinality": bag_size,
+    "BagToSet": ValueBuilder.domain,
+    "BagIn": lambda t, x, bag: t.make_membership(x, t.domain(bag)),
+    "CopiesIn": count_copies,
 }

@@ -11,8 +11,27 @@ from ..evaluate.values import Value
 from .types import BOOL, INT, Type
 
 __all__ = [
-    "ADD", "AND", "ATOM", "COMPARE", "FALSE", "IF", "MEET", "NOT", "OR", "TIMES", "TRUE", "UNION",
-    "Code", "Table", "Thing", "compared", "joined", "mentioned", "negated", "number", "plus",
+    "ADD",
+    "AND",
+    "ATOM",
+    "COMPARE",
+    "FALSE",
+    "IF",
+    "MEET",
+    "NOT",
+    "OR",
+    "TIMES",
+    "TRUE",
+    "UNION",
+    "SymbolicFunction",
+    "Thing",
+    "TypedCode",
+    "add_constant",
+    "int_literal",
+    "make_comparison",
+    "make_junction",
+    "make_not",
+    "mentions_name",
 ]  # fmt: skip
 
 IF, OR, AND, NOT, COMPARE, UNION, MEET, ADD, TIMES, ATOM = range(10)
@@ -21,7 +40,7 @@ OPPOSITE |= {b: a for a, b in OPPOSITE.items()}
 
 
 @dataclass(frozen=True, slots=True)
-class Code:
+class TypedCode:
     """A Python expression as text, with its type.
 
     ``level`` is its precedence. ``value`` is its value in this model, if it is constant. ``how``
@@ -38,7 +57,7 @@ class Code:
     yes: Mapping[str, Type] = field(default_factory=dict)
     no: Mapping[str, Type] = field(default_factory=dict)
 
-    def at(self, level: int) -> str:
+    def as_operand(self, level: int) -> str:
         """Return the text, in parentheses if its precedence is below ``level``."""
         return self.text if self.level >= level else f"({self.text})"
 
@@ -49,63 +68,68 @@ class Code:
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class SymbolicFunction:
     """A TLA+ function, given by its domains and a way to translate one entry.
 
     The specification language has such values only as whole fields, so elsewhere only entries get
     text. There is one of the ``domains`` for each component of the argument.
     """
 
-    domains: tuple[Code, ...]
-    entry: Callable[[Code], Thing]
+    domains: tuple[TypedCode, ...]
+    entry: Callable[[TypedCode], Thing]
     how: tuple[Any, ...] = ()
 
 
-Thing = Code | Table
-TRUE, FALSE = Code("True", BOOL, value=True), Code("False", BOOL, value=False)
+Thing = TypedCode | SymbolicFunction
+TRUE, FALSE = TypedCode("True", BOOL, value=True), TypedCode("False", BOOL, value=False)
 
 
-def mentioned(name: str, text: str) -> bool:
+def mentions_name(name: str, text: str) -> bool:
     return re.search(rf"(?<![\w.]){name}\b(?!=)", text) is not None
 
 
-def number(value: int) -> Code:
-    return Code(str(value), INT, ATOM if value >= 0 else TIMES, value, ("number",))
+def int_literal(value: int) -> TypedCode:
+    return TypedCode(str(value), INT, ATOM if value >= 0 else TIMES, value, ("number",))
 
 
-def plus(code: Code, more: int) -> Code:
+def add_constant(code: TypedCode, more: int) -> TypedCode:
     match code.how:
         case ("number",):
-            return number(code.value + more)
+            return int_literal(code.value + more)
         case ("plus", base, before):
-            return plus(base, before + more)
+            return add_constant(base, before + more)
         case _:
-            text = f"{code.at(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
+            text = f"{code.as_operand(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
             value = None if code.value is None else code.value + more
-            return Code(text, INT, ADD, value, ("plus", code, more)) if more else code
+            return TypedCode(text, INT, ADD, value, ("plus", code, more)) if more else code
 
 
-def compared(a: Code, sign: str, b: Code) -> Code:
-    return Code(f"{a.at(UNION)} {sign} {b.at(UNION)}", BOOL, COMPARE, how=("compared", a, sign, b))
+def make_comparison(a: TypedCode, sign: str, b: TypedCode) -> TypedCode:
+    return TypedCode(
+        f"{a.as_operand(UNION)} {sign} {b.as_operand(UNION)}",
+        BOOL,
+        COMPARE,
+        how=("compared", a, sign, b),
+    )
 
 
-def negated(code: Code) -> Code:
+def make_not(code: TypedCode) -> TypedCode:
     if code is TRUE or code is FALSE:
         return FALSE if code is TRUE else TRUE
     match code.how:
         case ("compared", a, sign, b):
-            made = compared(a, OPPOSITE[sign], b)
-        case ("not", Code() as inner):
+            made = make_comparison(a, OPPOSITE[sign], b)
+        case ("not", TypedCode() as inner):
             return inner
         case _:
-            made = Code(f"not {code.at(ATOM)}", BOOL, NOT, how=("not", code))
+            made = TypedCode(f"not {code.as_operand(ATOM)}", BOOL, NOT, how=("not", code))
     return replace(made, yes=code.no, no=code.yes)
 
 
-def joined(word: str, parts: Iterable[Code]) -> Code:
+def make_junction(word: str, parts: Iterable[TypedCode]) -> TypedCode:
     """Join parts with ``and`` or ``or``. Parts after a decisive one are not even generated."""
     usual, decisive = (TRUE, FALSE) if word == "and" else (FALSE, TRUE)
-    said: list[Code] = []
+    said: list[TypedCode] = []
     for part in parts:
         if part is decisive:
             return part
@@ -113,12 +137,12 @@ def joined(word: str, parts: Iterable[Code]) -> Code:
             said += part.how[1:] if part.how[:1] == (word,) else [part]
     if len(said) < 2:
         return said[0] if said else usual
-    text = f" {word} ".join(part.at(NOT) for part in said)
+    text = f" {word} ".join(part.as_operand(NOT) for part in said)
     every, some = zip(
         *[(p.yes, p.no) if word == "and" else (p.no, p.yes) for p in said], strict=True
     )
     sure = {name: type_ for facts in every for name, type_ in facts.items()}
     either = {n: Type().union(*[f[n] for f in some]) for n in some[0] if all(n in f for f in some)}
     if word == "and":
-        return Code(text, BOOL, AND, how=(word, *said), yes=sure, no=either)
-    return Code(text, BOOL, OR, how=(word, *said), yes=either, no=sure)
+        return TypedCode(text, BOOL, AND, how=(word, *said), yes=sure, no=either)
+    return TypedCode(text, BOOL, OR, how=(word, *said), yes=either, no=sure)

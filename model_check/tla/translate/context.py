@@ -9,29 +9,29 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from ..evaluate.values import Value
-from .code import ATOM, FALSE, IF, OR, TRUE, Code, compared, joined, plus
+from .code import ATOM, FALSE, IF, OR, TRUE, TypedCode, add_constant, make_comparison, make_junction
+from .identifiers import safe_identifier
 from .types import (
     BOOL,
     EMPTY,
     INT,
     NEVER,
-    Form,
-    Never,
     Type,
-    Types,
-    beyond,
-    family,
-    fits,
-    only,
-    typed,
+    TypeForm,
+    TypeInference,
+    UnreachableCode,
+    cannot_import,
+    is_assignable,
+    make_type,
+    single_form,
+    type_family,
 )
-from .words import safe
 
-__all__ = ["Context", "Helper"]
+__all__ = ["HelperMethod", "TranslationContext"]
 
 
 @dataclass(slots=True)
-class Helper:
+class HelperMethod:
     """A generated method that returns a value. It is ``risky`` if it may be undefined for some
     arguments, and recursive if it has a ``depth``."""
 
@@ -44,7 +44,7 @@ class Helper:
     depth: int = 0
 
 
-class Context(ABC):
+class TranslationContext(ABC):
     """The state of the translation at one point of the generated code.
 
     ``used`` holds the Python names in scope, and ``facts`` the types to which tests have narrowed
@@ -52,23 +52,23 @@ class Context(ABC):
     guards.
     """
 
-    def __init__(self, types: Types, members: Iterable[str]) -> None:
+    def __init__(self, types: TypeInference, members: Iterable[str]) -> None:
         self.types = types
         self.members = set(members)  # of the class
-        self.constants: dict[str, Code] = {}
-        self.helpers: dict[object, Helper] = {}
+        self.constants: dict[str, TypedCode] = {}
+        self.helpers: dict[object, HelperMethod] = {}
         self.used: Mapping[str, Type] = {}
         self.facts: Mapping[str, Type] = {}
         self.risks = 0
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
 
     @abstractmethod
-    def relies_on(self, *codes: Code) -> None:
+    def relies_on(self, *codes: TypedCode) -> None:
         """Record that the translation depends on the values of these expressions in this model."""
 
     # ------------------------------------------------------------------------------- names
     @contextmanager
-    def knowing(self, facts: Mapping[str, Type] | None = None) -> Iterator[None]:
+    def nested_scope(self, facts: Mapping[str, Type] | None = None) -> Iterator[None]:
         """Open a scope with additional facts. Names and facts added inside it are dropped on
         exit."""
         before = self.used, self.facts
@@ -78,139 +78,164 @@ class Context(ABC):
         finally:
             self.used, self.facts = before
 
-    def local(self, wanted: str, type_: Type) -> Code:
+    def declare_local(self, wanted: str, type_: Type) -> TypedCode:
         taken = {*self.used, *self.types.names.values()}
-        name = unused("me" if wanted == "self" else safe(wanted), taken)
+        name = unused_name("me" if wanted == "self" else safe_identifier(wanted), taken)
         self.used = {**self.used, name: type_}
-        return Code(name, type_)
+        return TypedCode(name, type_)
 
-    def member(self, wanted: str) -> str:
+    def declare_member(self, wanted: str) -> str:
         taken = {
             *self.members,
             *self.types.names.values(),
             *(c.text[5:] for c in self.constants.values()),
         }
-        name = unused(safe(re.sub(r"\W", "", wanted) or "operator"), taken)
+        name = unused_name(safe_identifier(re.sub(r"\W", "", wanted) or "operator"), taken)
         self.members.add(name)
         return name
 
-    def label(self, value: Value) -> Code:
-        type_ = self.types.join(typed("label", value))
-        return Code(f"{self.types.text(type_)}.{self.types.label(value)}", type_, value=value)
+    def enum_member(self, value: Value) -> TypedCode:
+        type_ = self.types.join(make_type("label", value))
+        return TypedCode(
+            f"{self.types.annotation(type_)}.{self.types.member_name_for(value)}",
+            type_,
+            value=value,
+        )
 
     # --------------------------------------------------------------------------- narrowing
-    def narrowed(self, code: Code) -> Code:
+    def apply_narrowing(self, code: TypedCode) -> TypedCode:
         return replace(code, type=self.facts[code.text]) if code.text in self.facts else code
 
-    def is_of(self, code: Code, forms: Iterable[Form]) -> Code:
+    def type_test(self, code: TypedCode, forms: Iterable[TypeForm]) -> TypedCode:
         """Build the test that a value has one of these forms: None, or certain classes."""
         wanted = code.type.intersection(forms)
         if wanted in (NEVER, code.type):
             return TRUE if wanted else FALSE
-        if only(wanted).kind == "none":
-            made = compared(code, "is", Code("None", wanted))
-        elif only(code.type - wanted).kind == "none":
-            made = compared(code, "is not", Code("None", wanted))
+        if single_form(wanted).kind == "none":
+            made = make_comparison(code, "is", TypedCode("None", wanted))
+        elif single_form(code.type - wanted).kind == "none":
+            made = make_comparison(code, "is not", TypedCode("None", wanted))
         else:
             tests = [
-                f"{code.at(ATOM)} is None" if n == "None" else f"isinstance({code.text}, {n})"
-                for n in self.types.text(wanted, spelled=True).split(" | ")
+                f"{code.as_operand(ATOM)} is None"
+                if n == "None"
+                else f"isinstance({code.text}, {n})"
+                for n in self.types.annotation(wanted, spelled=True).split(" | ")
             ]
-            made = replace(joined("or", [Code(x, BOOL) for x in tests]), how=("class", code.text))
+            made = replace(
+                make_junction("or", [TypedCode(x, BOOL) for x in tests]), how=("class", code.text)
+            )
         if not code.is_path:
             return made
         return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
-    def taken_for(self, code: Code, wanted: Type) -> Code:
+    def downcast(self, code: TypedCode, wanted: Type) -> TypedCode:
         """Cast a value to a narrower type, where the module knows more than the type says."""
         if not wanted:
-            raise Never
+            raise UnreachableCode
         if wanted == code.type:
             return code
         self.risks += 1
         if (key := (code.type, wanted)) not in self.helpers:
-            test, text = self.is_of(Code("value", code.type), wanted), self.types.text(wanted)
+            test, text = (
+                self.type_test(TypedCode("value", code.type), wanted),
+                self.types.annotation(wanted),
+            )
             lines = [
                 f"found: tuple[{text}, ...] = (value,) if {test.text} else ()",
                 "return found[0]",
             ]
-            name = self.member("as_" + text.split("[")[0].replace(" | ", "_or_"))
+            name = self.declare_member("as_" + text.split("[")[0].replace(" | ", "_or_"))
             said = "The value with a narrower type; any other type is an error."
-            self.helpers[key] = Helper(name, {"value": code.type}, wanted, lines, said)
-        return Code(f"self.{self.helpers[key].name}({code.text})", wanted)
+            self.helpers[key] = HelperMethod(name, {"value": code.type}, wanted, lines, said)
+        return TypedCode(f"self.{self.helpers[key].name}({code.text})", wanted)
 
-    def unboxed(self, code: Code, *kinds: object) -> Code:
+    def unbox(self, code: TypedCode, *kinds: object) -> TypedCode:
         """Cast a value to not None, and unwrap it if it is in a box of one of these kinds."""
         for kind in kinds:
-            if (box := self.types.box_in(code.type, kind)) is not None:
-                inner = self.taken_for(code, frozenset({box}))
-                return Code(f"{inner.at(ATOM)}.value", self.types.join(box.of.fields["value"]))
-        return self.taken_for(code, frozenset(f for f in code.type if f.kind != "none"))
+            if (box := self.types.find_box(code.type, kind)) is not None:
+                inner = self.downcast(code, frozenset({box}))
+                return TypedCode(
+                    f"{inner.as_operand(ATOM)}.value", self.types.join(box.of.fields["value"])
+                )
+        return self.downcast(code, frozenset(f for f in code.type if f.kind != "none"))
 
     # ---------------------------------------------------------------------------- widening
-    def alike(self, *codes: Code) -> tuple[Type, list[Code]]:
+    def unify(self, *codes: TypedCode) -> tuple[Type, list[TypedCode]]:
         """Return the join of the values' types, and the values converted to that type."""
         type_ = self.types.join(*[x.type for x in codes])
-        return type_, [self.widened(x, type_) for x in codes]
+        return type_, [self.convert_to(x, type_) for x in codes]
 
-    def widened(self, code: Code, to: Type, *, declared: bool = False) -> Code:
+    def convert_to(self, code: TypedCode, to: Type, *, declared: bool = False) -> TypedCode:
         """Convert a value to a type that was joined with its own. If the target type is
         ``declared``, a tuple is accepted as a sequence."""
-        if only(code.type).kind == "none":
+        if single_form(code.type).kind == "none":
             return replace(code, text="None", level=ATOM)
-        if fits(code.type, to):
-            empty = {EMPTY: "()", typed("set", NEVER): "frozenset()"}.get(code.type)
+        if is_assignable(code.type, to):
+            empty = {EMPTY: "()", make_type("set", NEVER): "frozenset()"}.get(code.type)
             return replace(code, text=empty, level=ATOM) if empty and code.type != to else code
         if code.how[:1] == ("if",):
-            test, a, b = code.how[1], self.widened(code.how[2], to), self.widened(code.how[3], to)
-            return Code(
-                f"{a.at(OR)} if {test.at(OR)} else {b.text}", to, IF, how=("if", test, a, b)
+            test, a, b = (
+                code.how[1],
+                self.convert_to(code.how[2], to),
+                self.convert_to(code.how[3], to),
+            )
+            return TypedCode(
+                f"{a.as_operand(OR)} if {test.as_operand(OR)} else {b.text}",
+                to,
+                IF,
+                how=("if", test, a, b),
             )
         if len(code.type) > 1:
-            test = self.is_of(code, [f for f in code.type if f.kind == "none"])
-            with self.knowing(test.no):
-                inner = self.widened(self.unboxed(self.narrowed(code)), to)
-            return Code(f"None if {test.text} else {inner.text}", to, IF)
-        form = only(code.type)
-        if code.type == EMPTY and Form("none", ()) in to:
-            return Code("None", typed("none", ()))
-        if (box := self.types.box_in(to, family(form))) is not None:
-            inner, type_ = self.widened(code, box.of.fields["value"]), frozenset({box})
-            return Code(f"{self.types.text(type_)}({inner.text})", type_)
-        wanted = only(frozenset(f for f in to if f.kind != "none"))
+            test = self.type_test(code, [f for f in code.type if f.kind == "none"])
+            with self.nested_scope(test.no):
+                inner = self.convert_to(self.unbox(self.apply_narrowing(code)), to)
+            return TypedCode(f"None if {test.text} else {inner.text}", to, IF)
+        form = single_form(code.type)
+        if code.type == EMPTY and TypeForm("none", ()) in to:
+            return TypedCode("None", make_type("none", ()))
+        if (box := self.types.find_box(to, type_family(form))) is not None:
+            inner, type_ = self.convert_to(code, box.of.fields["value"]), frozenset({box})
+            return TypedCode(f"{self.types.annotation(type_)}({inner.text})", type_)
+        wanted = single_form(frozenset(f for f in to if f.kind != "none"))
         if wanted.kind == "label":
-            return self.numbered(code, frozenset({wanted}))
-        with self.knowing():
-            text, to = self.rebuilt(code, form, wanted), frozenset({wanted})
+            return self.convert_enum_number(code, frozenset({wanted}))
+        with self.nested_scope():
+            text, to = self.convert_collection(code, form, wanted), frozenset({wanted})
         if (form.kind, wanted.kind) != ("tuple", "seq") or declared:
-            return Code(text, to)
+            return TypedCode(text, to)
         if (key := ("sequence", to)) not in self.helpers:
             said = "A tuple as a sequence of any length."
-            self.helpers[key] = Helper(
-                self.member("sequence"), {"items": to}, to, ["return items"], said
+            self.helpers[key] = HelperMethod(
+                self.declare_member("sequence"), {"items": to}, to, ["return items"], said
             )
-        return Code(f"self.{self.helpers[key].name}({text})", to, how=("sequence", text))
+        return TypedCode(f"self.{self.helpers[key].name}({text})", to, how=("sequence", text))
 
-    def rebuilt(self, code: Code, form: Form, to: Form) -> str:
+    def convert_collection(self, code: TypedCode, form: TypeForm, to: TypeForm) -> str:
         """Convert a collection element by element."""
 
-        def pair(key: Code, value: Code) -> str:
-            return f"({self.widened(key, to.of[0]).text}, {self.widened(value, to.of[1]).text})"
+        def convert_entry(key: TypedCode, value: TypedCode) -> str:
+            return (
+                f"({self.convert_to(key, to.of[0]).text}, {self.convert_to(value, to.of[1]).text})"
+            )
 
-        whole, items = code.at(ATOM), None
+        whole, items = code.as_operand(ATOM), None
         if code.how[:1] in (("tuple",), ("set",)) or code.type == EMPTY:
             items = list(code.how[1:]) if code.type != EMPTY else []
         elif form.kind == "tuple":
-            items = [Code(f"{whole}[{i}]", part) for i, part in enumerate(form.of)]
+            items = [TypedCode(f"{whole}[{i}]", part) for i, part in enumerate(form.of)]
         match form.kind, to.kind:
             case _, "bag":
                 return "Bag()"
             case _, "fun" if items is not None:
-                pairs = [pair(Code(str(i), INT, value=i), x) for i, x in enumerate(items, 1)]
+                pairs = [
+                    convert_entry(TypedCode(str(i), INT, value=i), x)
+                    for i, x in enumerate(items, 1)
+                ]
                 return f"frozenset({{{', '.join(pairs)}}})" if pairs else "frozenset()"
             case _, "tuple" | "seq" | "set" if items is not None:
                 types = to.of if to.kind == "tuple" else [to.of] * len(items)
-                text = ", ".join(x.text for x in map(self.widened, items, types))
+                text = ", ".join(x.text for x in map(self.convert_to, items, types))
                 return (
                     f"frozenset({{{text}}})"
                     if to.kind == "set"
@@ -218,36 +243,43 @@ class Context(ABC):
                 )
             case "fun", "fun" if code.how[:1] == ("entries",):
                 self.used = {**self.used, **code.how[4]}
-                return f"frozenset({pair(*code.how[1:3])} {code.how[3]})"
+                return f"frozenset({convert_entry(*code.how[1:3])} {code.how[3]})"
             case "fun", "fun":
-                k, v = self.local("k", form.of[0]), self.local("v", form.of[1])
-                return f"frozenset({pair(k, v)} for {k.text}, {v.text} in {whole})"
+                k, v = self.declare_local("k", form.of[0]), self.declare_local("v", form.of[1])
+                return f"frozenset({convert_entry(k, v)} for {k.text}, {v.text} in {whole})"
             case "seq", "fun":
-                i = self.local("i", INT)
-                entry = pair(plus(i, form.low), Code(f"{whole}[{i.text}]", form.of))
+                i = self.declare_local("i", INT)
+                entry = convert_entry(
+                    add_constant(i, form.low), TypedCode(f"{whole}[{i.text}]", form.of)
+                )
                 return f"frozenset({entry} for {i.text} in range(len({code.text})))"
             case ("seq", "seq") | ("set", "set"):
-                x, word = self.local("x", form.of), "tuple" if to.kind == "seq" else "frozenset"
-                return f"{word}({self.widened(x, to.of).text} for {x.text} in {whole})"
+                x, word = (
+                    self.declare_local("x", form.of),
+                    "tuple" if to.kind == "seq" else "frozenset",
+                )
+                return f"{word}({self.convert_to(x, to.of).text} for {x.text} in {whole})"
             case _:
-                raise beyond("a place with values of several kinds")
+                raise cannot_import("a place with values of several kinds")
 
-    def numbered(self, code: Code, to: Type) -> Code:
+    def convert_enum_number(self, code: TypedCode, to: Type) -> TypedCode:
         """Convert between a number and a member of an enumeration of names and numbers."""
         labels = code.type if to == INT else to
-        numbers = self.types.numbers(only(labels))
+        numbers = self.types.numeric_members(single_form(labels))
         if code.value in numbers and to != INT:
             self.relies_on(code)
-            return self.label(code.value)
+            return self.enum_member(code.value)
         self.risks += 1
         if (key := ("numbered", code.type, to)) not in self.helpers:
-            pairs = ", ".join(f"({n}, {self.label(n).text})" for n in numbers)
+            pairs = ", ".join(f"({n}, {self.enum_member(n).text})" for n in numbers)
             known, asked = ("member", "number") if to == INT else ("number", "member")
             lines = [f"return the({asked} for number, member in {{{pairs}}} if {known} == value)"]
-            self.helpers[key] = Helper(self.member(f"as_{asked}"), {"value": code.type}, to, lines)
-        return Code(f"self.{self.helpers[key].name}({code.text})", to)
+            self.helpers[key] = HelperMethod(
+                self.declare_member(f"as_{asked}"), {"value": code.type}, to, lines
+            )
+        return TypedCode(f"self.{self.helpers[key].name}({code.text})", to)
 
 
-def unused(name: str, taken: set[str]) -> str:
+def unused_name(name: str, taken: set[str]) -> str:
     base = name + "_" * name[-1].isdigit()
     return next(x for x in (name, *(f"{base}{i + 2}" for i in range(len(taken)))) if x not in taken)

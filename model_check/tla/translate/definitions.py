@@ -16,16 +16,22 @@ from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED
 from ..model import unfold
 from ..names import Defined, Meaning, Scope, Substituted
 from . import bags
-from .choice import extreme
-from .code import FALSE, TRUE, Code, Table, Thing, mentioned
-from .context import Helper
-from .idioms import bag_operator, extreme_of, is_recursive, summand, uses
-from .sets import Loops
-from .statements import Order
-from .texts import Recursion, Texts
-from .types import INT, Never, Type, beyond, is_open
+from .base_translator import BaseTranslator, RecursiveCall
+from .choose import translate_extremum
+from .code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
+from .context import HelperMethod
+from .idioms import (
+    applications_in,
+    is_recursive,
+    recognise_bag_operator,
+    recognise_extremum,
+    recognise_sum,
+)
+from .sets import Comprehension
+from .statements import StatementScheduler
+from .types import INT, Type, UnreachableCode, cannot_import, is_incomplete
 
-__all__ = ["applied", "folded", "summed"]
+__all__ = ["translate_call", "translate_fold", "translate_fold_as_sum"]
 
 SHORT = 60
 """A local definition whose text is at most this long is inlined."""
@@ -36,208 +42,255 @@ MOST_ROUNDS = 8
 FIRST_DEPTH = 4
 
 
-def applied(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
+def translate_call(t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
     """Translate a use of a definition to a method call, or inline its body if that is
     impossible."""
-    if (found := extreme_of(t.machine, defined)) is not None:
+    if (found := recognise_extremum(t.machine, defined)) is not None:
         t.narrowing.assume(f"{defined.definition.name} is the {found[0]}imum, as on samples")
-        return extreme(t, t.test(e.args[0], scope), *found)
-    if not t.types.lessons.no_bags and (change := bag_operator(t.machine, defined)):
+        return translate_extremum(t, t.translate_set_or_condition(e.args[0], scope), *found)
+    if not t.types.lessons.no_bags and (change := recognise_bag_operator(t.machine, defined)):
         how, place = change
         t.narrowing.assume(f"{defined.definition.name} is an operation on bags, as on samples")
-        one = bags.of_set(t, t.set_of([t.of(e.args[1 - place], scope)]))
-        return bags.changed(how, t, t.code(e.args[place], scope), one)
+        one = bags.singleton_bag(t, t.make_set([t.translate(e.args[1 - place], scope)]))
+        return bags.add_or_remove(how, t, t.translate_to_code(e.args[place], scope), one)
     definition, body = defined.definition, unfold(defined, e, scope)
     if body is None:
-        raise beyond("an instance as a value")
+        raise cannot_import("an instance as a value")
     if is_recursive(defined):
-        if (terms := summand(definition)) is None:
-            return t.fixed(e, scope) or recursion(t, defined, e, scope)
-        total = summed(t, terms[0], s.Number(0), terms[1], body[1])
-        return total or recursion(t, defined, e, scope)
+        if (terms := recognise_sum(definition)) is None:
+            return t.evaluate_as_literal(e, scope) or call_recursive_helper(t, defined, e, scope)
+        total = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
+        return total or call_recursive_helper(t, defined, e, scope)
     level = t.levels.of_definition(defined)
     if level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
-        return t.of(*body)
-    with suppress(Never):
-        risks, things = t.risks, [t.of(a, scope) for a in e.args]
+        return t.translate(*body)
+    with suppress(UnreachableCode):
+        risks, things = t.risks, [t.translate(a, scope) for a in e.args]
         lazy = t.types.lessons.careful and t.risks > risks
-        if not lazy and not any(isinstance(x, Table) or is_open(x.type) for x in things):
-            args = [t.firm(x) if x.loose else x for x in map(t.plain, things)]
+        if not lazy and not any(
+            isinstance(x, SymbolicFunction) or is_incomplete(x.type) for x in things
+        ):
+            args = [t.to_storable(x) if x.loose else x for x in map(t.to_code, things)]
             inner = defined.scope.module is None or level & LOCAL
             if inner or t.state in ("self", "after") or not level & NOW:
-                if made := (local if inner else called)(t, defined, e.name, args):
+                if made := (call_local_helper if inner else call_module_helper)(
+                    t, defined, e.name, args
+                ):
                     return made
-        if not lazy and t.work > MANY_PARTS and not any(isinstance(x, Table) for x in things):
+        if (
+            not lazy
+            and t.work > MANY_PARTS
+            and not any(isinstance(x, SymbolicFunction) for x in things)
+        ):
             names = [p.name for p in definition.parameters]
             body = body[0], t.bind(body[1], dict(zip(names, things, strict=True)))
-    return t.of(*body)
+    return t.translate(*body)
 
 
-def written(t: Texts, defined: Defined, name: str, args: Sequence[Code]) -> Helper | None:
+def build_helper(
+    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+) -> HelperMethod | None:
     definition, risks = defined.definition, t.risks
     assert not isinstance(definition.body, s.Instance)
     given = {
-        p.name: t.local(p.name, x.type) for p, x in zip(definition.parameters, args, strict=True)
+        p.name: t.declare_local(p.name, x.type)
+        for p, x in zip(definition.parameters, args, strict=True)
     }
-    lines, made = t.block(definition.body, t.bind(defined.scope, given), tables=bool(args))
-    if isinstance(made, Table) or made is TRUE or made is FALSE or is_open(made.type):
+    lines, made = t.translate_body(definition.body, t.bind(defined.scope, given), tables=bool(args))
+    if (
+        isinstance(made, SymbolicFunction)
+        or made is TRUE
+        or made is FALSE
+        or is_incomplete(made.type)
+    ):
         return None
     if made.loose or made.yes or re.fullmatch(r"(min|max)\(\w+, \w+\)", made.text):
         return None
     parameters = {x.text: x.type for x in given.values()}
-    return Helper(name, parameters, made.type, lines, definition.comment, t.risks > risks)
+    return HelperMethod(name, parameters, made.type, lines, definition.comment, t.risks > risks)
 
 
-def called(t: Texts, defined: Defined, name: str, args: Sequence[Code]) -> Code | None:
+def call_module_helper(
+    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+) -> TypedCode | None:
     key = (defined, *[x.type for x in args])
     if key not in t.helpers:
-        with t.knowing(), t.seen("self"):
+        with t.nested_scope(), t.reading_state("self"):
             t.used, t.facts = {}, {}
-            made = None if key in t.in_place else written(t, defined, name, args)
+            made = None if key in t.in_place else build_helper(t, defined, name, args)
         if made is None:
             t.in_place.add(key)
             return None
-        t.helpers[key] = replace(made, name=t.member(name))
+        t.helpers[key] = replace(made, name=t.declare_member(name))
     helper = t.helpers[key]
     t.risks += helper.risky
     owner = "after" if t.state == "after" else "self"
-    return Code(f"{owner}.{helper.name}({', '.join(x.text for x in args)})", helper.result)
+    return TypedCode(f"{owner}.{helper.name}({', '.join(x.text for x in args)})", helper.result)
 
 
-def local(t: Texts, defined: Defined, name: str, args: Sequence[Code]) -> Code | None:
-    with t.knowing():
-        made = written(t, defined, name, args)
+def call_local_helper(
+    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+) -> TypedCode | None:
+    with t.nested_scope():
+        made = build_helper(t, defined, name, args)
     text = "\n".join(made.lines) if made else ""
-    if made is None or len(text) <= SHORT or "\1" in text or mentioned("after", text):
+    if made is None or len(text) <= SHORT or "\1" in text or mentions_name("after", text):
         return None
     if any("." in path and path in text for path in t.facts):  # a helper would lose the narrowing
         return None
-    return lifted(t, made, args, t.used)
+    return lambda_lift(t, made, args, t.used)
 
 
-def lifted(
-    t: Texts,
-    helper: Helper,
-    args: Sequence[Code],
+def lambda_lift(
+    t: BaseTranslator,
+    helper: HelperMethod,
+    args: Sequence[TypedCode],
     around: Mapping[str, Type],
     marks: tuple[str, str] = ("\0", "\0"),
-) -> Code:
+) -> TypedCode:
     """Call a helper that was generated in the scope ``around``, passing the names that it uses."""
     text, owner = "\n".join(helper.lines), "self"
-    if mentioned("after", text):
-        if Order(t.helpers).names(text.replace("after.", "")) & set(t.names):
-            raise beyond("recursion or a fold over two states")
+    if mentions_name("after", text):
+        if StatementScheduler(t.helpers).members_used(text.replace("after.", "")) & set(t.names):
+            raise cannot_import("recursion or a fold over two states")
         text, owner = re.sub(r"\bafter\.", "self.", text), "after"
-    more = {n: t.facts.get(n, type_) for n, type_ in around.items() if mentioned(n, text)}
+    more = {n: t.facts.get(n, type_) for n, type_ in around.items() if mentions_name(n, text)}
     parameters = {**helper.parameters, **more}
     text = text.replace(marks[1], "".join(f", {n}" for n in more))
     key = (helper.name, text.replace(marks[0], ""), *parameters.items())
     if key not in t.helpers:
-        name = t.member(helper.name)
+        name = t.declare_member(helper.name)
         t.helpers[key] = replace(helper, name=name, parameters=parameters, lines=text.split("\n"))
     name = t.helpers[key].name
     for other in t.helpers.values() if helper.depth else ():
         other.lines = [x.replace(marks[0], name).replace(marks[1], "") for x in other.lines]
-    return Code(f"{owner}.{name}({', '.join([*(x.text for x in args), *more])})", helper.result)
+    return TypedCode(
+        f"{owner}.{name}({', '.join([*(x.text for x in args), *more])})", helper.result
+    )
 
 
 # --------------------------------------------------------------------------------- recursion
 
 
-def recursion(t: Texts, defined: Defined, e: s.Apply, scope: Scope) -> Code:
+def call_recursive_helper(
+    t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope
+) -> TypedCode:
     definition, outer = defined.definition, t.recursions.get(defined)
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
     t.risks += 1
     if outer and all(scope.find(n) is meaning for n, meaning in outer.fixed.items()):
-        args = {n: t.firm(t.of(given[n], scope)) for n in outer.types}
+        args = {n: t.to_storable(t.translate(given[n], scope)) for n in outer.types}
         outer.types = {n: t.types.join(outer.types[n], x.type) for n, x in args.items()}
         if not outer.result:
-            raise Never
-        text = ", ".join(t.widened(x, outer.types[n]).text for n, x in args.items())
-        return Code(f"self.{outer.marks[0]}({text}{outer.marks[1]})", outer.result)
-    calls = [x for x in uses(definition.body) if x.name == definition.name and x.args]
+            raise UnreachableCode
+        text = ", ".join(t.convert_to(x, outer.types[n]).text for n, x in args.items())
+        return TypedCode(
+            f"self.{outer.placeholders[0]}({text}{outer.placeholders[1]})", outer.result
+        )
+    calls = [x for x in applications_in(definition.body) if x.name == definition.name and x.args]
     fixed: dict[str, Meaning] = {
         p.name: Substituted(given[p.name], scope)
         for i, p in enumerate(definition.parameters)
         if calls
         and all(x.args[i] == s.Apply(p.name) for x in calls)
-        and (p.arity or isinstance(t.of(given[p.name], scope), Table))
+        and (p.arity or isinstance(t.translate(given[p.name], scope), SymbolicFunction))
     }
     if any(p.arity and p.name not in fixed for p in definition.parameters):
-        raise beyond("recursion with ever new operators")
-    args = {n: t.firm(t.of(x, scope)) for n, x in given.items() if n not in fixed}
-    frame, before = Recursion(fixed, {n: x.type for n, x in args.items()}), t.recursions
+        raise cannot_import("recursion with ever new operators")
+    args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
+    frame, before = RecursiveCall(fixed, {n: x.type for n, x in args.items()}), t.recursions
     closed = defined.scope.module and not fixed and t.state in ("self", "after")
     around = {} if closed else t.used
     t.recursions = {**before, defined: frame}
     try:
-        helper = settled(t, defined, frame, around)
+        helper = infer_recursive_helper(t, defined, frame, around)
     finally:
         t.recursions = before
-    return lifted(
-        t, helper, [t.widened(x, frame.types[n]) for n, x in args.items()], around, frame.marks
+    return lambda_lift(
+        t,
+        helper,
+        [t.convert_to(x, frame.types[n]) for n, x in args.items()],
+        around,
+        frame.placeholders,
     )
 
 
-def settled(t: Texts, defined: Defined, frame: Recursion, around: Mapping[str, Type]) -> Helper:
+def infer_recursive_helper(
+    t: BaseTranslator, defined: Defined, frame: RecursiveCall, around: Mapping[str, Type]
+) -> HelperMethod:
     """Generate a recursive helper repeatedly, until its recursive calls widen no type."""
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     for _ in range(MOST_ROUNDS):
         before, known = (frame.types, frame.result), (dict(t.helpers), set(t.members))
-        with t.knowing():
+        with t.nested_scope():
             t.used, t.facts = around, {n: x for n, x in t.facts.items() if n in around}
-            given = {n: t.local(n, type_) for n, type_ in frame.types.items()}
+            given = {n: t.declare_local(n, type_) for n, type_ in frame.types.items()}
             inside = t.bind(defined.scope.inside(frame.fixed), given)
-            lines, made = t.block(definition.body, inside, frame.result)
-        frame.result = t.types.join(frame.result, t.plain(made).type)
+            lines, made = t.translate_body(definition.body, inside, frame.result)
+        frame.result = t.types.join(frame.result, t.to_code(made).type)
         if (frame.types, frame.result) == before:
             depth = t.types.lessons.depths.setdefault(definition.name, FIRST_DEPTH)
             parameters = {x.text: x.type for x in given.values()}
-            return Helper(
+            return HelperMethod(
                 definition.name, parameters, frame.result, lines, definition.comment, True, depth
             )
         t.helpers, t.members = known
-    raise beyond("values that nest ever deeper")
+    raise cannot_import("values that nest ever deeper")
 
 
 # ------------------------------------------------------------------------------------- folds
-def summed(t: Texts, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope) -> Code | None:
+def translate_fold_as_sum(
+    t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
+) -> TypedCode | None:
     """Translate ``FoldSet(op, base, over)`` to ``sum``. Return None if it is not a sum."""
-    first, loops = t.code(base, scope), Loops(t)
+    first, loops = t.translate_to_code(base, scope), Comprehension(t)
     if first.type != INT:
         return None
-    with t.knowing():
+    with t.nested_scope():
         try:
-            x = loops.through("x", t.test(over, scope))
-            before = t.local("made", INT)
-            made = t.plain(t.operated(op, scope, x, before))
-        except Never:
+            x = loops.add_loop("x", t.translate_set_or_condition(over, scope))
+            before = t.declare_local("made", INT)
+            made = t.to_code(t.apply_operator(op, scope, x, before))
+        except UnreachableCode:
             return first
     terms = [x for x in made.how[1:] if x.text != before.text] if made.how[:1] == ("+",) else []
-    if len(terms) != 1 or mentioned(before.text, terms[0].text):
+    if len(terms) != 1 or mentions_name(before.text, terms[0].text):
         return None
-    total = Code(f"sum({terms[0].text} {loops})", INT)
-    return total if first.text == "0" else t.plain(t.operated(s.Apply("+"), scope, first, total))
+    total = TypedCode(f"sum({terms[0].text} {loops})", INT)
+    return (
+        total
+        if first.text == "0"
+        else t.to_code(t.apply_operator(s.Apply("+"), scope, first, total))
+    )
 
 
-def folded(t: Texts, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope) -> Code:
+def translate_fold(
+    t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
+) -> TypedCode:
     """Translate ``FoldLeft(op, base, over)`` to a helper with a loop."""
-    first, items = t.firm(t.of(base, scope)), t.sequence(t.of(over, scope))
+    first, items = (
+        t.to_storable(t.translate(base, scope)),
+        t.expect_sequence(t.translate(over, scope)),
+    )
     result = first.type
     for _ in range(MOST_ROUNDS):
-        with t.knowing():
+        with t.nested_scope():
             t.facts = {n: x for n, x in t.facts.items() if n in t.used}
-            start, values = t.local("base", result), t.local("items", items.type)
-            made, loops = t.local("made", result), Loops(t)
+            start, values = t.declare_local("base", result), t.declare_local("items", items.type)
+            made, loops = t.declare_local("made", result), Comprehension(t)
             try:
-                new = t.firm(t.operated(op, scope, made, loops.through("item", values)))
-            except Never:
+                new = t.to_storable(
+                    t.apply_operator(op, scope, made, loops.add_loop("item", values))
+                )
+            except UnreachableCode:
                 return first
             before, result = result, t.types.join(result, new.type)
-            step = f"    {made.text} = {t.widened(new, result).text}"
+            step = f"    {made.text} = {t.convert_to(new, result).text}"
         if result == before:
             lines = [f"{made.text} = {start.text}", f"{loops}:", step, f"return {made.text}"]
-            helper = Helper("fold", {start.text: result, values.text: items.type}, result, lines)
-            return lifted(t, helper, [t.widened(first, result), items], t.used)
-    raise beyond("values that nest ever deeper")
+            helper = HelperMethod(
+                "fold", {start.text: result, values.text: items.type}, result, lines
+            )
+            return lambda_lift(t, helper, [t.convert_to(first, result), items], t.used)
+    raise cannot_import("values that nest ever deeper")

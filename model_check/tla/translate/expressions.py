@@ -9,96 +9,106 @@ from functools import partial
 from .. import syntax as s
 from ..evaluate.values import ModelValue
 from ..names import Defined, Local, Native, Scope, Substituted, Variable
-from . import choice, definitions, operators, sets
-from .code import Code, Table, Thing, negated
-from .narrowing import line_of
-from .texts import Texts
+from . import choose, definitions, operators, sets
+from .base_translator import BaseTranslator
+from .code import SymbolicFunction, Thing, TypedCode, make_not
+from .identifiers import attribute_name
+from .restrictions import format_location
 from .types import (
     BOOL,
     EMPTY,
     INT,
-    beyond,
-    only,
-    typed,
+    cannot_import,
+    make_type,
+    single_form,
 )
-from .words import attribute
 
-__all__ = ["Translator"]
+__all__ = ["ExpressionTranslator"]
 
 
-def name_of(function: s.Expr) -> str:
+def describe_function(function: s.Expr) -> str:
     """Name a function whose domain is not checked, for the ``restrict`` declaration."""
     while isinstance(function, s.Index):
         function = function.function
     if isinstance(function, s.Apply) and function.name.isidentifier():
         return function.name
-    return f"the function at {line_of(function.at)}"
+    return f"the function at {format_location(function.at)}"
 
 
-class Translator(Texts):
-    def written(self, e: s.Expr, scope: Scope) -> Thing:
+class ExpressionTranslator(BaseTranslator):
+    def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
         match e:
             case s.Number(value) | s.String(value):
                 return self.literal(value)
             case s.Apply():
-                return self.applied(e, scope)
+                return self.translate_application(e, scope)
             case s.Part():
-                return self.of(*self.levels.part(e, scope))
+                return self.translate(*self.levels.part(e, scope))
             case s.Let(definitions, body):
-                return self.of(body, self.levels.let(definitions, scope))
+                return self.translate(body, self.levels.let(definitions, scope))
             case s.If(test, then, orelse):
-                return self.cases([(test, then)], orelse, scope)
+                return self.translate_cases([(test, then)], orelse, scope)
             case s.Case(arms, other):
                 if other is None:
                     self.narrowing.partial.add("CASE")
-                return self.cases(arms if other else arms[:-1], other or arms[-1][1], scope)
+                return self.translate_cases(
+                    arms if other else arms[:-1], other or arms[-1][1], scope
+                )
             case s.SetLiteral(items):
-                return self.set_of([self.of(x, scope) for x in items])
+                return self.make_set([self.translate(x, scope) for x in items])
             case s.TupleLiteral(items):
-                return self.tuple_of([self.of(x, scope) for x in items])
+                return self.make_tuple([self.translate(x, scope) for x in items])
             case s.RecordLiteral(fields):
-                return self.record({name: self.of(x, scope) for name, x in fields})
+                return self.make_record({name: self.translate(x, scope) for name, x in fields})
             case s.Dot(record, name):
-                return self.dotted(record, name, scope)
+                return self.translate_field_access(record, name, scope)
             case s.Index():
-                return self.indexed(e, scope)
+                return self.translate_function_application(e, scope)
             case s.Choose():
-                simple = isinstance(self.known(e, scope), int)
-                return (not simple and self.fixed(e, scope)) or choice.chosen(self, e, scope)
+                simple = isinstance(self.constant_value(e, scope), int)
+                return (
+                    not simple and self.evaluate_as_literal(e, scope)
+                ) or choose.translate_choose(self, e, scope)
             case s.FunctionLiteral():
-                return self.function(e, scope)
+                return self.translate_function_literal(e, scope)
             case s.Except(f, updates):
-                made = self.of(f, scope)
+                made = self.translate(f, scope)
                 for update in updates:
-                    made = self.altered(made, update.path, update.value, scope)
+                    made = self.translate_except(made, update.path, update.value, scope)
                 return made
             case s.Box(action, subscript, angle):
-                stays = operators.unchanged(self, subscript, scope)
+                stays = operators.translate_unchanged(self, subscript, scope)
                 parts = [
-                    lambda: self.test(action, scope),
-                    lambda: negated(stays) if angle else stays,
+                    lambda: self.translate_set_or_condition(action, scope),
+                    lambda: make_not(stays) if angle else stays,
                 ]
-                return self.junction("and" if angle else "or", parts)
+                return self.short_circuit("and" if angle else "or", parts)
             case _:
-                return sets.bound(self, e, scope)
+                return sets.translate_binder(self, e, scope)
 
-    def cases(self, arms: Sequence[tuple[s.Expr, s.Expr]], other: s.Expr, scope: Scope) -> Thing:
+    def translate_cases(
+        self, arms: Sequence[tuple[s.Expr, s.Expr]], other: s.Expr, scope: Scope
+    ) -> Thing:
         if not arms:
-            return self.of(other, scope)
+            return self.translate(other, scope)
         test, then = arms[0]
-        rest = partial(self.cases, arms[1:], other, scope)
-        return self.either(self.test(test, scope), partial(self.of, then, scope), rest)
+        rest = partial(self.translate_cases, arms[1:], other, scope)
+        return self.make_conditional(
+            self.translate_set_or_condition(test, scope), partial(self.translate, then, scope), rest
+        )
 
-    def dotted(self, record: s.Expr, name: str, scope: Scope) -> Thing:
-        inner, around = self.opened(record, scope)
+    def translate_field_access(self, record: s.Expr, name: str, scope: Scope) -> Thing:
+        inner, around = self.expand_aliases(record, scope)
         if isinstance(inner, s.Choose) and self.levels.of(inner, around):
-            return choice.chosen(self, inner, around, name)
-        of = self.of(record, scope)
-        if isinstance(of, Table):
-            return self.application(of, self.plain(self.literal(name)), name_of(record))
-        return self.field(of, name)
+            return choose.translate_choose(self, inner, around, name)
+        of = self.translate(record, scope)
+        if isinstance(of, SymbolicFunction):
+            return self.apply_function(
+                of, self.to_code(self.literal(name)), describe_function(record)
+            )
+        return self.read_field(of, name)
 
-    def indexed(self, e: s.Index, scope: Scope) -> Thing:
+    def translate_function_application(self, e: s.Index, scope: Scope) -> Thing:
         r"""Translate ``f[x]``. A function defined as ``f[x \in S] == e`` is called like an
         operator."""
         f = self.levels.find(e.function, scope)[0] if isinstance(e.function, s.Apply) else None
@@ -120,14 +130,14 @@ class Translator(Texts):
             operator = self.operators.setdefault(f, Defined(made, f.scope))
             given = {f"{i}": Substituted(a, scope) for i, a in enumerate(args)}
             call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)
-            return definitions.applied(
+            return definitions.translate_call(
                 self, operator, call, scope.inside({**given, made.name: operator})
             )
-        function = self.of(e.function, scope)
-        argument = self.key([self.code(x, scope) for x in e.args])
-        return self.application(function, argument, name_of(e.function))
+        function = self.translate(e.function, scope)
+        argument = self.join_key([self.translate_to_code(x, scope) for x in e.args])
+        return self.apply_function(function, argument, describe_function(e.function))
 
-    def function(self, e: s.FunctionLiteral, scope: Scope) -> Table:
+    def translate_function_literal(self, e: s.FunctionLiteral, scope: Scope) -> SymbolicFunction:
         first, state = e.bounds[0], self.state
         names = [name for bound in e.bounds for name in bound.names]
         overs = [
@@ -137,75 +147,83 @@ class Translator(Texts):
             if b.domain
         ]
         if overs[1:] and (first.tuple or len(overs) != len(names)):
-            raise beyond("a function of several patterns")
+            raise cannot_import("a function of several patterns")
         if first.tuple and len(names) == 1:
-            raise beyond("a tuple pattern with one name")
+            raise cannot_import("a tuple pattern with one name")
 
-        def entry(key: Code) -> Thing:
-            with self.seen(state):
-                things = dict(zip(names, self.parts(key, len(names)), strict=True))
-                return self.of(e.body, self.bind(scope, things))
+        def translate_entry(key: TypedCode) -> Thing:
+            with self.reading_state(state):
+                things = dict(zip(names, self.split_key(key, len(names)), strict=True))
+                return self.translate(e.body, self.bind(scope, things))
 
-        domains = tuple(self.test(*x) for x in overs) if overs[1:] else self.domains(*overs[0])
-        return Table(domains, entry)
+        domains = (
+            tuple(self.translate_set_or_condition(*x) for x in overs)
+            if overs[1:]
+            else self.translate_domain(*overs[0])
+        )
+        return SymbolicFunction(domains, translate_entry)
 
-    def altered(self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope) -> Thing:
+    def translate_except(
+        self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope
+    ) -> Thing:
         if not path:
-            return self.of(new, self.bind(scope, {s.AT: f}))
-        key = self.code(path[0], scope)
-        if isinstance(f, Code) and f.type == EMPTY:
+            return self.translate(new, self.bind(scope, {s.AT: f}))
+        key = self.translate_to_code(path[0], scope)
+        if isinstance(f, TypedCode) and f.type == EMPTY:
             return f
         again = f.how[:1] == ("put",) and f.how[2].text == key.text
-        old = f.how[3] if again else self.entry(f, key)
-        made = self.put(f, key, self.altered(old, path[1:], new, scope))
+        old = f.how[3] if again else self.read_entry(f, key)
+        made = self.update_entry(f, key, self.translate_except(old, path[1:], new, scope))
         if self.types.lessons.careful and not isinstance(key.value, str):
-            return self.either(self.inside(key, self.domain(f)), lambda: made, lambda: f)
+            return self.make_conditional(
+                self.make_membership(key, self.domain(f)), lambda: made, lambda: f
+            )
         return made
 
-    def applied(self, e: s.Apply, scope: Scope) -> Thing:
+    def translate_application(self, e: s.Apply, scope: Scope) -> Thing:
         meaning, _ = self.levels.find(e, scope)
         match meaning:
             case None | Native():
-                return operators.applied(self, e, scope)
+                return operators.translate_operator(self, e, scope)
             case Local():
                 thing = self.things[meaning]
-                return self.narrowed(thing) if isinstance(thing, Code) else thing
+                return self.apply_narrowing(thing) if isinstance(thing, TypedCode) else thing
             case Variable(name):
-                return self.variable(attribute(name))
-            case Substituted() if found := self.unfolded(e, scope):
-                return self.of(*found)
+                return self.read_variable(attribute_name(name))
+            case Substituted() if found := self.expand_call(e, scope):
+                return self.translate(*found)
             case _:
                 pass
-        value = None if e.args else self.known(e, scope)
+        value = None if e.args else self.constant_value(e, scope)
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
-        if isinstance(value, frozenset) and (sort := self.types.sort(e.name, value)):
-            if sort.name not in (e.name, self.narrowing.constant_of(e, scope)):
-                if self.opened(e, scope)[0] != s.Apply(sort.name):
+        if isinstance(value, frozenset) and (sort := self.types.declare_sort(e.name, value)):
+            if sort.name not in (e.name, self.narrowing.aliased_constant(e, scope)):
+                if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
                     self.narrowing.assume(f"{e.name} is {sort.name}")
-            return self.all_of(typed("sort", sort))
+            return self.type_as_set(make_type("sort", sort))
         if isinstance(meaning, Defined) and not isinstance(value, ModelValue | str):
-            made = definitions.applied(self, meaning, e, scope)
+            made = definitions.translate_call(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
             if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):
                 # The configuration has bounded a set of numbers: a proof is for every such bound.
                 self.narrowing.bounded[e.name] = f"{made.how[1].text}..Max{e.name}"
-                return self.range(
-                    made.how[1], self.constant(f"Max{e.name}", INT, made.how[2].value)
+                return self.make_range(
+                    made.how[1], self.declare_constant(f"Max{e.name}", INT, made.how[2].value)
                 )
             return made
         if meaning in self.instances:
             return self.literal(value)
         if isinstance(value, int):
-            return self.constant(e.name, BOOL if isinstance(value, bool) else INT, value)
+            return self.declare_constant(e.name, BOOL if isinstance(value, bool) else INT, value)
         if sort := self.types.sort_of(value):
-            return self.constant(e.name, typed("sort", sort), value)
+            return self.declare_constant(e.name, make_type("sort", sort), value)
         made = self.literal(value)
         kind = ""
-        if isinstance(made, Code) and made.how[:1] == ("set",):
-            kind = only(self.element(made)).kind
+        if isinstance(made, TypedCode) and made.how[:1] == ("set",):
+            kind = single_form(self.element_type(made)).kind
         if kind not in ("int", "sort"):  # labels are an Enum of the configured ones
-            self.fix(e, scope, value)
-        if isinstance(made, Code) and kind in ("int", "sort", "label"):
-            return self.constant(e.name, made.type, value)
+            self.record_fixed_value(e, scope, value)
+        if isinstance(made, TypedCode) and kind in ("int", "sort", "label"):
+            return self.declare_constant(e.name, made.type, value)
         return made

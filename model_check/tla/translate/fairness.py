@@ -18,20 +18,20 @@ from .. import syntax as s
 from ..model import Claim
 from ..names import Scope, Substituted
 from ..temporal import Reader
-from .actions import Method, Methods
-from .protocol import Protocol
-from .sets import Loops
-from .statements import writes
-from .texts import Texts
-from .types import Never, Type, beyond
-from .words import attribute
+from .actions import ActionTranslator, PartialMethod
+from .base_translator import BaseTranslator
+from .identifiers import attribute_name
+from .protocol import ProtocolWriter
+from .sets import Comprehension
+from .statements import written_fields
+from .types import Type, UnreachableCode, cannot_import
 
-__all__ = ["Fairness", "watched"]
+__all__ = ["FairnessTranslator", "subscript_variables"]
 
 Body = tuple[dict[str, Type], list[str]]
 
 
-class Fairness:
+class FairnessTranslator:
     """Translates the fairness conditions of a specification.
 
     ``texts`` are the conditions for the model. ``added`` are the actions created for them, which
@@ -39,82 +39,92 @@ class Fairness:
     satisfy.
     """
 
-    def __init__(self, protocol: Protocol, *, needed: bool) -> None:
+    def __init__(self, protocol: ProtocolWriter, *, needed: bool) -> None:
         self.protocol, self.t, self.needed = protocol, protocol.t, needed
         self.model, self.reader = self.t.machine.model, Reader(self.t.machine)
-        self.methods = Methods(self.t)
-        self.bodies = {name: protocol.body(m) for name, m in protocol.steps.items()}
+        self.methods = ActionTranslator(self.t)
+        self.bodies = {name: protocol.parameters_and_body(m) for name, m in protocol.steps.items()}
         self.texts: list[str] = []
         self.added: list[str] = []
         self.owed: list[Claim] = []
 
-    def write(self) -> None:
+    def translate(self) -> None:
         """Translate all fairness conditions. **Errors** TlaError for any other temporal
         assumption."""
         for f in self.model.fairness:
-            self.formula(
-                s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope, Method("Step")
+            self.translate_formula(
+                s.Fair(f.strong, f.subscript, f.action, at=f.action.at),
+                f.scope,
+                PartialMethod("Step"),
             )
         for e, scope in self.model.behaviours:
-            self.formula(e, scope, Method("Step"))
+            self.translate_formula(e, scope, PartialMethod("Step"))
 
-    def formula(self, e: s.Expr, scope: Scope, m: Method) -> None:
-        self.methods.enter(m)
+    def translate_formula(self, e: s.Expr, scope: Scope, m: PartialMethod) -> None:
+        self.methods.enter_method(m)
         match e:
             case s.Fair():
-                self.fair(e, scope, m)
+                self.translate_condition(e, scope, m)
             case s.Apply("/\\", parts):
                 for part in parts:
-                    self.formula(part, scope, m)
+                    self.translate_formula(part, scope, m)
             case s.Quantified("\\A", bounds, body):
-                loops = Loops(self.t)
+                loops = Comprehension(self.t)
                 try:
                     inside, _ = loops.bind(bounds, scope)
-                except Never:
+                except UnreachableCode:
                     return
-                for each in self.methods.chosen(loops, m):
-                    self.formula(body, inside, each)
+                for each in self.methods.add_parameters(loops, m):
+                    self.translate_formula(body, inside, each)
             case _ if found := self.reader.opened(e, scope):
-                self.formula(*found, m)
+                self.translate_formula(*found, m)
             case _:
-                raise beyond("an assumption on behaviours other than fairness")
+                raise cannot_import("an assumption on behaviours other than fairness")
 
-    def fair(self, e: s.Fair, scope: Scope, m: Method) -> None:
+    def translate_condition(self, e: s.Fair, scope: Scope, m: PartialMethod) -> None:
         assert self.model.next is not None
         if self.model.action_constraints:
-            raise beyond("fairness under an ACTION_CONSTRAINT")
-        ways, seen = self.methods.of(e.action, scope, m), set(watched(self.t, e.subscript, scope))
+            raise cannot_import("fairness under an ACTION_CONSTRAINT")
+        ways, seen = (
+            self.methods.translate_conjunct(e.action, scope, m),
+            set(subscript_variables(self.t, e.subscript, scope)),
+        )
         if partial := any(len(x.nexts) < len(self.t.names) for x in ways):
             ways = [
-                replace(y, name=x.name) for x in ways for y in self.methods.of(*self.model.next, x)
+                replace(y, name=x.name)
+                for x in ways
+                for y in self.methods.translate_conjunct(*self.model.next, x)
             ]
-        if any(writes(part) - seen for x in ways for part in x.body):
-            ways = self.methods.each(
+        if any(written_fields(part) - seen for x in ways for part in x.body):
+            ways = self.methods.translate_conjuncts(
                 [s.Apply("~", (s.Apply("UNCHANGED", (e.subscript,)),))], scope, ways
             )
-        ways = [x for x in ways if any(map(writes, x.body))]
+        ways = [x for x in ways if any(map(written_fields, x.body))]
         if not ways:
             return
-        found = [self.same(self.protocol.body(x), list(m.parameters)) for x in ways]
+        found = [
+            self.find_equal_action(self.protocol.parameters_and_body(x), list(m.parameters))
+            for x in ways
+        ]
         names, each = [name for name, _ in found], found[0][1]
         if partial or not all(name and given == each for name, given in found):
             if not self.needed:
-                raise beyond("fairness that no property needs")
+                raise cannot_import("fairness that no property needs")
             said, each = (
                 f"Steps of other actions, for the fairness in line {e.at.line}.",
                 list(m.parameters),
             )
-            names = self.protocol.add(
+            names = self.protocol.add_actions(
                 [replace(x, name=f"{x.name}_fair", comment=said) for x in ways], each
             )
             self.added += names
-            self.owe(e, partial)
+            self.add_obligation(e, partial)
         given = [f"{self.protocol.name}.{name}" for name in dict.fromkeys(names)]
         if each := [name for name in each if name]:
             given.append(f"each={json.dumps(each if each[1:] else each[0])}")
         self.texts.append(f"{'strongly' if e.strong else 'weakly'}_fair({', '.join(given)})")
 
-    def same(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
+    def find_equal_action(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
         """Find the action with this body. Return its name, or an empty string, and its names for
         the parameters in ``each``."""
         given, lines = body
@@ -124,39 +134,48 @@ class Fairness:
             choices = [[n for n, of in theirs.items() if of == type_] for type_ in given.values()]
             for order in itertools.islice(itertools.product(*choices), 256):
                 names = dict(zip(given, order, strict=True))
-                if len(set(order)) == len(order) and plain(lines, names) == plain(
+                if len(set(order)) == len(order) and normalise_body(lines, names) == normalise_body(
                     other, {n: n for n in theirs}
                 ):
                     return name, [names.get(n, "") for n in each]
         return "", []
 
-    def owe(self, e: s.Fair, partial: bool) -> None:
+    def add_obligation(self, e: s.Fair, partial: bool) -> None:
         assert self.model.next is not None
         for f in (*self.model.fairness, *self.reader.fairness(self.model.behaviours)[0]):
             if f.action is e.action:
                 step, other = s.Box(f.action, f.subscript, True), s.Apply("a step")
-                claim = op("~", op("ENABLED", op("/\\", step, op("~", other))))
+                claim = apply_operator(
+                    "~",
+                    apply_operator(
+                        "ENABLED", apply_operator("/\\", step, apply_operator("~", other))
+                    ),
+                )
                 if partial:
-                    claim = op("=>", op("ENABLED", step), op("ENABLED", op("/\\", other, step)))
+                    claim = apply_operator(
+                        "=>",
+                        apply_operator("ENABLED", step),
+                        apply_operator("ENABLED", apply_operator("/\\", other, step)),
+                    )
                 scope = f.scope.inside({other.name: Substituted(*self.model.next)})
                 self.owed.append(Claim(f"fairness {len(self.owed)}", claim, scope, e.at))
 
 
-def watched(t: Texts, e: s.Expr, scope: Scope) -> Iterator[str]:
+def subscript_variables(t: BaseTranslator, e: s.Expr, scope: Scope) -> Iterator[str]:
     """Yield the variables that cannot change unless the subscript does."""
-    e, scope = t.opened(e, scope)
+    e, scope = t.expand_aliases(e, scope)
     if isinstance(e, s.TupleLiteral):
         for item in e.items:
-            yield from watched(t, item, scope)
+            yield from subscript_variables(t, item, scope)
     elif found := t.machine.steps_of.variable(e, scope, primed=False):
-        yield attribute(found.name)
+        yield attribute_name(found.name)
 
 
-def op(name: str, *args: s.Expr) -> s.Expr:
+def apply_operator(name: str, *args: s.Expr) -> s.Expr:
     return s.Apply(name, args)
 
 
-def plain(lines: list[str], names: Mapping[str, str]) -> tuple[set[str], list[str]]:
+def normalise_body(lines: list[str], names: Mapping[str, str]) -> tuple[set[str], list[str]]:
     """Normalise a body for comparison: rename parameters apart, and ignore the order of guards."""
     lines = [
         re.sub(

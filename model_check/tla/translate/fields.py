@@ -10,25 +10,34 @@ from dataclasses import dataclass, replace
 from functools import partial, reduce
 
 from . import bags
-from .code import FALSE, TRUE, Code, Table, Thing, joined, mentioned, number
-from .statements import Branch, Statement, Write
-from .texts import Fields, Texts
-from .types import Again, Type, only
+from .base_translator import BaseTranslator, FieldTypes
+from .code import (
+    FALSE,
+    TRUE,
+    SymbolicFunction,
+    Thing,
+    TypedCode,
+    int_literal,
+    make_junction,
+    mentions_name,
+)
+from .statements import Branch, FieldUpdate, Statement
+from .types import RetryTranslation, Type, single_form
 
-__all__ = ["Store"]
+__all__ = ["FieldWriter"]
 
 
 @dataclass(slots=True)
-class Store:
+class FieldWriter:
     """Generates field updates. ``first`` is true in ``init``, where fields have no value yet."""
 
-    t: Texts
-    fields: Fields
+    t: BaseTranslator
+    fields: FieldTypes
     first: bool
 
-    def statements(self, name: str, value: Thing) -> list[Statement]:
+    def assign(self, name: str, value: Thing) -> list[Statement]:
         if self.first:
-            shape = self.shape(value)[: self.t.types.lessons.maps.get(name)]
+            shape = self.map_domains(value)[: self.t.types.lessons.maps.get(name)]
             before = self.fields.keys.get(name, shape)
             for depth in range(max(len(shape), len(before))):
                 if (
@@ -40,36 +49,40 @@ class Store:
                     )
                     > 1
                 ):
-                    raise self.no_map(name, depth)
+                    raise self.retry_without_map(name, depth)
             for ours, theirs in zip(shape, before, strict=False):
                 self.t.same_values(ours, theirs)
             self.fields.keys[name] = shape
-        made = self.written(name, (), 0, value)
-        return [Write(name, (), "=", self.whole(name, value))] if made is None else made
+        made = self.write_differences(name, (), 0, value)
+        return (
+            [FieldUpdate(name, (), "=", self.whole_value_text(name, value))]
+            if made is None
+            else made
+        )
 
-    def no_map(self, name: str, depth: int) -> Again:
+    def retry_without_map(self, name: str, depth: int) -> RetryTranslation:
         self.t.types.lessons.maps[name] = depth
-        return Again()
+        return RetryTranslation()
 
-    def shape(self, value: Thing) -> list[tuple[Code, ...]]:
+    def map_domains(self, value: Thing) -> list[tuple[TypedCode, ...]]:
         t = self.t
-        if not isinstance(value, Table) or t.as_range(value) is not None:
+        if not isinstance(value, SymbolicFunction) or t.domain_as_range(value) is not None:
             return []
-        if not all(over.value and t.types.members(t.element(over)) for over in value.domains):
+        if not all(over.value and t.types.members(t.element_type(over)) for over in value.domains):
             return []
-        with t.knowing():
-            key = t.key([t.local("k", t.element(over)) for over in value.domains])
-            return [value.domains, *self.shape(value.entry(key))]
+        with t.nested_scope():
+            key = t.join_key([t.declare_local("k", t.element_type(over)) for over in value.domains])
+            return [value.domains, *self.map_domains(value.entry(key))]
 
-    def written(
+    def write_differences(
         self, name: str, keys: tuple[str, ...], depth: int, value: Thing
     ) -> list[Statement] | None:
         """Generate statements that update only what differs; None if a map must be rebuilt."""
         t, shape = self.t, self.fields.keys[name]
-        here = partial(self.written, name, keys, depth)
-        if isinstance(value, Code) and only(value.type).kind == "bag" and not shape:
+        here = partial(self.write_differences, name, keys, depth)
+        if isinstance(value, TypedCode) and single_form(value.type).kind == "bag" and not shape:
             t.types.widen(self.fields.types, name, value.type)
-            return list(bags.changes(t, name, value))
+            return list(bags.bag_update_statements(t, name, value))
         match value.how:
             case ("field", text) if text == f"self.{name}" + (
                 f"[{', '.join(keys)}]" if keys else ""
@@ -84,104 +97,117 @@ class Store:
             case ("put", base, key, new) if depth < len(shape):
                 while base.how[:1] == ("put",) and base.how[2].text == key.text:
                     base = base.how[1]
-                before, deeper = here(base), (*keys, *t.keyed(key, shape[depth]))
-                if before and isinstance(new, Code):  # the old value may have been overwritten
+                before, deeper = here(base), (*keys, *t.map_key_texts(key, shape[depth]))
+                if before and isinstance(new, TypedCode):  # the old value may have been overwritten
                     new = replace(new, how=())
                 elif before:
                     return None
-                after = self.written(name, deeper, depth + 1, new)
+                after = self.write_differences(name, deeper, depth + 1, new)
                 return None if before is None or after is None else before + after
-            case ("|" | "-" as sign, base, Code(how=("set", *items))) if (
+            case ("|" | "-" as sign, base, TypedCode(how=("set", *items))) if (
                 self.fields.is_set(name, t.types) and not self.first
             ):
-                t.types.widen(self.fields.types, name, t.firm(value).type)
-                of = only(self.fields.types[name]).of
-                items = [t.widened(x, of) for x in items]
+                t.types.widen(self.fields.types, name, t.to_storable(value).type)
+                of = single_form(self.fields.types[name]).of
+                items = [t.convert_to(x, of) for x in items]
                 how = "add" if sign == "|" else "discard"
-                return [*(here(base) or ()), *[Write(name, (), how, x.text) for x in items]]
+                return [*(here(base) or ()), *[FieldUpdate(name, (), how, x.text) for x in items]]
             case _:
                 pass
-        if keys and depth + 1 == len(shape) and isinstance(value, Table):
-            return self.row(name, keys, value)
-        return None if depth < len(shape) else [Write(name, keys, "=", self.stored(name, value))]
+        if keys and depth + 1 == len(shape) and isinstance(value, SymbolicFunction):
+            return self.write_row(name, keys, value)
+        return (
+            None
+            if depth < len(shape)
+            else [FieldUpdate(name, keys, "=", self.stored_text(name, value))]
+        )
 
-    def row(self, name: str, keys: tuple[str, ...], value: Table) -> list[Statement] | None:
+    def write_row(
+        self, name: str, keys: tuple[str, ...], value: SymbolicFunction
+    ) -> list[Statement] | None:
         """Generate a loop that resets the entries with these leading keys."""
         t, (over, *more) = self.t, self.fields.keys[name][-1]
         if more or not t.same_values(value.domains, [over]):
             return None
-        with t.knowing():
-            key, loop = t.keys(value.domains, "other")
-            text = self.stored(name, value.entry(key))
+        with t.nested_scope():
+            key, loop = t.iterate_product(value.domains, "other")
+            text = self.stored_text(name, value.entry(key))
         return (
             None
-            if mentioned("self", " ".join([*keys, text]))
-            else [Write(name, (*keys, key.text), "=", text, loop)]
+            if mentions_name("self", " ".join([*keys, text]))
+            else [FieldUpdate(name, (*keys, key.text), "=", text, loop)]
         )
 
-    def stored(self, name: str, value: Thing) -> str:
-        t, code = self.t, self.t.firm(value)
-        if only(code.type).kind == "bag" and (self.fields.keys[name] or code.how[:1] != ("field",)):
-            raise t.types.no_bags()
+    def stored_text(self, name: str, value: Thing) -> str:
+        t, code = self.t, self.t.to_storable(value)
+        if single_form(code.type).kind == "bag" and (
+            self.fields.keys[name] or code.how[:1] != ("field",)
+        ):
+            raise t.types.retry_without_bags()
         is_set = self.fields.is_set(name, t.types)
         if is_set and not self.first:
             t.types.lessons.whole.add(name)
-            raise Again
+            raise RetryTranslation
         t.types.widen(self.fields.types, name, code.type)
-        text = t.widened(code, self.fields.types[name], declared=True).text
+        text = t.convert_to(code, self.fields.types[name], declared=True).text
         return f"Set({'' if code.how == ('set',) else text})" if is_set else text
 
-    def blank(self, type_: Type) -> Code | None:
+    def default_value(self, type_: Type) -> TypedCode | None:
         """Return some value of a type that is the same in every state."""
-        t, form = self.t, only(type_)
+        t, form = self.t, single_form(type_)
         if nothing := frozenset(f for f in type_ if f.kind == "none"):
-            return Code("None", nothing)
+            return TypedCode("None", nothing)
         if form.kind == "label":
-            return t.label(form.of)
-        empty = t.tuple_of([])
+            return t.enum_member(form.of)
+        empty = t.make_tuple([])
         return {
-            "int": number(0),
+            "int": int_literal(0),
             "bool": FALSE,
-            "set": t.set_of([]),
+            "set": t.make_set([]),
             "seq": empty,
             "fun": empty,
         }.get(form.kind)
 
-    def whole(self, name: str, value: Thing) -> str:
+    def whole_value_text(self, name: str, value: Thing) -> str:
         """Generate a field's complete value. A map has an entry for every key of its type, and the
         entries outside the TLA+ domain never change."""
-        t, names, keys, inside = self.t, list[Code](), list[Code](), list[Code]()
+        t, names, keys, inside = self.t, list[TypedCode](), list[TypedCode](), list[TypedCode]()
         if not self.fields.keys[name]:
-            return self.stored(name, value)
-        with t.knowing():
+            return self.stored_text(name, value)
+        with t.nested_scope():
             for depth, domains in enumerate(self.fields.keys[name]):
-                if not isinstance(value, Table) or not t.same_values(value.domains, domains):
-                    raise self.no_map(name, depth)
+                if not isinstance(value, SymbolicFunction) or not t.same_values(
+                    value.domains, domains
+                ):
+                    raise self.retry_without_map(name, depth)
                 parts = [
-                    t.local(t.types.text(t.element(x))[0].lower(), t.element(x)) for x in domains
+                    t.declare_local(
+                        t.types.annotation(t.element_type(x))[0].lower(), t.element_type(x)
+                    )
+                    for x in domains
                 ]
-                inside += map(t.inside, parts, domains)
+                inside += map(t.make_membership, parts, domains)
                 names += parts
-                keys.append(t.key(parts))
+                keys.append(t.join_key(parts))
                 value = value.entry(keys[-1])
-            new, test = t.firm(value), joined("and", inside)
+            new, test = t.to_storable(value), make_junction("and", inside)
             if not self.first:
-                with t.seen("self"):
-                    value = t.either(
-                        test, lambda: new, lambda: reduce(t.entry, keys, t.variable(name))
+                with t.reading_state("self"):
+                    value = t.make_conditional(
+                        test, lambda: new, lambda: reduce(t.read_entry, keys, t.read_variable(name))
                     )
             elif test is not TRUE and (
-                self.fields.padded or any(mentioned(x, new.text) for x in t.used)
+                self.fields.padded or any(mentions_name(x, new.text) for x in t.used)
             ):
                 t.types.widen(self.fields.types, name, new.type)
-                if (blank := self.blank(self.fields.types[name])) is None:
-                    raise self.no_map(name, 0)
-                value = t.either(test, lambda: new, lambda: blank)
-            text = self.stored(name, value)
-        sorts = [t.types.text(x.type) for x in names]
-        if len(names) <= 3 and not any(mentioned(x.text, text) for x in names):
+                if (blank := self.default_value(self.fields.types[name])) is None:
+                    raise self.retry_without_map(name, 0)
+                value = t.make_conditional(test, lambda: new, lambda: blank)
+            text = self.stored_text(name, value)
+        sorts = [t.types.annotation(x.type) for x in names]
+        if len(names) <= 3 and not any(mentions_name(x.text, text) for x in names):
             return (
                 f"fill(({', '.join(sorts)}), {text})" if sorts[1:] else f"fill({sorts[0]}, {text})"
             )
         loops = " ".join(f"for {x.text} in {sort}" for x, sort in zip(names, sorts, strict=True))
-        return f"Map({{{t.key(names).text}: {text} {loops}}})"
+        return f"Map({{{t.join_key(names).text}: {text} {loops}}})"

@@ -17,7 +17,13 @@ from ..evaluate.machine import Machine
 from ..evaluate.values import Value, function
 from ..names import Constant, Defined, Substituted
 
-__all__ = ["bag_operator", "extreme_of", "is_recursive", "summand", "uses"]
+__all__ = [
+    "applications_in",
+    "is_recursive",
+    "recognise_bag_operator",
+    "recognise_extremum",
+    "recognise_sum",
+]
 
 NUMBERS = (-1, 0, 1, 2, 7)
 SETS = [
@@ -29,7 +35,7 @@ SETS = [
 
 
 @lru_cache(maxsize=64)
-def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
+def recognise_extremum(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
     """Recognise ``max`` or ``min``, and return None for any other operator.
 
     The result also holds the value for the empty set, and whether that value counts as an element
@@ -38,26 +44,26 @@ def extreme_of(machine: Machine, defined: Defined) -> tuple[str, int | None, boo
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
         return None
-    if machine.x.levels.of_definition(defined) or not chooses(definition.body):
+    if machine.x.levels.of_definition(defined) or not needs_choose_or_recursion(definition.body):
         return None
-    return None if configured(defined) else tried(machine, defined)
+    return None if may_read_constant(defined) else sample_extremum(machine, defined)
 
 
-def uses(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
+def applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
     if isinstance(e, s.Instance):
         return
     if isinstance(e, s.Apply):
         yield e
     for x, _ in children(e):
-        yield from uses(x)
+        yield from applications_in(x)
 
 
-def configured(defined: Defined) -> bool:
+def may_read_constant(defined: Defined) -> bool:
     """Whether a definition may read a constant, so that samples describe only this model."""
     found = [defined]
     for each in found:  # grows while it is read
         own = {p.name for p in each.definition.parameters}
-        for use in uses(each.definition.body):
+        for use in applications_in(each.definition.body):
             meaning = None if use.name in own else each.scope.find(use.name)
             if use.path or isinstance(meaning, Constant | Substituted):
                 return True
@@ -66,7 +72,7 @@ def configured(defined: Defined) -> bool:
     return False
 
 
-def chooses(e: s.Expr) -> bool:
+def needs_choose_or_recursion(e: s.Expr) -> bool:
     """Whether an expression contains a CHOOSE or a local function definition."""
     match e:
         case s.Choose():
@@ -74,11 +80,11 @@ def chooses(e: s.Expr) -> bool:
         case s.Let(definitions) if any(d.function for d in definitions):
             return True
         case _:
-            return any(chooses(inner) for inner, _ in children(e))
+            return any(needs_choose_or_recursion(inner) for inner, _ in children(e))
 
 
-def tried(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
-    found = [value_at(machine, defined, numbers) for numbers in SETS]
+def sample_extremum(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
+    found = [evaluate_at(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
     if not isinstance(empty, int | None):
         return None
@@ -87,11 +93,11 @@ def tried(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | 
             if empty is None:
                 return word, None, False
             past = frozenset({empty - pick(1, -1)})
-            return word, empty, value_at(machine, defined, past) == empty
+            return word, empty, evaluate_at(machine, defined, past) == empty
     return None
 
 
-def value_at(machine: Machine, defined: Defined, *args: Value) -> Value:
+def evaluate_at(machine: Machine, defined: Defined, *args: Value) -> Value:
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     pairs = zip(definition.parameters, args, strict=True)
@@ -103,29 +109,30 @@ def value_at(machine: Machine, defined: Defined, *args: Value) -> Value:
 
 
 @lru_cache(maxsize=256)
-def bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
+def recognise_bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
     """Recognise ``add`` or ``remove`` and the position of the bag; None for any other operator."""
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):
         return None
     if machine.x.levels.of_definition(defined) or not mentions(definition.body.test, "DOMAIN"):
         return None
-    if configured(defined):
+    if may_read_constant(defined):
         return None
 
-    def bag(copies: int, others: int) -> Value:
+    def sample_bag(copies: int, others: int) -> Value:
         return function({x: n for x, n in (("it", copies), ("other", others)) if n > 0})
 
     for (how, more), place in itertools.product((("add", 1), ("remove", -1)), (0, 1)):
         if all(
-            value_at(machine, defined, *(bag(n, m), "it")[:: 1 - 2 * place]) == bag(n + more, m)
+            evaluate_at(machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place])
+            == sample_bag(n + more, m)
             for n, m in itertools.product((0, 1, 2, 3, 10**6), (0, 2))
         ):
             return how, place
     return None
 
 
-def summand(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
+def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
     r"""Match ``F(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN e + F(S \ {x})``.
     Return the operator that adds ``e``, and ``S``."""
     match definition.body:
@@ -149,14 +156,14 @@ def is_recursive(defined: Defined) -> bool:
     definition = defined.definition
     found = [defined] if definition.parameters else []
     for each in found:  # grows while it is read
-        for name in {x.name for x in uses(each.definition.body) if not x.path}:
+        for name in {x.name for x in applications_in(each.definition.body) if not x.path}:
             other = each.scope.find(name)
             if isinstance(other, Defined) and other.scope is defined.scope:
-                if name == definition.name and (each is defined or is_called(each, name)):
+                if name == definition.name and (each is defined or calls_operator(each, name)):
                     return True
                 found += [other] * (other not in found and bool(other.definition.parameters))
     return False
 
 
-def is_called(by: Defined, name: str) -> bool:
-    return any(x.name == name and x.args for x in uses(by.definition.body))
+def calls_operator(by: Defined, name: str) -> bool:
+    return any(x.name == name and x.args for x in applications_in(by.definition.body))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-__all__ = ["laid_out"]
+__all__ = ["wrap_line"]
 
 WIDTH = 100
 HEAD = re.compile(r"return |(el)?if |else |\w+=(?!=)|\w+: [^=]* = |[\w.]+(\[.*?\])? [-+|]?= ")
@@ -15,10 +15,10 @@ SEPARATORS = (", ", " else ", " if ", " or ", " and ", " | ", " + ")
 """The contents of a bracket are split at the first of these that occurs at the top level."""
 
 
-def laid_out(line: str, indent: str) -> list[str]:
+def wrap_line(line: str, indent: str) -> list[str]:
     """Wrap one logical line into lines that fit.
 
-    >>> laid_out("require(" + " and ".join(["self.x[a] == 1"] * 6) + ")", "")[:3]
+    >>> wrap_line("require(" + " and ".join(["self.x[a] == 1"] * 6) + ")", "")[:3]
     ['require(', '    self.x[a] == 1', '    and self.x[a] == 1']
     """
     if len(indent) + len(line) <= WIDTH:
@@ -27,61 +27,63 @@ def laid_out(line: str, indent: str) -> list[str]:
     head = begun[0] if begun else ""
     tail = ":" * (line.endswith(":") and bool(head))
     rest = line[len(head) : len(line) - len(tail)]
-    if head and top_level(rest, (" or ", " and ", " else ")):
-        return [f"{indent}{head}(", *inside(rest, indent + STEP), f"{indent}){tail}"]
-    if not head and top_level(rest, (" else ",)) and not line.startswith("for "):
-        return inside(line, indent)
+    if head and has_top_level_separator(rest, (" or ", " and ", " else ")):
+        return [f"{indent}{head}(", *wrap_bracket_contents(rest, indent + STEP), f"{indent}){tail}"]
+    if not head and has_top_level_separator(rest, (" else ",)) and not line.startswith("for "):
+        return wrap_bracket_contents(line, indent)
     found = longest_bracket(rest)
     if found is None:
         return [indent + line]
     start, end = found
     return [
         f"{indent}{head}{rest[: start + 1]}",
-        *inside(rest[start + 1 : end], indent + STEP),
+        *wrap_bracket_contents(rest[start + 1 : end], indent + STEP),
         f"{indent}{rest[end:]}{tail}",
     ]
 
 
-def inside(text: str, indent: str) -> list[str]:
+def wrap_bracket_contents(text: str, indent: str) -> list[str]:
     """Lay out the contents of a bracket: on one line if they fit, else one part per line."""
     if len(indent) + len(text) <= WIDTH:
         return [indent + text]
-    loops = split(text, " for ")
+    loops = split_top_level(text, " for ")
     if len(loops) > 1:  # each loop and each condition on a line of its own
-        lines = inside(loops[0], indent)
+        lines = wrap_bracket_contents(loops[0], indent)
         for loop in loops[1:]:
-            over, *conditions = split(loop, " if ")
-            lines += laid_out(f"for {over}", indent)
-            lines += [line for c in conditions for line in laid_out(f"if {c}", indent)]
+            over, *conditions = split_top_level(loop, " if ")
+            lines += wrap_line(f"for {over}", indent)
+            lines += [line for c in conditions for line in wrap_line(f"if {c}", indent)]
         return lines
     for separator in SEPARATORS:
-        parts = split(text, separator)
+        parts = split_top_level(text, separator)
         if len(parts) == 1:
             continue
         if separator == ", ":
-            return [line for part in parts for line in closed(laid_out(part, indent))]
+            return [line for part in parts for line in with_trailing_comma(wrap_line(part, indent))]
         if separator == " else ":
             lines = []
             for part in (parts[0], *(f"else {x}" for x in parts[1:])):
-                value, *tests = [part] if len(indent + part) <= WIDTH else split(part, " if ")
+                value, *tests = (
+                    [part] if len(indent + part) <= WIDTH else split_top_level(part, " if ")
+                )
                 lines += [
                     x
                     for each in (value, *(f"if {c}" for c in tests))
-                    for x in laid_out(each, indent)
+                    for x in wrap_line(each, indent)
                 ]
             return lines
-        lines = laid_out(parts[0], indent)
+        lines = wrap_line(parts[0], indent)
         for part in parts[1:]:
-            lines += laid_out(separator.strip() + " " + part, indent)
+            lines += wrap_line(separator.strip() + " " + part, indent)
         return lines
-    return laid_out(text, indent)
+    return wrap_line(text, indent)
 
 
-def closed(lines: list[str]) -> list[str]:
+def with_trailing_comma(lines: list[str]) -> list[str]:
     return [*lines[:-1], lines[-1] + ","]
 
 
-def depths(text: str) -> Iterator[tuple[int, str, int]]:
+def bracket_depths(text: str) -> Iterator[tuple[int, str, int]]:
     """Yield each character outside strings, with its position and bracket depth."""
     depth, quote = 0, ""
     for i, c in enumerate(text):
@@ -96,13 +98,15 @@ def depths(text: str) -> Iterator[tuple[int, str, int]]:
         depth += c in PAIRS
 
 
-def top_level(text: str, separators: tuple[str, ...]) -> bool:
-    return any(len(split(text, separator)) > 1 for separator in separators)
+def has_top_level_separator(text: str, separators: tuple[str, ...]) -> bool:
+    return any(len(split_top_level(text, separator)) > 1 for separator in separators)
 
 
-def split(text: str, separator: str) -> list[str]:
+def split_top_level(text: str, separator: str) -> list[str]:
     """Split a text at the separators that are outside all brackets."""
-    places = [i for i, _, depth in depths(text) if not depth and text.startswith(separator, i)]
+    places = [
+        i for i, _, depth in bracket_depths(text) if not depth and text.startswith(separator, i)
+    ]
     parts, last = [], 0
     for i in places:
         parts.append(text[last:i])
@@ -113,7 +117,7 @@ def split(text: str, separator: str) -> list[str]:
 def longest_bracket(text: str) -> tuple[int, int] | None:
     """Find the longest non-empty bracket at the top level."""
     found, start, longest = None, 0, 1
-    for i, c, depth in depths(text):
+    for i, c, depth in bracket_depths(text):
         if depth == 0 and c in PAIRS:
             start = i
         elif depth == 0 and c in PAIRS.values() and i - start > longest:

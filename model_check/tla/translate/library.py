@@ -13,7 +13,7 @@ from ..modules import natives
 from ..names import Defined, Meaning, Scope
 from ..parse import parse_definitions
 
-__all__ = ["definition_of"]
+__all__ = ["library_definition"]
 
 SIGNS = {
     ":>": "Single", "@@": "Merged", "\\oplus": "BagSum", "\\ominus": "BagDifference",
@@ -103,14 +103,14 @@ IsStronglyConnectedUndirected(G) ==
 """
 
 
-def definition_of(name: str, meaning: Meaning | None) -> Defined | None:
+def library_definition(name: str, meaning: Meaning | None) -> Defined | None:
     if meaning and meaning is natives("UndirectedGraphs").get(name):  # Graphs has the same names
         name += "Undirected"
-    return definitions().get(SIGNS.get(name, name))
+    return parse_library().get(SIGNS.get(name, name))
 
 
 @cache
-def definitions() -> dict[str, Defined]:
+def parse_library() -> dict[str, Defined]:
     scope = Scope({}, None, s.Module("Library"))
     for module in ("SequencesExt", "BagsExt", "Bitwise", "Graphs"):
         scope.names.update(natives(module))

@@ -19,41 +19,41 @@ from ..evaluate.machine import Machine
 from ..evaluate.values import ModelValue, Value, in_order
 from ..model import Formula, Model
 from ..names import Defined, Scope
-from .claims import Claims
-from .code import mentioned
-from .expressions import Translator
-from .fairness import Fairness
-from .layout import laid_out
-from .protocol import Protocol
-from .refinement import Abstract, abstract_of, refine
-from .texts import Fields
-from .trial import NOT_COMPARED, Rejected, Trial, tried
+from .base_translator import FieldTypes
+from .code import mentions_name
+from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module
+from .expressions import ExpressionTranslator
+from .fairness import FairnessTranslator
+from .identifiers import attribute_name, class_name, format_comment, format_docstring
+from .layout import wrap_line
+from .properties import PropertyTranslator
+from .protocol import ProtocolWriter
+from .refinement import AbstractSpec, add_refinement, match_abstract_spec
 from .types import (
-    Again,
-    Lessons,
-    Never,
     Record,
+    RefutedGuesses,
+    RetryTranslation,
     Sort,
-    Types,
-    beyond,
-    placed,
+    TypeInference,
+    UnreachableCode,
+    cannot_import,
+    locate_errors,
+    make_type,
     reason_of,
-    typed,
 )
-from .words import attribute, class_name, commented, docstring
 
-__all__ = ["Imported", "Omission", "imported", "write"]
+__all__ = ["ImportResult", "Omission", "import_as_text", "import_model"]
 
 MOST_ROUNDS = 25
 MOST_ATTEMPTS = 100
 
 
-def write(model: Model) -> str:
+def import_as_text(model: Model) -> str:
     """Return the text of a specification with the same states, validated against the module.
 
     **Errors** TlaError, with a location, for a construct that cannot be translated.
     """
-    return imported(model).text
+    return import_model(model).text
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +69,7 @@ class Omission:
 
 
 @dataclass(frozen=True, slots=True)
-class Imported:
+class ImportResult:
     text: str
     left: list[Omission]
 
@@ -78,54 +78,56 @@ class Imported:
         return [f"Left out: {x}." for x in self.left] + [NOT_COMPARED] * (NOT_COMPARED in self.text)
 
 
-def imported(model: Model, *, with_expectation: bool = True) -> Imported:
+def import_model(model: Model, *, with_expectation: bool = True) -> ImportResult:
     """Translate a model, and return the text together with what was left out.
     ``with_expectation`` searches the whole module for the model's ``expect``."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
-    machine, lessons = Machine(model), Lessons()
-    with placed(model.next[0]), machine.explained():
+    machine, lessons = Machine(model), RefutedGuesses()
+    with locate_errors(model.next[0]), machine.explained():
         for _ in range(MOST_ATTEMPTS):
-            writer = _Writer(machine, lessons)
+            writer = _ModuleTranslator(machine, lessons)
             try:
-                writer.settle()
-                results = tried(writer.trial(), with_expectation=with_expectation)
-                return Imported(writer.text(*results), writer.left())
-            except Again:
+                writer.translate_to_fixpoint()
+                results = compare_with_module(
+                    writer.make_comparison(), with_expectation=with_expectation
+                )
+                return ImportResult(writer.module_text(*results), writer.omissions())
+            except RetryTranslation:
                 continue
-            except Rejected as rejected:
-                writer.blame(rejected)
-        raise beyond("a module whose types could not be inferred")
+            except TranslationRejected as rejected:
+                writer.backtrack(rejected)
+        raise cannot_import("a module whose types could not be inferred")
 
 
-class _Writer:
-    protocol: Protocol
-    claims: Claims
-    fairness: Fairness
+class _ModuleTranslator:
+    protocol: ProtocolWriter
+    claims: PropertyTranslator
+    fairness: FairnessTranslator
 
-    def __init__(self, machine: Machine, lessons: Lessons) -> None:
+    def __init__(self, machine: Machine, lessons: RefutedGuesses) -> None:
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
         self.name = class_name(root.module.name, "Module")
         defined = [d.name for module in root.library.read.values() for d in module.definitions]
-        self.types = Types(lessons, [*defined, *machine.names])
-        self.fields = Fields([attribute(name) for name in machine.names])
-        self.t = Translator(machine, self.types, self.fields)
-        self.abstracts: dict[tuple[str, s.Expr], Abstract | None] = {}
-        self.others: dict[Protocol, str] = {}  # the refined classes, each with its property
+        self.types = TypeInference(lessons, [*defined, *machine.names])
+        self.fields = FieldTypes([attribute_name(name) for name in machine.names])
+        self.t = ExpressionTranslator(machine, self.types, self.fields)
+        self.abstracts: dict[tuple[str, s.Expr], AbstractSpec | None] = {}
+        self.others: dict[ProtocolWriter, str] = {}  # the refined classes, each with its property
         given = [
             n
             for n, c in root.constants.items()
             if not c.arity and (c.bound or root.resolve(c) is not c)
         ]
-        values = {name: self.t.known(s.Apply(name), root.scope) for name in given}
+        values = {name: self.t.constant_value(s.Apply(name), root.scope) for name in given}
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]
         for name in sorted(sets, key=lambda name: -len(values[name])):
-            self.types.sort(name, values[name])
+            self.types.declare_sort(name, values[name])
 
-    def settle(self) -> None:
+    def translate_to_fixpoint(self) -> None:
         """Translate all methods repeatedly, until no type changes."""
         assert self.model.next is not None
         cuts = [(c.formula, c.scope) for c in self.model.action_constraints]
@@ -133,61 +135,61 @@ class _Writer:
         for _ in range(MOST_ROUNDS):
             before = self.types.changes
             self.types.names, self.others = {self: self.name}, {}
-            self.t = Translator(self.machine, self.types, self.fields)
-            self.protocol = Protocol(self.name, self.root.module.comment, self.t)
-            self.protocol.behave(initial, self.model.next, cuts)
+            self.t = ExpressionTranslator(self.machine, self.types, self.fields)
+            self.protocol = ProtocolWriter(self.name, self.root.module.comment, self.t)
+            self.protocol.translate_init_and_next(initial, self.model.next, cuts)
             if self.types.changes == before:
-                self.t.settled()
-                self.properties(self.model.next)
+                self.t.raise_deferred_errors()
+                self.translate_properties(self.model.next)
             if self.types.changes == before:
                 return
-        raise beyond("values that nest ever deeper")
+        raise cannot_import("values that nest ever deeper")
 
-    def properties(self, step: Formula) -> None:
+    def translate_properties(self, step: Formula) -> None:
         model, lessons = self.model, self.lessons
-        self.claims = Claims(self.protocol, self.refined)
+        self.claims = PropertyTranslator(self.protocol, self.translate_refinement)
         for claim in model.constraints:
-            self.claims.add("constraint", claim)
-            self.t.settled()
+            self.claims.add_property("constraint", claim)
+            self.t.raise_deferred_errors()
         for claim in (*model.invariants, *model.properties):
             try:
                 if claim.name not in lessons.left:
-                    self.claims.add("invariant" * (claim in model.invariants), claim)
-                    self.t.settled()
+                    self.claims.add_property("invariant" * (claim in model.invariants), claim)
+                    self.t.raise_deferred_errors()
             except TlaError as error:
                 lessons.left[claim.name] = reason_of(error)
-                raise Again from error
+                raise RetryTranslation from error
         if self.protocol.asserts and "Assert" not in lessons.left:
-            self.claims.assertions(step)
-        needed = any(x.long_run for x in self.claims.marked.values())
-        self.fairness = Fairness(self.protocol, needed=needed)
+            self.claims.add_assertions(step)
+        needed = any(x.is_liveness for x in self.claims.marked.values())
+        self.fairness = FairnessTranslator(self.protocol, needed=needed)
         try:
-            self.fairness.write()
+            self.fairness.translate()
         except TlaError as error:
             if needed:
                 lessons.unfair = reason_of(error)
-                raise Again from error
+                raise RetryTranslation from error
             self.fairness.texts = []
             self.t.notes.add("The fairness is not carried over; no property here depends on it.")
 
-    def refined(self, claim: str, e: s.Expr, scope: Scope) -> str:
+    def translate_refinement(self, claim: str, e: s.Expr, scope: Scope) -> str:
         """Translate a formula to a ``@refines`` method if possible, and return the method's
         name."""
         if claim in self.lessons.unfolded:
             return ""
         try:
             if (claim, e) not in self.abstracts:
-                self.abstracts[claim, e] = abstract_of(self.t, e, scope)
+                self.abstracts[claim, e] = match_abstract_spec(self.t, e, scope)
             if (abstract := self.abstracts[claim, e]) is None:
                 return ""
-            other, name = refine(self.protocol, abstract, claim)
-        except (TlaError, Never) as error:
+            other, name = add_refinement(self.protocol, abstract, claim)
+        except (TlaError, UnreachableCode) as error:
             self.lessons.unfolded.add(claim)
-            raise Again from error
+            raise RetryTranslation from error
         self.others[other] = claim
         return name
 
-    def left(self) -> list[Omission]:
+    def omissions(self) -> list[Omission]:
         model, said = self.model, {x.claim for x in self.claims.marked.values()}
         places = {c.name: c.at for c in (*model.invariants, *model.properties)}
         found = [
@@ -220,18 +222,18 @@ class _Writer:
             )
         return found + [Omission(c.name, "POSTCONDITION", c.at) for c in [model.postcondition] if c]
 
-    def trial(self) -> Trial:
+    def make_comparison(self) -> Comparison:
         partly = {name for name, _ in self.claims.left}
-        return Trial(
+        return Comparison(
             self.model,
-            self.text(),
+            self.module_text(),
             self.claims.marked,
             set(self.lessons.left),
             partly,
             self.fairness.owed,
         )
 
-    def blame(self, rejected: Rejected) -> None:
+    def backtrack(self, rejected: TranslationRejected) -> None:
         """Retract a guess, or leave out the properties that need the rejected method.
 
         **Errors** TlaError if something other than properties needs that method.
@@ -242,7 +244,11 @@ class _Writer:
             for n, depth in lessons.depths.items()
             if rejected.method.startswith(n) and depth < DEEPEST
         ]
-        users = self.protocol.users(rejected.method) if rejected.owner in ("", self.name) else []
+        users = (
+            self.protocol.methods_using(rejected.method)
+            if rejected.owner in ("", self.name)
+            else []
+        )
         refining = {c for p, c in self.others.items() if p.name == rejected.owner}
         refining |= {marked[n].claim for n in users if n in marked and marked[n].mark == "refines"}
         if rejected.code == "BP518" and deep:
@@ -253,7 +259,7 @@ class _Writer:
             lessons.ambiguous = True
         elif rejected.code in ("BP516", "") and not lessons.careful:
             lessons.careful = True
-        elif rejected.code != "fairness" and not lessons.no_bags and "Bag[" in self.text():
+        elif rejected.code != "fairness" and not lessons.no_bags and "Bag[" in self.module_text():
             lessons.no_bags = True
         elif refining:
             lessons.unfolded |= refining
@@ -263,52 +269,53 @@ class _Writer:
             lessons.left.update({marked[n].claim: rejected.reason for n in users})
         else:
             error, found = (
-                beyond(rejected.reason),
+                cannot_import(rejected.reason),
                 self.root.scope.find(re.sub(r"_\d*$", "", rejected.method)),
             )
             error.span = found.definition.at if isinstance(found, Defined) else None
             raise error
 
     # -------------------------------------------------------------------------------- text
-    def declared(self, what: object, name: str) -> list[str]:
+    def type_declaration(self, what: object, name: str) -> list[str]:
         types = self.types
         if isinstance(what, Sort):
             base = "TotalOrder" if what.ordered else "Sort"
             if what.base:
                 meet = all(q & r for q in what.members for r in what.members)
-                base = (
-                    f"{'QuorumOf' if meet else 'SubsetOf'}[{types.text(typed('sort', what.base))}]"
-                )
-            said = docstring(self.protocol.above(what.name), "    ") or [
+                members = types.annotation(make_type("sort", what.base))
+                base = f"{'QuorumOf' if meet else 'SubsetOf'}[{members}]"
+            said = format_docstring(self.protocol.comment_for(what.name), "    ") or [
                 f'    """One of the set {name}."""'
             ]
             return [f"class {name}({base}):", *said]
         if isinstance(what, Record):
-            fields = [f"    {attribute(n)}: {types.text(t, n)}" for n, t in what.fields.items()]
+            fields = [
+                f"    {attribute_name(n)}: {types.annotation(t, n)}" for n, t in what.fields.items()
+            ]
             return [
                 "@record",
                 f"class {name}:",
                 *(fields or ['    """This record has no fields."""']),
             ]
         if isinstance(what, tuple):
-            union = types.text(frozenset(what), spelled=True)
+            union = types.annotation(frozenset(what), spelled=True)
             return (
                 [f"{name} = {union}"]
                 if len(name + union) < 97
-                else laid_out(f"{name} = ({union})", "")
+                else wrap_line(f"{name} = ({union})", "")
             )
         assert isinstance(what, frozenset)
         return [
             f"class {name}(Enum):",
             *(
-                f"    {types.label(x)} = {json.dumps(x if type(x) is int else str(x))}"
+                f"    {types.member_name_for(x)} = {json.dumps(x if type(x) is int else str(x))}"
                 for x in in_order(what)
             ),
         ]
 
-    def text(self, expected: str = "", compared: str = "") -> str:
+    def module_text(self, expected: str = "", compared: str = "") -> str:
         t, types, module = self.t, self.types, self.root.module
-        own = "\n\n\n".join(p.text() for p in (*self.others, self.protocol))
+        own = "\n\n\n".join(p.class_text() for p in (*self.others, self.protocol))
         constants = {
             c.text[5:]: c for c in t.constants.values() if f" {c.text[5:]} = Const[" in own
         }
@@ -318,20 +325,23 @@ class _Writer:
             for x, n in types.names.items()
             if x not in blocks
             and not isinstance(x, int | str)
-            and mentioned(n, bare(*blocks.values()))
+            and mentions_name(n, strip_comments_and_strings(*blocks.values()))
         ]:
-            blocks |= {x: "\n".join(self.declared(x, types.names[x])) for x in more}
+            blocks |= {x: "\n".join(self.type_declaration(x, types.names[x])) for x in more}
         sorts = sorted((x for x in types.sorts.values() if x in blocks), key=lambda x: bool(x.base))
         labels = [x for x in blocks if isinstance(x, frozenset)]
         unions = [x for x in blocks if isinstance(x, tuple)]
         settings = {
             "sizes": [f"{types.names[x]}: {len(x.members)}" for x in sorts if not x.base],
             "quorums": [
-                f"{types.names[x]}: explicit({', '.join(self.value(q, 1) for q in x.members)})"
+                f"{types.names[x]}: explicit("
+                f"{', '.join(self.format_constant(q, 1) for q in x.members)})"
                 for x in sorts
                 if x.base
             ],
-            "constants": [f'"{name}": {self.value(c.value)}' for name, c in constants.items()],
+            "constants": [
+                f'"{name}": {self.format_constant(c.value)}' for name, c in constants.items()
+            ],
         }
         classes = [
             blocks[x]
@@ -339,9 +349,13 @@ class _Writer:
             if x in blocks
         ]
         general = {*(x.name for x in sorts), *constants}
-        classes += self.restriction(general)
-        text = "\n\n\n".join([*classes, "\n".join(self.models(settings, expected, compared))])
-        standard = ["from dataclasses import replace"] * mentioned("replace", bare(text))
+        classes += self.restrict_call(general)
+        text = "\n\n\n".join(
+            [*classes, "\n".join(self.model_definitions(settings, expected, compared))]
+        )
+        standard = ["from dataclasses import replace"] * mentions_name(
+            "replace", strip_comments_and_strings(text)
+        )
         standard += ["from enum import Enum"] * bool(labels)
         head = [
             f'"""The module {module.name}, carried over from TLA+."""',
@@ -350,18 +364,24 @@ class _Writer:
             "",
             *standard,
             *[""] * bool(standard),
-            *import_lines([name for name in lang.__all__ if mentioned(name, bare(text))]),
+            *import_lines(
+                [
+                    name
+                    for name in lang.__all__
+                    if mentions_name(name, strip_comments_and_strings(text))
+                ]
+            ),
         ]
         return "\n".join([*head, "", "", text]) + "\n"
 
-    def restriction(self, general: set[str]) -> list[str]:
+    def restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
-        sizes, conditions = self.t.narrowing.declared(general)
+        sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, model.postcondition) if c}
         conditions += dict.fromkeys(
             f"{x.claim} is left out"
-            for x in self.left()
+            for x in self.omissions()
             if x.claim in claims or x.claim.startswith(("a part of ", "an Assert"))
         )
         if model.action_constraints and model.configuration.deadlock:
@@ -373,7 +393,7 @@ class _Writer:
             "restrict(",
         ]
         lines += [f"    {p.name}," for p in (*self.others, self.protocol)]
-        lines += laid_out(f"sizes={json.dumps(sizes)},", "    ") if sizes else []
+        lines += wrap_line(f"sizes={json.dumps(sizes)},", "    ") if sizes else []
         if conditions:
             lines += [
                 "    conditions=[",
@@ -382,7 +402,9 @@ class _Writer:
             ]
         return ["\n".join([*lines, ")"])]
 
-    def models(self, settings: dict[str, list[str]], expected: str, compared: str) -> list[str]:
+    def model_definitions(
+        self, settings: dict[str, list[str]], expected: str, compared: str
+    ) -> list[str]:
         """Generate ``MODELS``. Liveness cannot be established under a state constraint, so it then
         gets a model of its own."""
         model, marked, title = self.model, self.claims.marked, self.root.module.name
@@ -398,12 +420,12 @@ class _Writer:
         if (
             model.constraints
             and expected.startswith("Holds")
-            and any(x.long_run for x in marked.values())
+            and any(x.is_liveness for x in marked.values())
         ):
             safety = [
                 n
                 for n, x in marked.items()
-                if not x.long_run and x.mark != "constraint" and n not in variants
+                if not x.is_liveness and x.mark != "constraint" and n not in variants
             ]
             models = [
                 [f'name="{title}"', *given, f"properties={json.dumps(safety)}", *expect],
@@ -416,34 +438,34 @@ class _Writer:
                     f"protocol={name}",
                     *given[1:],
                     f'properties=["{claim}"]',
-                    *fair * marked[claim].long_run,
+                    *fair * marked[claim].is_liveness,
                 ]
             )
-        notes = (*(f"Left out: {x}." for x in self.left()), *sorted(self.t.notes), compared)
-        lines = [*(line for note in notes for line in commented(note, "")), "MODELS = ["]
+        notes = (*(f"Left out: {x}." for x in self.omissions()), *sorted(self.t.notes), compared)
+        lines = [*(line for note in notes for line in format_comment(note, "")), "MODELS = ["]
         for parts in models:
             lines += [
                 "    Model(",
-                *(line for x in parts for line in laid_out(f"{x},", " " * 8)),
+                *(line for x in parts for line in wrap_line(f"{x},", " " * 8)),
                 "    ),",
             ]
         return [*lines, "]"]
 
-    def value(self, value: Value, first: int | None = None) -> str:
+    def format_constant(self, value: Value, first: int | None = None) -> str:
         """Format a constant for a ``Model``, where the elements of a sort are given by number."""
         if isinstance(value, frozenset):
             return (
-                f"{{{', '.join(self.value(x, first) for x in in_order(value))}}}"
+                f"{{{', '.join(self.format_constant(x, first) for x in in_order(value))}}}"
                 if value
                 else "set()"
             )
         sort = self.types.sort_of(value)
         if not sort and isinstance(value, str | ModelValue):
-            return self.t.label(value).text
+            return self.t.enum_member(value).text
         return str(sort.members.index(value) + (first or not sort.ordered) if sort else value)
 
 
-def bare(*texts: str) -> str:
+def strip_comments_and_strings(*texts: str) -> str:
     """Join texts, and remove their docstrings, strings and comments."""
     return re.sub(r'(?s:""".*?""")|"[^"\n]*"|#.*', "", "\n".join(texts))
 

@@ -11,36 +11,36 @@ from ..model import Claim, Formula
 from ..modules import Root
 from ..names import Defined, Scope, Variable
 from ..temporal import Reader
-from .expressions import Translator
-from .fairness import watched
-from .fields import Store
-from .protocol import Protocol
-from .texts import Fields, Texts
-from .types import beyond
-from .words import attribute
+from .base_translator import BaseTranslator, FieldTypes
+from .expressions import ExpressionTranslator
+from .fairness import subscript_variables
+from .fields import FieldWriter
+from .identifiers import attribute_name
+from .protocol import ProtocolWriter
+from .types import cannot_import
 
-__all__ = ["Abstract", "abstract_of", "refine"]
+__all__ = ["AbstractSpec", "add_refinement", "match_abstract_spec"]
 
 
 @dataclass(frozen=True, slots=True)
-class Abstract:
+class AbstractSpec:
     """An instantiated module with its own variables. ``mapping`` holds their substitutions."""
 
     module: s.Module
     initial: Formula
     step: Formula
     mapping: dict[str, Formula]
-    fields: Fields
+    fields: FieldTypes
 
 
-def variables(root: Root, name: str) -> Iterator[s.Parameter]:
+def declared_variables(root: Root, name: str) -> Iterator[s.Parameter]:
     if (module := root.library.read.get(name)) is not None:
         for other in module.extends:
-            yield from variables(root, other)
+            yield from declared_variables(root, other)
         yield from module.variables
 
 
-def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
+def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractSpec | None:
     r"""Match ``Init /\ [][Next]_vars`` of an instance, with or without fairness; else None."""
     reader, root = Reader(t.machine), t.machine.model.root
     while isinstance(e, s.Apply) and not e.path and (inner := reader.opened(e, scope)):
@@ -55,10 +55,11 @@ def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
     given = dict(instance.substitutions)
     own = {
         f"its {v.name}": Variable(v.name, i, v.at)
-        for i, v in enumerate(variables(root, instance.module))
+        for i, v in enumerate(declared_variables(root, instance.module))
     }
     mapping = {
-        attribute(v.name): (given.get(v.name, s.Apply(v.name)), found.scope) for v in own.values()
+        attribute_name(v.name): (given.get(v.name, s.Apply(v.name)), found.scope)
+        for v in own.values()
     }
     given |= {v.name: s.Apply(name) for name, v in own.items()}
     names = root.instance(
@@ -69,42 +70,50 @@ def abstract_of(t: Texts, e: s.Expr, scope: Scope) -> Abstract | None:
         case [(s.Box(action, subscript, False), inside)] if (
             own and parts.initial and not parts.invariants
         ):
-            if set(watched(t, subscript, inside)) == mapping.keys():
+            if set(subscript_variables(t, subscript, inside)) == mapping.keys():
                 module, initial = (
                     root.library.read[instance.module],
                     t.machine.conjunction(parts.initial),
                 )
-                return Abstract(
-                    module, initial, (action, inside), mapping, Fields(list(mapping), padded=True)
+                return AbstractSpec(
+                    module,
+                    initial,
+                    (action, inside),
+                    mapping,
+                    FieldTypes(list(mapping), padded=True),
                 )
         case _:
             pass
     return None
 
 
-def refine(protocol: Protocol, abstract: Abstract, claim: str) -> tuple[Protocol, str]:
+def add_refinement(
+    protocol: ProtocolWriter, abstract: AbstractSpec, claim: str
+) -> tuple[ProtocolWriter, str]:
     """Generate the abstract class and add the refinement mapping. Return the class and the method's
     name."""
     t, module = protocol.t, abstract.module
-    texts = Translator(t.machine, t.types, abstract.fields)
+    texts = ExpressionTranslator(t.machine, t.types, abstract.fields)
     texts.constants, texts.notes, texts.narrowing = t.constants, t.notes, t.narrowing
     wanted = "Abstract" * (module.name in t.types.defined) + module.name
-    other = Protocol(t.types.name(id(abstract), wanted), module.comment, texts)
-    other.behave(abstract.initial, abstract.step)
+    other = ProtocolWriter(t.types.class_name_for(id(abstract), wanted), module.comment, texts)
+    other.translate_init_and_next(abstract.initial, abstract.step)
     if any(len(m.nexts) < len(texts.names) for m in other.steps.values()):
-        raise beyond("an action that leaves a variable open")
-    store = Store(t, abstract.fields, first=True)
+        raise cannot_import("an action that leaves a variable open")
+    store = FieldWriter(t, abstract.fields, first=True)
     given = []
     for field, formula in abstract.mapping.items():
-        value = t.of(*formula)
-        text = store.whole(field, value)
+        value = t.translate(*formula)
+        text = store.whole_value_text(field, value)
         if (
             value.how[:1] == ("field",)
             and t.fields.signature(value.how[1][5:], t) == abstract.fields.signature(field, t) != ""
         ):
             text = value.how[1]
         given.append(f"{field}={text}")
-    name, lines = t.member(claim), [f"return {other.name}({', '.join(given)})"]
-    method = protocol.method(f"{name}(self", {}, other.name, protocol.above(claim), lines)
+    name, lines = t.declare_member(claim), [f"return {other.name}({', '.join(given)})"]
+    method = protocol.format_method(
+        f"{name}(self", {}, other.name, protocol.comment_for(claim), lines
+    )
     protocol.methods[name] = [f"    @refines({other.name})", *method]
     return other, name

@@ -3,7 +3,7 @@ type.
 
 The first guesses are those that give the simplest text: a named set is a sort, a string is a member
 of an enumeration, and a field ``type`` is the class of a record. When the module contradicts a
-guess, that is recorded in the :class:`Lessons` and the translation restarts.
+guess, that is recorded in the :class:`RefutedGuesses` and the translation restarts.
 """
 
 from __future__ import annotations
@@ -16,15 +16,33 @@ from typing import Any, NamedTuple
 from .. import syntax as s
 from ..errors import TlaError, out_of_reach
 from ..evaluate.values import ModelValue, Value, in_order
-from .words import class_name, member_name
+from .identifiers import class_name, member_name
 
 __all__ = [
-    "BOOL", "EMPTY", "INT", "NEVER", "Again", "Form", "Lessons", "Never", "Record", "Sort", "Type",
-    "Types", "beyond", "family", "fits", "is_open", "only", "placed", "reason_of", "typed",
+    "BOOL",
+    "EMPTY",
+    "INT",
+    "NEVER",
+    "Record",
+    "RefutedGuesses",
+    "RetryTranslation",
+    "Sort",
+    "Type",
+    "TypeForm",
+    "TypeInference",
+    "UnreachableCode",
+    "cannot_import",
+    "is_assignable",
+    "is_incomplete",
+    "locate_errors",
+    "make_type",
+    "reason_of",
+    "single_form",
+    "type_family",
 ]  # fmt: skip
 
 
-class Form(NamedTuple):
+class TypeForm(NamedTuple):
     """One alternative of a union type.
 
     ``kind`` is int, bool, none or label (``of`` a value), sort, record, set, bag, seq (whose first
@@ -36,29 +54,29 @@ class Form(NamedTuple):
     low: int = 1
 
 
-Type = frozenset[Form]
+Type = frozenset[TypeForm]
 """The forms that a value may have."""
 
 
-def typed(kind: str, of: Any = None, low: int = 1) -> Type:
-    return frozenset({Form(kind, of, low)})
+def make_type(kind: str, of: Any = None, low: int = 1) -> Type:
+    return frozenset({TypeForm(kind, of, low)})
 
 
 NEVER: Type = frozenset()
-INT, BOOL = typed("int"), typed("bool")
-EMPTY = typed("seq", NEVER)
+INT, BOOL = make_type("int"), make_type("bool")
+EMPTY = make_type("seq", NEVER)
 """The type of ``<<>>``, which is also the empty function and the empty bag."""
 
 
-class Again(Exception):
+class RetryTranslation(Exception):
     """A guess was wrong, and the translation must restart."""
 
 
-class Never(Exception):
+class UnreachableCode(Exception):
     """Under the types inferred so far an expression has no value, so it is never reached."""
 
 
-def beyond(what: str) -> TlaError:
+def cannot_import(what: str) -> TlaError:
     advice = "`ballotproof check` can check the module without importing it"
     return out_of_reach(f"{what}, for a specification with types,", advice)
 
@@ -68,7 +86,7 @@ def reason_of(error: TlaError) -> str:
 
 
 @contextmanager
-def placed(e: s.Expr) -> Iterator[None]:
+def locate_errors(e: s.Expr) -> Iterator[None]:
     """Give errors without a location that of this expression, if it is in a file."""
     try:
         yield
@@ -78,44 +96,45 @@ def placed(e: s.Expr) -> Iterator[None]:
         raise
 
 
-def family(form: Form) -> object:
+def type_family(form: TypeForm) -> object:
     """Return a form's family. Forms of one family have a join; others can be mixed only in
     boxes."""
     return form.of if form.kind == "sort" else "seq" if form.kind in ("tuple", "fun") else form.kind
 
 
-def fits(a: Type, b: Type, *, exactly: bool = False) -> bool:
+def is_assignable(a: Type, b: Type, *, exactly: bool = False) -> bool:
     """Whether a value's text can be used at a wider type without conversion. The front end converts
     nothing inside a tuple, so there the two types must agree ``exactly`` on None."""
     if exactly and a and {f.kind for f in a} != {f.kind for f in b}:
         return False
 
-    def one(f: Form, g: Form) -> bool:
+    def is_form_assignable(f: TypeForm, g: TypeForm) -> bool:
         if f.kind != g.kind or (f.low != g.low and f.of):
             return False
         if f.kind in ("tuple", "fun"):
-            return all(fits(x, y, exactly=True) for x, y in zip(f.of, g.of, strict=False))
-        return f.kind not in ("set", "seq", "bag") or fits(f.of, g.of, exactly=exactly)
+            return all(is_assignable(x, y, exactly=True) for x, y in zip(f.of, g.of, strict=False))
+        return f.kind not in ("set", "seq", "bag") or is_assignable(f.of, g.of, exactly=exactly)
 
-    return a <= b or all(any(one(f, g) for g in b) for f in a)
-
-
-def only(type_: Type) -> Form:
-    return next(iter(type_)) if len(type_) == 1 else Form("several")
+    return a <= b or all(any(is_form_assignable(f, g) for g in b) for f in a)
 
 
-def is_pair(form: Form) -> bool:
+def single_form(type_: Type) -> TypeForm:
+    return next(iter(type_)) if len(type_) == 1 else TypeForm("several")
+
+
+def is_heterogeneous_tuple(form: TypeForm) -> bool:
     """Whether a form is a tuple with components of different families, unlike any sequence."""
     return (
-        form.kind == "tuple" and len({family(f) for part in form.of for f in part} - {"none"}) > 1
+        form.kind == "tuple"
+        and len({type_family(f) for part in form.of for f in part} - {"none"}) > 1
     )
 
 
-def is_open(type_: Type) -> bool:
+def is_incomplete(type_: Type) -> bool:
     """Whether some part of a type is still unknown; or it is a bag, which only a field can be."""
     inner = [f.of for f in type_ if f.kind in ("set", "seq")]
     inner += [part for f in type_ if f.kind in ("tuple", "fun") for part in f.of]
-    return all(f.kind in ("none", "bag") for f in type_) or any(map(is_open, inner))
+    return all(f.kind in ("none", "bag") for f in type_) or any(map(is_incomplete, inner))
 
 
 @dataclass(eq=False, slots=True)
@@ -139,7 +158,7 @@ class Record:
 
 
 @dataclass(slots=True)
-class Lessons:
+class RefutedGuesses:
     """What earlier attempts at the translation have found out."""
 
     no_sorts: set[frozenset[Value]] = field(default_factory=set)
@@ -158,10 +177,10 @@ class Lessons:
     left: dict[str, str] = field(default_factory=dict)  # omitted properties, with the reason
 
 
-class Types:
+class TypeInference:
     """The sorts, enumerations and record classes inferred so far, with their names."""
 
-    def __init__(self, lessons: Lessons, defined: Iterable[str]) -> None:
+    def __init__(self, lessons: RefutedGuesses, defined: Iterable[str]) -> None:
         self.lessons = lessons
         self.defined = set(defined)
         self.sorts: dict[object, Sort] = {}
@@ -172,7 +191,7 @@ class Types:
         self.changes = 0
 
     # ------------------------------------------------------------------------------- sorts
-    def sort(self, name: str, value: frozenset[Value]) -> Sort | None:
+    def declare_sort(self, name: str, value: frozenset[Value]) -> Sort | None:
         """Return the sort for a named set, or None if the set cannot be a sort."""
         members = in_order(value)
         numbers = all(type(x) is int for x in members)
@@ -183,11 +202,11 @@ class Types:
         if all(isinstance(q, frozenset) for q in members):
             bases = {self.sort_of(x) for q in members for x in q}
             base = bases.pop() if len(bases) == 1 else None
-        if base or numbers or all(map(self.is_free, members)):
+        if base or numbers or all(map(self.is_unassigned_model_value, members)):
             self.sorts[key] = Sort(name, members, base, numbers)
         return self.sorts.get(key)
 
-    def is_free(self, value: Value) -> bool:
+    def is_unassigned_model_value(self, value: Value) -> bool:
         taken = value in self.groups or value in self.lessons.nones or self.sort_of(value)
         return (
             isinstance(value, ModelValue)
@@ -200,64 +219,71 @@ class Types:
             return None
         return next((sort for sort in self.sorts.values() if value in sort.members), None)
 
-    def no_sort(self, *sorts: Sort) -> Again:
+    def retry_without_sort(self, *sorts: Sort) -> RetryTranslation:
         self.lessons.no_sorts.update(frozenset(sort.members) for sort in sorts)
-        return Again()
+        return RetryTranslation()
 
-    def group(self, label: Value) -> frozenset[Value]:
+    def enumeration_of(self, label: Value) -> frozenset[Value]:
         return self.groups.setdefault(label, frozenset({label}))
 
-    def numbers(self, form: Form) -> list[int]:
+    def numeric_members(self, form: TypeForm) -> list[int]:
         """List the numbers in an enumeration. A set of processes often mixes numbers and names."""
         return (
-            sorted(x for x in self.group(form.of) if type(x) is int) if form.kind == "label" else []
+            sorted(x for x in self.enumeration_of(form.of) if type(x) is int)
+            if form.kind == "label"
+            else []
         )
 
-    def no_bags(self) -> Again:
+    def retry_without_bags(self) -> RetryTranslation:
         self.lessons.no_bags = True
-        return Again()
+        return RetryTranslation()
 
-    def box_in(self, type_: Type, kind: object) -> Form | None:
+    def find_box(self, type_: Type, kind: object) -> TypeForm | None:
         return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
 
     def members(self, type_: Type) -> list[Value] | None:
         """List all values of a sort or an enumeration."""
-        form = only(type_)
+        form = single_form(type_)
         if form.kind == "label":
-            return in_order(self.group(form.of))
+            return in_order(self.enumeration_of(form.of))
         return form.of.members if form.kind == "sort" else None
 
     # ----------------------------------------------------------------------------- joining
     def join(self, *types: Type) -> Type:
-        """Return the least type that includes all these types. **Errors** Again, TlaError."""
+        """Return the least type that includes all these types. **Errors** RetryTranslation,
+        TlaError."""
         forms = NEVER.union(*types)
         if forms > EMPTY and any(f.kind == "bag" for f in forms):
             forms -= EMPTY
         if (
             forms > EMPTY
             and () not in self.lessons.no_nones
-            and any(f == Form("none", ()) or is_pair(f) for f in forms)
+            and any(f == TypeForm("none", ()) or is_heterogeneous_tuple(f) for f in forms)
         ):
-            forms = (forms - EMPTY) | typed("none", ())  # `<<>>` says that there is no pair
-        if forms > INT and any(map(self.numbers, forms)):
+            forms = (forms - EMPTY) | make_type("none", ())  # `<<>>` says that there is no pair
+        if forms > INT and any(map(self.numeric_members, forms)):
             forms -= INT
-        kinds: dict[object, list[Form]] = {}
+        kinds: dict[object, list[TypeForm]] = {}
         for form in forms:
-            kinds.setdefault(family(form), []).append(form)
+            kinds.setdefault(type_family(form), []).append(form)
         nones = kinds.pop("none", [])
         if len(nones) > 1:
             other = in_order(f.of for f in nones if f.of != ())[0]
             self.lessons.nones.discard(other)
             self.lessons.no_nones.add(other)
-            raise Again
+            raise RetryTranslation
         if len(kinds) > 1:
-            return frozenset([*nones, *self.mixed(kinds, bool(nones))])
-        return frozenset([*nones, *(f for kind, x in kinds.items() for f in self.merged(kind, x))])
+            return frozenset([*nones, *self.join_families(kinds, bool(nones))])
+        return frozenset(
+            [*nones, *(f for kind, x in kinds.items() for f in self.join_within_family(kind, x))]
+        )
 
-    def mixed(self, kinds: dict[object, list[Form]], optional: bool) -> list[Form]:
+    def join_families(self, kinds: dict[object, list[TypeForm]], optional: bool) -> list[TypeForm]:
         """Join different families. A single name becomes None, names from several sets become one
         enumeration, and everything else is boxed."""
-        labels = {label for form in kinds.get("label", ()) for label in self.group(form.of)}
+        labels = {
+            label for form in kinds.get("label", ()) for label in self.enumeration_of(form.of)
+        }
         named = {label for label in labels if isinstance(label, ModelValue)} or labels
         if (
             len(named) == 1
@@ -265,43 +291,43 @@ class Types:
             and not named & (self.lessons.no_nones | self.lessons.nones)
         ):
             self.lessons.nones |= named
-            raise Again
+            raise RetryTranslation
         if "bag" in kinds:
-            raise self.no_bags()
+            raise self.retry_without_bags()
         sorts = [kind for kind in kinds if isinstance(kind, Sort)]
         others = [x for x in sorts if not isinstance(x.members[0], ModelValue)]
         if others or kinds.keys() <= {*sorts, "label"}:
-            raise self.no_sort(*(others or sorts))
+            raise self.retry_without_sort(*(others or sorts))
         found = kinds.pop("record", [])
         keys = [k for f in kinds.get("seq", ()) if f.kind == "fun" for k in f.of[0]]
         if any(isinstance(k.of, str) for k in keys) and any(f.of.box is None for f in found):
-            raise beyond("a place with records and with functions of strings")
+            raise cannot_import("a place with records and with functions of strings")
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
             box = self.records.setdefault(kind, Record(None, {}, kind))
             self.widen(box.fields, "value", frozenset(kinds[kind]))
-            found.append(Form("record", box))
+            found.append(TypeForm("record", box))
         return found
 
-    def merged(self, kind: object, forms: list[Form]) -> list[Form]:
+    def join_within_family(self, kind: object, forms: list[TypeForm]) -> list[TypeForm]:
         if kind == "label":
-            groups = {self.group(form.of) for form in forms}
+            groups = {self.enumeration_of(form.of) for form in forms}
             whole = frozenset[Value]().union(*groups)
             self.changes += len(groups) > 1
             self.groups.update(dict.fromkeys(whole, whole))
-            return [Form("label", in_order(whole)[0])]
+            return [TypeForm("label", in_order(whole)[0])]
         if kind in ("set", "bag"):
-            return [Form(forms[0].kind, self.join(*[form.of for form in forms]))]
+            return [TypeForm(forms[0].kind, self.join(*[form.of for form in forms]))]
         if kind != "seq":
             return forms
         if all(form.kind == "tuple" and len(form.of) == len(forms[0].of) for form in forms):
-            return [Form("tuple", tuple(map(self.join, *[form.of for form in forms])))]
+            return [TypeForm("tuple", tuple(map(self.join, *[form.of for form in forms])))]
         lists = [form for form in forms if form.kind != "fun" and form.of]
         pairs = [form.of for form in forms if form.kind == "fun"]
         parts = [x for form in lists for x in (form.of if form.kind == "tuple" else [form.of])]
         lows = {form.low for form in lists}
         if pairs or len(lows) > 1:
-            return [Form("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
-        return [Form("seq", self.join(*parts), min(lows, default=1))]
+            return [TypeForm("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
+        return [TypeForm("seq", self.join(*parts), min(lows, default=1))]
 
     def widen(self, places: dict[str, Type], name: str, type_: Type) -> None:
         wider = self.join(places.get(name, NEVER), type_)
@@ -309,7 +335,7 @@ class Types:
         places[name] = wider
 
     # -------------------------------------------------------------------------------- text
-    def name(self, what: object, wanted: str) -> str:
+    def class_name_for(self, what: object, wanted: str) -> str:
         if what not in self.names:
             base = name = class_name(wanted)
             if base in self.defined and not isinstance(what, Sort):  # a method would hide it
@@ -323,43 +349,49 @@ class Types:
             self.names[what] = name
         return self.names[what]
 
-    def label(self, value: Value) -> str:
+    def member_name_for(self, value: Value) -> str:
         """Return the name of a value in its enumeration."""
         name = member_name(str(value))
-        alike = [x for x in in_order(self.group(value)) if member_name(str(x)) == name]
+        alike = [x for x in in_order(self.enumeration_of(value)) if member_name(str(x)) == name]
         return name + "_" * alike.index(value)
 
-    def text(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
+    def annotation(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
         """Return the Python annotation for a type. A class that has no name yet is named after
         ``hint``. The union of all messages gets an alias unless it is to be ``spelled`` out."""
-        records = [Form("record", r) for r in self.records.values() if Form("record", r) in type_]
+        records = [
+            TypeForm("record", r) for r in self.records.values() if TypeForm("record", r) in type_
+        ]
         others = [form for form in type_ if form.kind not in ("record", "none")]
-        parts = [self.form(form, hint) for form in (*records, *others)] or ["bool"]
+        parts = [self.form_annotation(form, hint) for form in (*records, *others)] or ["bool"]
         tagged = [r for r in self.records.values() if r.tag]
         if not spelled and tagged[2:] and tagged == [form.of for form in records]:
-            parts = [self.name(tuple(records), "Message")]
+            parts = [self.class_name_for(tuple(records), "Message")]
         return " | ".join(parts + ["None"] * any(form.kind == "none" for form in type_))
 
-    def form(self, form: Form, hint: str) -> str:
+    def form_annotation(self, form: TypeForm, hint: str) -> str:
         match form.kind:
             case "sort":
-                return self.name(form.of, form.of.name)
+                return self.class_name_for(form.of, form.of.name)
             case "label":
-                group = self.group(form.of)
-                return self.name(group, self.titles.get(group, hint or "Label"))
+                group = self.enumeration_of(form.of)
+                return self.class_name_for(group, self.titles.get(group, hint or "Label"))
             case "record" if (box := form.of.box) is not None:
-                return self.name(form.of, f"some {box.name if isinstance(box, Sort) else box}")
+                return self.class_name_for(
+                    form.of, f"some {box.name if isinstance(box, Sort) else box}"
+                )
             case "fun":
-                return f"frozenset[{self.form(Form('tuple', form.of), hint)}]"
+                return f"frozenset[{self.form_annotation(TypeForm('tuple', form.of), hint)}]"
             case "record":
-                return self.name(form.of, str(form.of.tag[1]) if form.of.tag else f"{hint} entry")
+                return self.class_name_for(
+                    form.of, str(form.of.tag[1]) if form.of.tag else f"{hint} entry"
+                )
             case "set":
-                return f"frozenset[{self.text(form.of, hint)}]"
+                return f"frozenset[{self.annotation(form.of, hint)}]"
             case "bag":
-                return f"Bag[{self.text(form.of, hint)}]"
+                return f"Bag[{self.annotation(form.of, hint)}]"
             case "seq":
-                return f"tuple[{self.text(form.of, hint)}, ...]"
+                return f"tuple[{self.annotation(form.of, hint)}, ...]"
             case "tuple":
-                return f"tuple[{', '.join(self.text(part, hint) for part in form.of)}]"
+                return f"tuple[{', '.join(self.annotation(part, hint) for part in form.of)}]"
             case _:
                 return form.kind

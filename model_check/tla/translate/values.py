@@ -17,53 +17,55 @@ from .code import (
     IF,
     OR,
     TRUE,
-    Code,
-    Table,
+    SymbolicFunction,
     Thing,
-    compared,
-    joined,
-    negated,
-    number,
-    plus,
+    TypedCode,
+    add_constant,
+    int_literal,
+    make_comparison,
+    make_junction,
+    make_not,
 )
-from .context import Context, Helper
+from .context import HelperMethod, TranslationContext
+from .identifiers import attribute_name
 from .types import (
     BOOL,
     EMPTY,
     INT,
     NEVER,
-    Again,
-    Form,
-    Never,
     Record,
+    RetryTranslation,
     Type,
-    beyond,
-    family,
-    fits,
-    only,
-    typed,
+    TypeForm,
+    UnreachableCode,
+    cannot_import,
+    is_assignable,
+    make_type,
+    single_form,
+    type_family,
 )
-from .words import attribute
 
-__all__ = ["Values"]
+__all__ = ["ValueBuilder"]
 
 TAGS = ("type", "mtype", "kind", "tag", "t", "op")
 MOST_LISTED = 130
 
 
-class Values(Context):
+class ValueBuilder(TranslationContext):
     # --------------------------------------------------------------------------- constants
-    def constant(self, name: str, type_: Type, value: Value) -> Code:
+    def declare_constant(self, name: str, type_: Type, value: Value) -> TypedCode:
         """Declare a ``Const`` that the model binds."""
         key = f"{name} = {value}"
         if key not in self.constants:
-            self.constants[key] = Code(f"self.{self.member(name)}", type_, value=value)
+            self.constants[key] = TypedCode(f"self.{self.declare_member(name)}", type_, value=value)
         return self.constants[key]
 
-    def all_of(self, type_: Type) -> Code:
+    def type_as_set(self, type_: Type) -> TypedCode:
         """Return the set of all values of a sort or an enumeration."""
         value = frozenset(self.types.members(type_) or ())
-        return Code(self.types.text(type_), typed("set", type_), ATOM, value, ("all",), loose=True)
+        return TypedCode(
+            self.types.annotation(type_), make_type("set", type_), ATOM, value, ("all",), loose=True
+        )
 
     def literal(self, value: Value) -> Thing:
         types = self.types
@@ -71,59 +73,67 @@ class Values(Context):
             case bool():
                 return TRUE if value else FALSE
             case int():
-                return number(value)
+                return int_literal(value)
             case str() | ModelValue():
                 if sort := types.sort_of(value):
-                    return self.constant(str(value), typed("sort", sort), value)
+                    return self.declare_constant(str(value), make_type("sort", sort), value)
                 if value in types.lessons.nones:
-                    return Code("None", typed("none", value), value=value)
-                return self.label(value)
+                    return TypedCode("None", make_type("none", value), value=value)
+                return self.enum_member(value)
             case tuple():
-                return self.tuple_of([self.literal(x) for x in value])
+                return self.make_tuple([self.literal(x) for x in value])
             case Function() if all(isinstance(key, str) and key.isidentifier() for key in value):
-                return self.record({key: self.literal(x) for key, x in value.items()})
+                return self.make_record({key: self.literal(x) for key, x in value.items()})
             case Function():
-                return self.listed({key: self.literal(value[key]) for key in in_order(value)})
+                return self.function_from_entries(
+                    {key: self.literal(value[key]) for key in in_order(value)}
+                )
             case LazySet() if value.finite and value.at_most() <= MOST_LISTED:
                 return self.literal(value.force())
             case frozenset() if len(value) <= MOST_LISTED:
-                return self.set_of([self.literal(x) for x in in_order(value)])
+                return self.make_set([self.literal(x) for x in in_order(value)])
             case _:
-                raise beyond("a very large constant")
+                raise cannot_import("a very large constant")
 
-    def listed(self, entries: Mapping[Value, Thing]) -> Table:
+    def function_from_entries(self, entries: Mapping[Value, Thing]) -> SymbolicFunction:
         """Build the function with these entries."""
 
-        def entry(keys: list[Value], key: Code) -> Thing:
-            test = self.equal(key, self.literal(keys[0])) if keys[1:] else TRUE
-            return self.either(test, lambda: entries[keys[0]], lambda: entry(keys[1:], key))
+        def look_up(keys: list[Value], key: TypedCode) -> Thing:
+            test = self.make_equality(key, self.literal(keys[0])) if keys[1:] else TRUE
+            return self.make_conditional(
+                test, lambda: entries[keys[0]], lambda: look_up(keys[1:], key)
+            )
 
-        return Table((self.plain(self.literal(frozenset(entries))),), partial(entry, list(entries)))
+        return SymbolicFunction(
+            (self.to_code(self.literal(frozenset(entries))),), partial(look_up, list(entries))
+        )
 
     # ------------------------------------------------------------------------------ making
-    def plain(self, thing: Thing) -> Code:
+    def to_code(self, thing: Thing) -> TypedCode:
         """Convert to text. A function on a range becomes a sequence, any other a set of pairs."""
-        if isinstance(thing, Code):
-            return self.narrowed(thing)
+        if isinstance(thing, TypedCode):
+            return self.apply_narrowing(thing)
         if thing.how[:1] == ("pairs",):
-            return self.plain(thing.how[1])
-        over = self.as_range(thing)
+            return self.to_code(thing.how[1])
+        over = self.domain_as_range(thing)
         if over is None:
-            of = only(self.element(thing.domains[0]))
+            of = single_form(self.element_type(thing.domains[0]))
             if of.kind == "sort" and type(of.of.members[0]) is int:
-                raise self.types.no_sort(of.of)
-            return self.pairs(thing)
-        with self.knowing():
-            i = self.local("i", INT)
+                raise self.types.retry_without_sort(of.of)
+            return self.function_as_pairs(thing)
+        with self.nested_scope():
+            i = self.declare_local("i", INT)
             try:
-                entry = self.firm(thing.entry(i))
-            except Never:
-                return self.tuple_of([])
-        type_ = typed("seq", entry.type, over.how[1].value)
-        return Code(f"tuple({entry.text} for {i.text} in {over.text})", type_, how=("table", thing))
+                entry = self.to_storable(thing.entry(i))
+            except UnreachableCode:
+                return self.make_tuple([])
+        type_ = make_type("seq", entry.type, over.how[1].value)
+        return TypedCode(
+            f"tuple({entry.text} for {i.text} in {over.text})", type_, how=("table", thing)
+        )
 
-    def pairs(self, table: Table) -> Code:
-        with self.knowing():
+    def function_as_pairs(self, table: SymbolicFunction) -> TypedCode:
+        with self.nested_scope():
             try:
                 if (
                     len(how := table.domains[0].how) == 2
@@ -132,31 +142,35 @@ class Values(Context):
                 ):
                     key, loops = how[1], ""
                 else:
-                    key, loops = self.keys(table.domains, "k")
-                pair = self.tuple_of([key, table.entry(key)])
+                    key, loops = self.iterate_product(table.domains, "k")
+                pair = self.make_tuple([key, table.entry(key)])
                 entries = ("entries", *pair.how[1:], loops, self.used) if loops else ()
-            except Never:
-                return self.tuple_of([])
+            except UnreachableCode:
+                return self.make_tuple([])
         text = f"{pair.text} {loops}" if loops else f"{{{pair.text}}}"
-        return Code(f"frozenset({text})", typed("fun", only(pair.type).of), how=entries)
+        return TypedCode(
+            f"frozenset({text})", make_type("fun", single_form(pair.type).of), how=entries
+        )
 
-    def keys(self, overs: Sequence[Code], name: str) -> tuple[Code, str]:
+    def iterate_product(self, overs: Sequence[TypedCode], name: str) -> tuple[TypedCode, str]:
         """Return an element of a Cartesian product, and the loops that produce it."""
-        if not all(map(self.element, overs)):
-            raise Never
-        names = [self.local(name, self.element(over)) for over in overs]
-        loops = " ".join(f"for {x.text} in {s.at(OR)}" for x, s in zip(names, overs, strict=True))
-        return self.key(names), loops
+        if not all(map(self.element_type, overs)):
+            raise UnreachableCode
+        names = [self.declare_local(name, self.element_type(over)) for over in overs]
+        loops = " ".join(
+            f"for {x.text} in {s.as_operand(OR)}" for x, s in zip(names, overs, strict=True)
+        )
+        return self.join_key(names), loops
 
-    def pair_of(self, f: Code) -> tuple[Code, Code, str]:
+    def iterate_pairs(self, f: TypedCode) -> tuple[TypedCode, TypedCode, str]:
         """Return a key and a value of a set of pairs, and the loop that produces them."""
-        k, v = map(self.local, "kv", map(self.types.join, only(f.type).of))
-        return k, v, f"for {k.text}, {v.text} in {f.at(OR)}"
+        k, v = map(self.declare_local, "kv", map(self.types.join, single_form(f.type).of))
+        return k, v, f"for {k.text}, {v.text} in {f.as_operand(OR)}"
 
-    def as_range(self, table: Table) -> Code | None:
+    def domain_as_range(self, table: SymbolicFunction) -> TypedCode | None:
         """Return a function's domain if it is an integer range with a constant lower bound."""
         over, *more = table.domains
-        if more or self.element(over) != INT:
+        if more or self.element_type(over) != INT:
             return None
         if over.how[:1] == ("range",) and over.how[1].value is not None:
             self.relies_on(over.how[1])
@@ -167,269 +181,303 @@ class Values(Context):
             and len(over.value) == max(over.value) - min(over.value) + 1
         ):
             self.relies_on(over)
-            return self.range(number(min(over.value)), number(max(over.value)))
+            return self.make_range(int_literal(min(over.value)), int_literal(max(over.value)))
         return None
 
-    def firm(self, thing: Thing) -> Code:
+    def to_storable(self, thing: Thing) -> TypedCode:
         """Convert to a value that can be stored and compared."""
-        code = self.plain(thing)
-        form = only(code.type)
+        code = self.to_code(thing)
+        form = single_form(code.type)
         if not code.loose and not (form.kind == "sort" and form.of.base):
             return code
-        with self.knowing():
-            x = self.local("x", self.element(code))
-            item = self.firm(x)
+        with self.nested_scope():
+            x = self.declare_local("x", self.element_type(code))
+            item = self.to_storable(x)
         inner = code.text if item.text == x.text else f"{item.text} for {x.text} in {code.text}"
         how = code.how if item.text == x.text else ()
-        return Code(f"frozenset({inner})", typed("set", item.type), ATOM, code.value, how)
+        return TypedCode(f"frozenset({inner})", make_type("set", item.type), ATOM, code.value, how)
 
-    def range(self, low: Code, high: Code) -> Code:
-        ends = [low.text] * (low.text != "0") + [plus(high, 1).text]
+    def make_range(self, low: TypedCode, high: TypedCode) -> TypedCode:
+        ends = [low.text] * (low.text != "0") + [add_constant(high, 1).text]
         value = (
             None if None in (low.value, high.value) else frozenset(range(low.value, high.value + 1))
         )
-        return Code(
+        return TypedCode(
             f"range({', '.join(ends)})",
-            typed("set", INT),
+            make_type("set", INT),
             ATOM,
             value,
             ("range", low, high),
             loose=True,
         )
 
-    def set_of(self, things: Sequence[Thing]) -> Code:
-        of, items = self.alike(*map(self.firm, things))
+    def make_set(self, things: Sequence[Thing]) -> TypedCode:
+        of, items = self.unify(*map(self.to_storable, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
         if value and len(value) > 1 and in_order(value) == self.types.members(of):
-            return self.all_of(of)
+            return self.type_as_set(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
-        return Code(f"frozenset({text})", typed("set", of), ATOM, value, ("set", *items))
+        return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))
 
-    def tuple_of(self, things: Sequence[Thing]) -> Code:
-        items = [self.firm(x) for x in things]
+    def make_tuple(self, things: Sequence[Thing]) -> TypedCode:
+        items = [self.to_storable(x) for x in things]
         text = ", ".join(x.text for x in items) + "," * (len(items) == 1)
         types = tuple(x.type for x in items)
-        type_ = typed("tuple", types) if items[1:] else typed("seq", self.types.join(*types))
-        return Code(f"({text})", type_, how=("tuple", *items))
+        type_ = (
+            make_type("tuple", types) if items[1:] else make_type("seq", self.types.join(*types))
+        )
+        return TypedCode(f"({text})", type_, how=("tuple", *items))
 
-    def record(self, things: Mapping[str, Thing], old: Code | None = None) -> Code:
+    def make_record(self, things: Mapping[str, Thing], old: TypedCode | None = None) -> TypedCode:
         """Build a record. Given an ``old`` one of the same class, write only the differences."""
         types = self.types
-        fields = {name: self.firm(x) for name, x in things.items()}
+        fields = {name: self.to_storable(x) for name, x in things.items()}
         name = next((n for n in TAGS if n in fields and n not in types.lessons.no_tags), None)
-        if name and (fields[name].value is None or only(fields[name].type).kind != "label"):
+        if name and (fields[name].value is None or single_form(fields[name].type).kind != "label"):
             types.lessons.no_tags.add(name)
-            raise Again
+            raise RetryTranslation
         tag = (name, fields[name].value) if name else None
         made = Record(tag, {n: NEVER for n in fields if n != name})
         record = types.records.setdefault((tag, frozenset(fields)), made)
         for each in record.fields:
             types.widen(record.fields, each, fields[each].type)
         texts = {
-            attribute(n): self.widened(fields[n], of, declared=True).text
+            attribute_name(n): self.convert_to(fields[n], of, declared=True).text
             for n, of in record.fields.items()
         }
-        named, type_ = len(texts) > 2, typed("record", record)
-        text = f"{types.text(type_)}({', '.join(f'{n}=' * named + x for n, x in texts.items())})"
+        named, type_ = len(texts) > 2, make_type("record", record)
+        text = (
+            f"{types.annotation(type_)}({', '.join(f'{n}=' * named + x for n, x in texts.items())})"
+        )
         if old is not None and old.type == type_:
-            new = [f"{n}={x}" for n, x in texts.items() if x != f"{old.at(ATOM)}.{n}"]
+            new = [f"{n}={x}" for n, x in texts.items() if x != f"{old.as_operand(ATOM)}.{n}"]
             text = f"replace({', '.join([old.text, *new])})" if len(new) < len(texts) else text
-        return Code(text, type_, how=("record", fields, old))
+        return TypedCode(text, type_, how=("record", fields, old))
 
-    def either(self, test: Code, then: Callable[[], Thing], orelse: Callable[[], Thing]) -> Thing:
+    def make_conditional(
+        self, test: TypedCode, then: Callable[[], Thing], orelse: Callable[[], Thing]
+    ) -> Thing:
         if test is TRUE or test is FALSE:
             return then() if test is TRUE else orelse()
         arms: list[Thing] = []
         for make, facts in ((then, test.yes), (orelse, test.no)):
-            with self.knowing(facts), suppress(Never):
+            with self.nested_scope(facts), suppress(UnreachableCode):
                 made = make()
-                arms.append(made if isinstance(made, Table) else self.firm(made))
+                arms.append(made if isinstance(made, SymbolicFunction) else self.to_storable(made))
         if not arms:
-            raise Never
+            raise UnreachableCode
         if len(arms) == 1:
             return arms[0]
         a, b = arms
-        if isinstance(a, Table) and isinstance(b, Table) and a.domains == b.domains:
+        if (
+            isinstance(a, SymbolicFunction)
+            and isinstance(b, SymbolicFunction)
+            and a.domains == b.domains
+        ):
             f, g = a.entry, b.entry
-            return Table(
+            return SymbolicFunction(
                 a.domains,
-                lambda k: self.either(test, lambda: f(k), lambda: g(k)),
+                lambda k: self.make_conditional(test, lambda: f(k), lambda: g(k)),
                 ("if", test, a, b),
             )
-        type_, (a, b) = self.alike(self.firm(a), self.firm(b))
+        type_, (a, b) = self.unify(self.to_storable(a), self.to_storable(b))
         if a.text == b.text:
             return replace(a, type=type_)
         if test.how[:1] == ("compared",) and test.how[2][0] in "<>":
             _, left, sign, right = test.how
             if {left.text, right.text} == {a.text, b.text}:
                 word = "max" if (sign[0] == ">") == (left.text == a.text) else "min"
-                return Code(f"{word}({left.text}, {right.text})", type_)
-        return Code(f"{a.at(OR)} if {test.at(OR)} else {b.text}", type_, IF, how=("if", test, a, b))
+                return TypedCode(f"{word}({left.text}, {right.text})", type_)
+        return TypedCode(
+            f"{a.as_operand(OR)} if {test.as_operand(OR)} else {b.text}",
+            type_,
+            IF,
+            how=("if", test, a, b),
+        )
 
     # --------------------------------------------------------------------------- narrowing
 
-    def present(self, thing: Thing, *kinds: str) -> Code:
+    def expect_family(self, thing: Thing, *kinds: str) -> TypedCode:
         """Cast a value to one of these type families, by default a Boolean or a set."""
-        code, kinds = self.plain(thing), kinds or ("bool", "set")
-        if "int" in kinds and self.types.numbers(only(code.type)):
-            return self.numbered(code, INT)
-        code = self.unboxed(code, *kinds)
-        if not any(family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
+        code, kinds = self.to_code(thing), kinds or ("bool", "set")
+        if "int" in kinds and self.types.numeric_members(single_form(code.type)):
+            return self.convert_enum_number(code, INT)
+        code = self.unbox(code, *kinds)
+        if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
             self.spelling |= (
                 "seq" in kinds
-                and isinstance(only(code.type).of, str)
-                and only(code.type).kind == "label"
+                and isinstance(single_form(code.type).of, str)
+                and single_form(code.type).kind == "label"
             )
-            raise Never  # the type has yet to be widened to such values
+            raise UnreachableCode  # the type has yet to be widened to such values
         return code
 
-    def integer(self, thing: Thing) -> Code:
-        code = self.present(thing, "int")
+    def expect_integer(self, thing: Thing) -> TypedCode:
+        code = self.expect_family(thing, "int")
         self.types.join(code.type, INT)
         return code
 
-    def sequence(self, thing: Thing) -> Code:
-        code = self.plain(thing)
-        if Form("none", ()) in code.type:
+    def expect_sequence(self, thing: Thing) -> TypedCode:
+        code = self.to_code(thing)
+        if TypeForm("none", ()) in code.type:
             self.types.lessons.no_nones.add(())
-            raise Again
-        code = self.present(code, "seq")
-        form = only(code.type)
+            raise RetryTranslation
+        code = self.expect_family(code, "seq")
+        form = single_form(code.type)
         if form.kind == "fun":
-            places = self.range(number(1), Code(f"len({code.text})", INT))
-            return self.plain(Table((places,), partial(self.entry, code)))
+            places = self.make_range(int_literal(1), TypedCode(f"len({code.text})", INT))
+            return self.to_code(SymbolicFunction((places,), partial(self.read_entry, code)))
         if form.kind != "tuple":
             return code
-        return self.widened(code, typed("seq", self.types.join(*form.of)))
+        return self.convert_to(code, make_type("seq", self.types.join(*form.of)))
 
-    def element(self, code: Code) -> Type:
-        form = only(code.type)
+    def element_type(self, code: TypedCode) -> Type:
+        form = single_form(code.type)
         if form.kind == "sort" and form.of.base:
-            return typed("sort", form.of.base)
+            return make_type("sort", form.of.base)
         if form.kind not in ("set", "seq"):
-            raise beyond("a place with values of several kinds")
+            raise cannot_import("a place with values of several kinds")
         return self.types.join(form.of)
 
     # ----------------------------------------------------------------------------- reading
-    def classes(self, code: Code) -> list[Record]:
+    def record_classes(self, code: TypedCode) -> list[Record]:
         return [
             r
             for r in self.types.records.values()
-            if Form("record", r) in code.type and r.box is None
+            if TypeForm("record", r) in code.type and r.box is None
         ]
 
-    def by_class(self, code: Code, make: Callable[[Code, list[str]], Thing]) -> Code:
+    def dispatch_on_class(
+        self, code: TypedCode, make: Callable[[TypedCode, list[str]], Thing]
+    ) -> TypedCode:
         """Apply ``make`` to a record and its field names, for each class that it may have."""
 
-        def made(records: list[Record]) -> Thing:
+        def dispatch(records: list[Record]) -> Thing:
             first, *rest = records
-            type_, names = typed("record", first), [*first.fields, *(first.tag or ())[:1]]
-            test = self.is_of(self.narrowed(code), type_) if rest else TRUE
-            return self.either(
+            type_, names = make_type("record", first), [*first.fields, *(first.tag or ())[:1]]
+            test = self.type_test(self.apply_narrowing(code), type_) if rest else TRUE
+            return self.make_conditional(
                 test,
-                lambda: make(self.taken_for(self.narrowed(code), type_), names),
-                lambda: made(rest),
+                lambda: make(self.downcast(self.apply_narrowing(code), type_), names),
+                lambda: dispatch(rest),
             )
 
-        return self.plain(made(self.classes(code)))
+        return self.to_code(dispatch(self.record_classes(code)))
 
-    def field(self, thing: Thing, name: str) -> Code:
-        code = self.plain(thing)
+    def read_field(self, thing: Thing, name: str) -> TypedCode:
+        code = self.to_code(thing)
         if code.how[:1] == ("record",) and name in code.how[1]:
-            return self.plain(code.how[1][name])
+            return self.to_code(code.how[1][name])
         if any(form.kind == "fun" for form in code.type):
-            return self.plain(self.entry(code, self.plain(self.literal(name))))
-        records = self.classes(code)
-        tags = {Form("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
+            return self.to_code(self.read_entry(code, self.to_code(self.literal(name))))
+        records = self.record_classes(code)
+        tags = {TypeForm("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
         if tags:
-            labels = [(form, self.plain(self.literal(tag))) for form, tag in tags.items()]
+            labels = [(form, self.to_code(self.literal(tag))) for form, tag in tags.items()]
             text = "".join(
-                f"{x.text} if {self.is_of(code, [f]).text} else " for f, x in labels[:-1]
+                f"{x.text} if {self.type_test(code, [f]).text} else " for f, x in labels[:-1]
             )
             type_ = self.types.join(*[x.type for _, x in labels])
-            made = Code(text + labels[-1][1].text, type_, IF) if text else labels[0][1]
+            made = TypedCode(text + labels[-1][1].text, type_, IF) if text else labels[0][1]
             return replace(made, how=("tag", code, tags))
         records = [r for r in records if name in r.fields]
-        code = self.taken_for(code, frozenset(Form("record", r) for r in records))
+        code = self.downcast(code, frozenset(TypeForm("record", r) for r in records))
         type_ = self.types.join(*[r.fields[name] for r in records])
-        if not all(fits(r.fields[name], type_) for r in records):
-            return self.by_class(code, lambda one, _: self.field(one, name))
-        return self.narrowed(Code(f"{code.at(ATOM)}.{attribute(name)}", type_))
+        if not all(is_assignable(r.fields[name], type_) for r in records):
+            return self.dispatch_on_class(code, lambda one, _: self.read_field(one, name))
+        return self.apply_narrowing(
+            TypedCode(f"{code.as_operand(ATOM)}.{attribute_name(name)}", type_)
+        )
 
-    def entry(self, f: Thing, key: Code) -> Thing:
-        if isinstance(f, Table):
+    def read_entry(self, f: Thing, key: TypedCode) -> Thing:
+        if isinstance(f, SymbolicFunction):
             return f.entry(key)
         if f.how[:1] == ("table",):
-            return self.entry(f.how[1], self.integer(key))
+            return self.read_entry(f.how[1], self.expect_integer(key))
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
-            return self.plain(f.how[3])
-        if self.classes(f) and only(key.type).kind != "int":
+            return self.to_code(f.how[3])
+        if self.record_classes(f) and single_form(key.type).kind != "int":
             if isinstance(key.value, str):
-                return self.field(f, key.value)
-            return self.by_class(
-                f, lambda r, names: self.listed({n: self.field(r, n) for n in names}).entry(key)
+                return self.read_field(f, key.value)
+            return self.dispatch_on_class(
+                f,
+                lambda r, names: self.function_from_entries(
+                    {n: self.read_field(r, n) for n in names}
+                ).entry(key),
             )
-        f = self.present(f, "seq")
-        form = only(f.type)
+        f = self.expect_family(f, "seq")
+        form = single_form(f.type)
         if form.kind == "bag":
-            return Code(f"{self.domain(f).text}.count({self.firm(key).text})", INT)
+            return TypedCode(f"{self.domain(f).text}.count({self.to_storable(key).text})", INT)
         if form.kind == "fun":
             self.risks += 1
-            with self.knowing():
-                k, v, loop = self.pair_of(f)
-                if (test := self.equal(k, key)) is FALSE:
-                    raise Never
-            return Code(f"the({v.text} {loop} if {test.at(OR)})", v.type)
+            with self.nested_scope():
+                k, v, loop = self.iterate_pairs(f)
+                if (test := self.make_equality(k, key)) is FALSE:
+                    raise UnreachableCode
+            return TypedCode(f"the({v.text} {loop} if {test.as_operand(OR)})", v.type)
         if form.kind == "tuple" and key.how == ("number",) and 0 < key.value <= len(form.of):
             if f.how[:1] == ("tuple",):
-                return self.plain(f.how[key.value])
-            return Code(f"{f.at(ATOM)}[{key.value - 1}]", form.of[key.value - 1])
-        if not (of := self.element(f := self.sequence(f))):
-            raise Never
+                return self.to_code(f.how[key.value])
+            return TypedCode(f"{f.as_operand(ATOM)}[{key.value - 1}]", form.of[key.value - 1])
+        if not (of := self.element_type(f := self.expect_sequence(f))):
+            raise UnreachableCode
         self.risks += 1
-        return Code(f"{f.at(ATOM)}[{plus(self.integer(key), -form.low).text}]", of)
+        return TypedCode(
+            f"{f.as_operand(ATOM)}[{add_constant(self.expect_integer(key), -form.low).text}]", of
+        )
 
-    def parts(self, key: Code, count: int) -> list[Code]:
+    def split_key(self, key: TypedCode, count: int) -> list[TypedCode]:
         if count == 1:
             return [key]
-        return [self.plain(self.entry(key, number(i + 1))) for i in range(count)]
+        return [self.to_code(self.read_entry(key, int_literal(i + 1))) for i in range(count)]
 
-    def key(self, parts: Sequence[Code]) -> Code:
-        return self.tuple_of(parts) if parts[1:] else parts[0]
+    def join_key(self, parts: Sequence[TypedCode]) -> TypedCode:
+        return self.make_tuple(parts) if parts[1:] else parts[0]
 
-    def domain(self, f: Thing) -> Code:
-        if isinstance(f, Table):
+    def domain(self, f: Thing) -> TypedCode:
+        if isinstance(f, SymbolicFunction):
             if f.domains[1:]:
-                with self.knowing():
-                    key, loops = self.keys(f.domains, "k")
-                return Code(f"frozenset({key.text} {loops})", typed("set", key.type))
+                with self.nested_scope():
+                    key, loops = self.iterate_product(f.domains, "k")
+                return TypedCode(f"frozenset({key.text} {loops})", make_type("set", key.type))
             return f.domains[0]
-        if only(f.type).kind == "bag":
+        if single_form(f.type).kind == "bag":
             if f.how[:1] != ("field",):
-                raise self.types.no_bags()
-            return Code(f.text, typed("set", only(f.type).of), loose=True)
-        if self.classes(f):
-            return self.by_class(f, lambda _, names: self.literal(frozenset(names)))
+                raise self.types.retry_without_bags()
+            return TypedCode(f.text, make_type("set", single_form(f.type).of), loose=True)
+        if self.record_classes(f):
+            return self.dispatch_on_class(f, lambda _, names: self.literal(frozenset(names)))
         if f.type == EMPTY:
-            return self.set_of([])
+            return self.make_set([])
         if any(form.kind == "fun" for form in f.type):
-            with self.knowing():
-                k, _, loop = self.pair_of(f := self.present(f, "seq"))
-            return Code(f"frozenset({k.text} {loop})", typed("set", k.type), how=("keys", f))
-        f = self.sequence(f)
-        low = only(f.type).low
-        return self.range(number(low), plus(Code(f"len({f.text})", INT), low - 1))
+            with self.nested_scope():
+                k, _, loop = self.iterate_pairs(f := self.expect_family(f, "seq"))
+            return TypedCode(
+                f"frozenset({k.text} {loop})", make_type("set", k.type), how=("keys", f)
+            )
+        f = self.expect_sequence(f)
+        low = single_form(f.type).low
+        return self.make_range(
+            int_literal(low), add_constant(TypedCode(f"len({f.text})", INT), low - 1)
+        )
 
-    def every(self, overs: Sequence[Code], test: Callable[[Code], Code]) -> Code:
-        if not all(map(self.element, overs)):
+    def make_forall(
+        self, overs: Sequence[TypedCode], test: Callable[[TypedCode], TypedCode]
+    ) -> TypedCode:
+        if not all(map(self.element_type, overs)):
             return TRUE
-        with self.knowing():
-            key, loops = self.keys(overs, "x")
+        with self.nested_scope():
+            key, loops = self.iterate_product(overs, "x")
             body = test(key)
-        return body if body is TRUE else Code(f"all({body.text} {loops})", BOOL)
+        return body if body is TRUE else TypedCode(f"all({body.text} {loops})", BOOL)
 
-    def equal(self, a: Thing, b: Thing) -> Code:
-        if isinstance(a, Table) and isinstance(b, Table) and len(a.domains) == len(b.domains):
+    def make_equality(self, a: Thing, b: Thing) -> TypedCode:
+        if (
+            isinstance(a, SymbolicFunction)
+            and isinstance(b, SymbolicFunction)
+            and len(a.domains) == len(b.domains)
+        ):
             if a.how[:1] == ("field",) and a.how == b.how:
                 return TRUE
             if (
@@ -438,165 +486,192 @@ class Values(Context):
                 == {f"{x}.{a.how[1].partition('.')[2]}" for x in ("self", "after")}
                 and "[" not in a.how[1]
             ):
-                return compared(Code(a.how[1], NEVER), "==", Code(b.how[1], NEVER))
+                return make_comparison(TypedCode(a.how[1], NEVER), "==", TypedCode(b.how[1], NEVER))
             f, g = a.entry, b.entry
-            same = [self.equal(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
-            return joined("and", [*same, self.every(a.domains, lambda k: self.equal(f(k), g(k)))])
-        a, b = self.plain(a), self.plain(b)
+            same = [self.make_equality(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
+            return make_junction(
+                "and",
+                [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
+            )
+        a, b = self.to_code(a), self.to_code(b)
         if a.text == b.text != "None":
             return TRUE
         for one, other in ((a, b), (b, a)):
             if one.how[:1] == ("tag",) and other.value is not None:
-                return self.is_of(
+                return self.type_test(
                     one.how[1], [f for f, x in one.how[2].items() if x == other.value]
                 )
-            if only(other.type).kind == "none":
-                return self.is_of(one, other.type)
-            if other.how in (("set",), ("tuple",)) and only(one.type).kind in ("set", "seq", "fun"):
-                empty = compared(Code(f"len({one.text})", INT), "==", number(0))
-                return empty if only(one.type).of else TRUE
+            if single_form(other.type).kind == "none":
+                return self.type_test(one, other.type)
+            if other.how in (("set",), ("tuple",)) and single_form(one.type).kind in (
+                "set",
+                "seq",
+                "fun",
+            ):
+                empty = make_comparison(TypedCode(f"len({one.text})", INT), "==", int_literal(0))
+                return empty if single_form(one.type).of else TRUE
             if one.type == BOOL and (other is TRUE or other is FALSE):
-                return one if other is TRUE else negated(one)
-        a, b = self.firm(a), self.firm(b)
-        one_form, other_form = only(a.type), only(b.type)
+                return one if other is TRUE else make_not(one)
+        a, b = self.to_storable(a), self.to_storable(b)
+        one_form, other_form = single_form(a.type), single_form(b.type)
         if one_form.kind == other_form.kind == "tuple" and self.types.join(
             a.type
         ) != self.types.join(b.type):
             if (count := len(one_form.of)) != len(other_form.of):
                 return FALSE
-            return joined("and", map(self.equal, self.parts(a, count), self.parts(b, count)))
-        type_, (a, b) = self.alike(a, b)
+            return make_junction(
+                "and", map(self.make_equality, self.split_key(a, count), self.split_key(b, count))
+            )
+        type_, (a, b) = self.unify(a, b)
         if "None" in (a.text, b.text):
-            return self.equal(a, b)
+            return self.make_equality(a, b)
         kinds = {form.kind for form in type_}
         labels = kinds == {"label"} and None not in (a.value, b.value)
         if labels and a.value == b.value:
             return TRUE
         return (
-            FALSE if labels or ("record" in kinds and not a.type & b.type) else compared(a, "==", b)
+            FALSE
+            if labels or ("record" in kinds and not a.type & b.type)
+            else make_comparison(a, "==", b)
         )
 
-    def inside(self, thing: Thing, over: Code) -> Code:
+    def make_membership(self, thing: Thing, over: TypedCode) -> TypedCode:
         """Build the test that a value is in a set; TRUE if its type implies that."""
-        x, of = self.plain(thing), self.element(over)
+        x, of = self.to_code(thing), self.element_type(over)
         if not of:
             return FALSE
         if over.how[:1] == ("all",) and self.types.join(x.type) == of and x.how[:1] != ("tag",):
             return TRUE
         if over.how[:1] == ("keys",):
-            with self.knowing():
-                k, _, loop = self.pair_of(over.how[1])
-                same = self.equal(k, x)
-            return same if same is FALSE else Code(f"any({same.text} {loop})", BOOL)
-        if (box := self.types.box_in(x.type, kind := family(only(of)))) is not None:
-            return self.junction(
+            with self.nested_scope():
+                k, _, loop = self.iterate_pairs(over.how[1])
+                same = self.make_equality(k, x)
+            return same if same is FALSE else TypedCode(f"any({same.text} {loop})", BOOL)
+        if (box := self.types.find_box(x.type, kind := type_family(single_form(of)))) is not None:
+            return self.short_circuit(
                 "and",
                 [
-                    lambda: self.is_of(x, [box]),
-                    lambda: self.inside(self.unboxed(self.plain(x), kind), over),
+                    lambda: self.type_test(x, [box]),
+                    lambda: self.make_membership(self.unbox(self.to_code(x), kind), over),
                 ],
             )
         if over.how[:1] == ("set",):
-            labels = only(x.type).kind == only(of).kind == "label" and x.value is None
+            labels = single_form(x.type).kind == single_form(of).kind == "label" and x.value is None
             if labels and len(over.how) > 2 and x.how[:1] != ("tag",):
                 self.types.join(x.type, of)
-                return compared(x, "in", Code(over.text.removeprefix("frozenset(")[:-1], over.type))
-            return self.junction("or", [partial(self.equal, x, item) for item in over.how[1:]])
-        x = self.firm(x)
-        if only(of).kind == "sort" and only(of).of.base:
-            over = self.firm(over)
-            of = self.element(over)
+                return make_comparison(
+                    x, "in", TypedCode(over.text.removeprefix("frozenset(")[:-1], over.type)
+                )
+            return self.short_circuit(
+                "or", [partial(self.make_equality, x, item) for item in over.how[1:]]
+            )
+        x = self.to_storable(x)
+        if single_form(of).kind == "sort" and single_form(of).of.base:
+            over = self.to_storable(over)
+            of = self.element_type(over)
         both = self.types.join(x.type, of)
-        x = self.widened(x, both)
-        if not fits(of, both) or (
+        x = self.convert_to(x, both)
+        if not is_assignable(of, both) or (
             both != of and any(f.kind in ("tuple", "seq", "set", "fun") for f in x.type)
         ):
-            with self.knowing():
-                y = self.local("x", of)
-                same = self.equal(x, y)
+            with self.nested_scope():
+                y = self.declare_local("x", of)
+                same = self.make_equality(x, y)
             return (
                 same
                 if same is FALSE
-                else Code(f"any({same.text} for {y.text} in {over.at(OR)})", BOOL)
+                else TypedCode(f"any({same.text} for {y.text} in {over.as_operand(OR)})", BOOL)
             )
         possible = frozenset(f for f in x.type if f.kind not in ("none", "record") or f in of)
 
-        def test() -> Code:
+        def membership_test() -> TypedCode:
             if over.how[:1] == ("all",):
                 return TRUE
-            item = self.taken_for(self.narrowed(x), possible)
+            item = self.downcast(self.apply_narrowing(x), possible)
             if over.how[:1] != ("range",):
-                return compared(item, "in", over)
-            ends = over.how[1].at(ADD), item.at(ADD), over.how[2].at(ADD)
-            return Code(" <= ".join(ends), BOOL, COMPARE)
+                return make_comparison(item, "in", over)
+            ends = over.how[1].as_operand(ADD), item.as_operand(ADD), over.how[2].as_operand(ADD)
+            return TypedCode(" <= ".join(ends), BOOL, COMPARE)
 
-        return self.junction("and", [lambda: self.is_of(x, possible), test])
+        return self.short_circuit("and", [lambda: self.type_test(x, possible), membership_test])
 
-    def junction(self, word: str, makers: Iterable[Callable[[], Code]]) -> Code:
+    def short_circuit(self, word: str, makers: Iterable[Callable[[], TypedCode]]) -> TypedCode:
         """Build ``and`` or ``or``. Each part is translated with the facts from earlier parts."""
 
-        def parts() -> Iterator[Code]:
+        def translate_parts() -> Iterator[TypedCode]:
             for make in makers:
                 try:
                     part = make()
-                except Never:  # unreachable, so the earlier parts decide
+                except UnreachableCode:  # unreachable, so the earlier parts decide
                     return
                 yield part
                 self.facts = {**self.facts, **(part.yes if word == "and" else part.no)}
 
-        with self.knowing():
-            return joined(word, parts())
+        with self.nested_scope():
+            return make_junction(word, translate_parts())
 
     # ---------------------------------------------------------------------------- updating
-    def put(self, f: Thing, key: Code, new: Thing) -> Thing:
+    def update_entry(self, f: Thing, key: TypedCode, new: Thing) -> Thing:
         """Build ``[f EXCEPT ![key] = new]``."""
-        if isinstance(f, Table):
+        if isinstance(f, SymbolicFunction):
             old = f.entry
-            return Table(
+            return SymbolicFunction(
                 f.domains,
-                lambda k: self.either(self.equal(k, key), lambda: new, lambda: old(k)),
+                lambda k: self.make_conditional(
+                    self.make_equality(k, key), lambda: new, lambda: old(k)
+                ),
                 ("put", f, key, new),
             )
-        if self.classes(f) and only(key.type).kind != "int":
-            return self.by_class(f, partial(self.with_field, key, new))
-        f = self.present(f, "seq")
-        form = only(f.type)
+        if self.record_classes(f) and single_form(key.type).kind != "int":
+            return self.dispatch_on_class(f, partial(self.update_field, key, new))
+        f = self.expect_family(f, "seq")
+        form = single_form(f.type)
         if form.kind == "bag":
-            raise self.types.no_bags()
+            raise self.types.retry_without_bags()
         if form.kind == "fun":
-            with self.knowing():
-                k, v, loop = self.pair_of(f)
-                pair = self.tuple_of([k, self.either(self.equal(k, key), lambda: new, lambda: v)])
-            return Code(
+            with self.nested_scope():
+                k, v, loop = self.iterate_pairs(f)
+                pair = self.make_tuple(
+                    [k, self.make_conditional(self.make_equality(k, key), lambda: new, lambda: v)]
+                )
+            return TypedCode(
                 f"frozenset({pair.text} {loop})",
-                typed("fun", only(pair.type).of),
+                make_type("fun", single_form(pair.type).of),
                 how=("put", f, key, new),
             )
         if f.type == EMPTY:
             return f
         if form.kind == "tuple" and key.how == ("number",):
-            items = enumerate(self.parts(f, len(form.of)), 1)
-            return self.tuple_of([new if i == key.value else x for i, x in items])
-        f, item, i = self.sequence(f), self.firm(new), plus(self.integer(key), -form.low)
+            items = enumerate(self.split_key(f, len(form.of)), 1)
+            return self.make_tuple([new if i == key.value else x for i, x in items])
+        f, item, i = (
+            self.expect_sequence(f),
+            self.to_storable(new),
+            add_constant(self.expect_integer(key), -form.low),
+        )
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
-            f = self.plain(f.how[1])
-        type_ = self.types.join(f.type, typed("seq", item.type, form.low))
-        whole, item = self.widened(f, type_), self.widened(item, only(type_).of)
+            f = self.to_code(f.how[1])
+        type_ = self.types.join(f.type, make_type("seq", item.type, form.low))
+        whole, item = self.convert_to(f, type_), self.convert_to(item, single_form(type_).of)
         if (which := ("replaced", type_)) not in self.helpers:
-            given = {"items": type_, "i": INT, "new": only(type_).of}
+            given = {"items": type_, "i": INT, "new": single_form(type_).of}
             lines = ["return tuple(new if j == i else items[j] for j in range(len(items)))"]
-            self.helpers[which] = Helper(self.member("replaced"), given, type_, lines)
+            self.helpers[which] = HelperMethod(self.declare_member("replaced"), given, type_, lines)
         text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"
-        return Code(text, type_, how=("put", f, key, new))
+        return TypedCode(text, type_, how=("put", f, key, new))
 
-    def with_field(self, key: Code, new: Thing, old: Code, names: list[str]) -> Code:
-        def value(name: str) -> Thing:
+    def update_field(
+        self, key: TypedCode, new: Thing, old: TypedCode, names: list[str]
+    ) -> TypedCode:
+        def field_value(name: str) -> Thing:
             if isinstance(key.value, str):
-                return new if name == key.value else self.field(old, name)
-            return self.either(
-                self.equal(key, self.literal(name)), lambda: new, lambda: self.field(old, name)
+                return new if name == key.value else self.read_field(old, name)
+            return self.make_conditional(
+                self.make_equality(key, self.literal(name)),
+                lambda: new,
+                lambda: self.read_field(old, name),
             )
 
-        return self.record(
-            {n: value(n) for n in names}, old.how[2] if old.how[:1] == ("record",) else old
+        return self.make_record(
+            {n: field_value(n) for n in names}, old.how[2] if old.how[:1] == ("record",) else old
         )

@@ -23,12 +23,12 @@ from unittest.mock import patch
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import Found, find, shipped
 from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.export.module import Exported, export
-from ballotproof.model_check.tla.export.names import camel
+from ballotproof.model_check.tla.export.module import ExportedModule, export
+from ballotproof.model_check.tla.export.names import camel_case
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import trial
-from ballotproof.model_check.tla.translate.module import imported
+from ballotproof.model_check.tla.translate import comparison
+from ballotproof.model_check.tla.translate.module import import_model
 from ballotproof.spec.lang.errors import BallotproofError, Unsupported
 from ballotproof.spec.lang.model import Deadlocks, Holds, Model, Violated
 
@@ -64,7 +64,7 @@ def size(found: Found) -> int:
     return getattr(expected, "states", None) or sys.maxsize
 
 
-def put(made: Exported, folder: Path) -> Path:
+def put(made: ExportedModule, folder: Path) -> Path:
     """Write a module and its configuration; where the module is."""
     for name, text in made.files():
         (folder / name).write_text(text, encoding="utf-8")
@@ -77,7 +77,7 @@ def as_expected(model: Model, said: tlc.Said) -> bool:
         case Holds(states, depth):
             return said.complete and (said.states, said.depth) == (states, depth)
         case Violated(name, steps):
-            names = (camel(name), "Temporal")
+            names = (camel_case(name), "Temporal")
             soon = steps is None or f"State {steps + 1}:" in said.output
             refined = said.broken.startswith("line ")  # TLC names the step of the other module
             return (said.broken in names or refined) and soon
@@ -100,8 +100,8 @@ def told(said: tlc.Said) -> str:
 def way_back(module: Path) -> str:
     """``import`` itself compares the states and verdicts of what it writes with the module's."""
     try:
-        with patch.multiple(trial, COMPARED=500, COUNTED=Limits(states=1)):
-            made = with_large_stack(lambda: imported(load(module)))
+        with patch.multiple(comparison, COMPARED=500, COUNTED=Limits(states=1)):
+            made = with_large_stack(lambda: import_model(load(module)))
     except TlaError as error:
         return f"not imported: {error.message.partition(', for a spec')[0]}"
     return " ".join(

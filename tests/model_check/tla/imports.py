@@ -26,8 +26,8 @@ from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import trial
-from ballotproof.model_check.tla.translate.module import imported
+from ballotproof.model_check.tla.translate import comparison
+from ballotproof.model_check.tla.translate.module import import_model
 from ballotproof.model_check.tla.translate.types import reason_of
 from ballotproof.spec.lang.errors import BallotproofError
 
@@ -49,7 +49,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     note(refused="not done in time", left=[], native="")
     module = load(folder / row.module, folder / row.path)
     try:
-        made = with_large_stack(lambda: imported(module))
+        made = with_large_stack(lambda: import_model(module))
     except TlaError as error:
         note(refused=reason_of(error))
         return
@@ -111,8 +111,10 @@ def main() -> int:
     parser.add_argument("--page", type=Path)
     given = parser.parse_args()
     given.out.mkdir(exist_ok=True)
-    trial.COMPARED, trial.COUNTED = COMPARED, Limits(states=1)
-    with trial.loaded(imported(load(Path(__file__).parent / "modules" / "Vote.tla")).text) as first:
+    comparison.COMPARED, comparison.COUNTED = COMPARED, Limits(states=1)
+    with comparison.load_models(
+        import_model(load(Path(__file__).parent / "modules" / "Vote.tla")).text
+    ) as first:
         check(first[0], engine=Engine.NATIVE)  # loads the engines, once for all processes
     gc.freeze()
     gc.set_threshold(100_000)
@@ -140,7 +142,7 @@ def main() -> int:
     mypy = [sys.executable, "-m", "mypy", "--strict", "--config-file=", "."]
     typed = subprocess.run(mypy, cwd=given.out, check=False).returncode == 0
     texts = [x.read_text(encoding="utf-8") for x in given.out.glob("*.py")]
-    print(text := page(found, typed, sum(trial.NOT_COMPARED in x for x in texts)))
+    print(text := page(found, typed, sum(comparison.NOT_COMPARED in x for x in texts)))
     if given.page:
         given.page.write_text(text, encoding="utf-8")
     return int(not typed or "NOT" in text)

@@ -8,9 +8,9 @@ from click.testing import CliRunner
 from ballotproof.model_check.check import check as check_ours
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.tla.export.layout import definition, flat
+from ballotproof.model_check.tla.export.layout import format_definition, format_inline
 from ballotproof.model_check.tla.export.module import export
-from ballotproof.model_check.tla.export.tidy import tidy
+from ballotproof.model_check.tla.export.simplify import simplify
 from ballotproof.model_check.tla.parse import parse_definitions, parse_expression
 from ballotproof.spec.lang.model import Holds
 
@@ -69,9 +69,9 @@ def test_files_are_written_and_not_replaced(tmp_path: Path) -> None:
 ])  # fmt: skip
 def test_text_means_what_was_read(text: str) -> None:
     read = parse_expression(text)
-    assert parse_expression(flat(read)) == read
+    assert parse_expression(format_inline(read)) == read
     for room in (8, 20, 40):
-        made = "\n".join(definition(parse_definitions(f"It == {text}", "")[0], room))
+        made = "\n".join(format_definition(parse_definitions(f"It == {text}", "")[0], room))
         assert parse_definitions(made, "")[0].body == read, made
 
 
@@ -87,7 +87,7 @@ def test_text_means_what_was_read(text: str) -> None:
     ("LET a == 0 IN LET b == m.k IN b + a", "LET b == m.k IN b"),
 ])  # fmt: skip
 def test_what_can_be_said_briefly(long: str, brief: str) -> None:
-    assert flat(tidy(parse_expression(long))) == brief
+    assert format_inline(simplify(parse_expression(long))) == brief
 
 
 def test_fairness_for_each_message_is_exported(tmp_path: Path) -> None:

@@ -19,11 +19,11 @@ from ballotproof.model_check.frontend.discover import find
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import library, trial
-from ballotproof.model_check.tla.translate.layout import laid_out
-from ballotproof.model_check.tla.translate.module import imported as with_omissions
-from ballotproof.model_check.tla.translate.module import write
-from ballotproof.model_check.tla.translate.statements import Order
+from ballotproof.model_check.tla.translate import comparison, library
+from ballotproof.model_check.tla.translate.layout import wrap_line
+from ballotproof.model_check.tla.translate.module import import_as_text
+from ballotproof.model_check.tla.translate.module import import_model as with_omissions
+from ballotproof.model_check.tla.translate.statements import StatementScheduler
 
 from .drawn import of_behaviours, of_values
 from .test_command import run
@@ -42,7 +42,7 @@ SMALL = {
 
 @cache
 def imported(path):
-    return with_large_stack(lambda: write(load(path, None, SMALL[path])))
+    return with_large_stack(lambda: import_as_text(load(path, None, SMALL[path])))
 
 
 def test_imports_pass_mypy(tmp_path):
@@ -86,7 +86,7 @@ Move(n) == \E m \in DOMAIN tokens :
   {m, n} \in Edge /\ tokens' = (tokens (-) SetToBag({m})) (+) SetToBag({n})
 Next == \E n \in Node : Add(n) \/ Move(n)"""
     configuration = "CONSTANTS Node = {a, b, c} Edge = {{a}, {a, b}} INIT Init NEXT Next"
-    text = write(load(put(tmp_path, module, configuration)))
+    text = import_as_text(load(put(tmp_path, module, configuration)))
     assert "tokens: Bag[Node]" in text
     assert "Holds(states=6, depth=5)" in text
 
@@ -98,18 +98,20 @@ def swapping(folder, more="", configuration=""):
 
 
 def test_a_wrong_translation_is_not_printed(tmp_path):
-    assert "Holds(states=8, depth=8)" in write(swapping(tmp_path))
-    naive = patch.object(Order, "at_once", lambda _, parts: list(map(str, parts)))
+    assert "Holds(states=8, depth=8)" in import_as_text(swapping(tmp_path))
+    naive = patch.object(
+        StatementScheduler, "simultaneous_updates", lambda _, parts: list(map(str, parts))
+    )
     with naive, pytest.raises(TlaError, match="translation has other states"):
-        write(swapping(tmp_path))
+        import_as_text(swapping(tmp_path))
 
 
 def test_a_claim_without_words_is_left_out_and_a_constraint_refused(tmp_path):
     small = 'Small == ToString(x) # "9"'
-    text = write(swapping(tmp_path, small, "INVARIANT Small"))
+    text = import_as_text(swapping(tmp_path, small, "INVARIANT Small"))
     assert "# Left out: Small (It.tla:5), because of the operator ToString." in text
     with pytest.raises(TlaError, match="is not supported") as raised:
-        write(swapping(tmp_path, small, "CONSTRAINT Small"))
+        import_as_text(swapping(tmp_path, small, "CONSTRAINT Small"))
     assert raised.value.span.line == 5
 
 
@@ -152,7 +154,7 @@ def test_a_construct_is_imported_and_runs_natively(line, tmp_path):
     made = made_of(tmp_path, module, "CONSTANT N = {a, b} INIT Init NEXT Next")
     assert line in made.text
     assert not made.left
-    with trial.loaded(made.text) as (model,):
+    with comparison.load_models(made.text) as (model,):
         assert check(model, engine=Engine.NATIVE).evidence.states == model.expect.states > 1
 
 
@@ -172,7 +174,7 @@ CALLS = {
 def test_the_library_says_what_the_built_in_operators_do(tmp_path):
     """The evaluator holds each definition against its namesake, on all short sequences."""
     signs, claims = {name: sign for sign, name in library.SIGNS.items()}, []
-    for name, defined in library.definitions().items():
+    for name, defined in library.parse_library().items():
         args = [ARGUMENTS.get(p.name, "Len(x)") for p in defined.definition.parameters]
         given = f"({CALLS.get(name, ', '.join(args))})" * bool(args)
         theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
@@ -212,7 +214,7 @@ def test_liveness_and_fairness_are_carried_over(fairness, text, broken, tmp_path
     made = made_of(tmp_path, LIVE % fairness, CLAIMS)
     assert text in made.text
     assert not made.left
-    with trial.loaded(made.text) as models:
+    with comparison.load_models(made.text) as models:
         verdicts = [check(m, engine=Engine.INTERPRET, keep_going=True) for m in models]
     assert [{v.name for v in violations_of(x)} for x in verdicts] == [set(broken.split()), set()]
 
@@ -243,7 +245,7 @@ def test_a_refinement_is_a_second_class(by, expected, tmp_path):
 def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
     model = load(put(tmp_path, *draw(seed)))
     try:
-        with patch.multiple(trial, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
+        with patch.multiple(comparison, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
             said = with_large_stack(lambda: with_omissions(model)).warnings
     except (TlaError, Mistake) as error:
         said = [str(error)]
@@ -306,7 +308,7 @@ def test_all_else_works_on_what_is_imported(tmp_path, monkeypatch):
 ])  # fmt: skip
 def test_a_long_line_means_the_same_when_it_is_broken(line):
     line = line.replace("@", f"self.{'x' * 36}[i]")
-    lines = laid_out(line, "")
+    lines = wrap_line(line, "")
     assert max(map(len, lines)) <= 100
     assert ast.dump(ast.parse("\n".join(lines))) == ast.dump(ast.parse(line))
 
@@ -326,7 +328,7 @@ def counter(tmp_path, definitions):
         f"Init == x = 1\nNext == x' = 3 - x\n{definitions}\n====\n",
         encoding="utf-8",
     )
-    return with_large_stack(lambda: write(load(tmp_path / "M.tla", None, ())))
+    return with_large_stack(lambda: import_as_text(load(tmp_path / "M.tla", None, ())))
 
 
 def test_a_fold_of_a_bag_takes_the_result_first(tmp_path):

@@ -17,8 +17,8 @@ import pytest
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import trial
-from ballotproof.model_check.tla.translate.module import write
+from ballotproof.model_check.tla.translate import comparison
+from ballotproof.model_check.tla.translate.module import import_as_text
 from ballotproof.spec.lang.errors import BallotproofError
 
 from .checking import check_module, report_of
@@ -68,8 +68,8 @@ def run(seed: int, folder: Path) -> None:
         report_of(check_module(path, limits=A_FEW))
         if name != "Expressions" and seed % 4 == 0:
             report_of(check_module(path, "native", limits=A_FEW))
-            with patch.multiple(trial, COMPARED=20, COUNTED=A_FEW):
-                with_large_stack(lambda: write(load(path)))
+            with patch.multiple(comparison, COMPARED=20, COUNTED=A_FEW):
+                with_large_stack(lambda: import_as_text(load(path)))
 
 
 @pytest.mark.parametrize("seed", [*range(SEEDS), *FOUND])

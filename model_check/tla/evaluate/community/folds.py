@@ -19,7 +19,7 @@ __all__ = [
     "FUNCTIONS",
     "fold",
     "function_fold",
-    "values_of",
+    "function_range",
 ]
 
 
@@ -57,20 +57,20 @@ FOLDS: dict[str, Operator] = {"MapThenFoldSet": map_then_fold}
 
 
 # ---------------------------------------------------------------------------------- functions
-def values_of(f: Value) -> frozenset[Value]:
+def function_range(f: Value) -> frozenset[Value]:
     """Compute ``Range(f)``."""
     return set_of([v for _, v in items_of(f)])
 
 
 def is_injective(f: Value) -> bool:
-    return len(values_of(f)) == len(domain(f))
+    return len(function_range(f)) == len(domain(f))
 
 
-def maps(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
-    def fits(f: Value) -> bool:
-        return (not one or is_injective(f)) and (not onto or values_of(f) == b)
+def functions_between(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
+    def qualifies(f: Value) -> bool:
+        return (not one or is_injective(f)) and (not onto or function_range(f) == b)
 
-    return frozenset(f for f in Functions(a_set(a), a_set(b)) if fits(f))
+    return frozenset(f for f in Functions(a_set(a), a_set(b)) if qualifies(f))
 
 
 def restrict(f: Value, s: Any) -> Value:
@@ -84,7 +84,7 @@ def inverse(f: Value, s: Any, t: Any) -> Value:
     ordered = in_order(a_set(s))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
-    for y in cap(values_of(f), t):
+    for y in cap(function_range(f), t):
         if y not in from_value:
             raise fail(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
     return function({y: from_value.get(y, ordered[0]) for y in t})
@@ -95,16 +95,16 @@ FUNCTIONS: dict[str, Operator] = {
     "RestrictDomain": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(x))}),
     "RestrictValues": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(y))}),
     "IsRestriction": lambda a, b: all(x in domain(b) and apply(b, x) == y for x, y in items_of(a)),
-    "Range": values_of,
+    "Range": function_range,
     "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in items_of(f)}),
     "Inverse": inverse,
-    "AntiFunction": lambda f: inverse(f, domain(f), values_of(f)),
+    "AntiFunction": lambda f: inverse(f, domain(f), function_range(f)),
     "IsInjective": is_injective,
-    "IsSurjective": lambda f, _, t: values_of(f) == t,
-    "IsBijection": lambda f, s, t: f in maps(s, t, one=True, onto=True),
-    "Injection": lambda s, t: maps(s, t, one=True, onto=False),
-    "Surjection": lambda s, t: maps(s, t, one=False, onto=True),
-    "Bijection": lambda s, t: maps(s, t, one=True, onto=True),
+    "IsSurjective": lambda f, _, t: function_range(f) == t,
+    "IsBijection": lambda f, s, t: f in functions_between(s, t, one=True, onto=True),
+    "Injection": lambda s, t: functions_between(s, t, one=True, onto=False),
+    "Surjection": lambda s, t: functions_between(s, t, one=False, onto=True),
+    "Bijection": lambda s, t: functions_between(s, t, one=True, onto=True),
     "ExistsInjection": lambda s, t: len(a_set(s)) <= len(a_set(t)),
     "ExistsSurjection": lambda s, t: len(a_set(s)) >= len(a_set(t)) and (bool(t) or not s),
     "ExistsBijection": lambda s, t: len(a_set(s)) == len(a_set(t)),
@@ -116,13 +116,13 @@ FUNCTIONS: dict[str, Operator] = {
 
 
 # --------------------------------------------------------------------------------------- sets
-def extreme(pick: Callable[[Any], Value]) -> Operator:
-    def of(s: Any) -> Value:
+def make_extremum(pick: Callable[[Any], Value]) -> Operator:
+    def extremum(s: Any) -> Value:
         if not len(a_set(s)):
             raise fail(f"{pick.__name__} of the empty set")
         return pick(map(number, s))
 
-    return of
+    return extremum
 
 
 def k_subset(k: int, s: Any) -> frozenset[Value]:
@@ -143,8 +143,8 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "ProductSet": lambda s: math.prod(map(number, a_set(s))),
     "Sum": sum,
     "Product": math.prod,
-    "Max": extreme(max),
-    "Min": extreme(min),
+    "Max": make_extremum(max),
+    "Min": make_extremum(min),
     "MapThenSumSet": lambda op, s: sum(number(op(x)) for x in a_set(s)),
     "Quantify": lambda s, test: sum(truth(test(x)) for x in a_set(s)),
     "kSubset": k_subset,
@@ -158,7 +158,7 @@ FINITE_SETS_EXT: dict[str, Operator] = {
 
 
 # --------------------------------------------------------------------------------------- bags
-def a_bag(b: Value) -> list[tuple[Value, int]]:
+def expect_bag(b: Value) -> list[tuple[Value, int]]:
     found = [(x, n) for x, n in items_of(b)]
     for x, n in found:
         if n.__class__ is not int or n < 0:
@@ -170,13 +170,13 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
     """Fold over a bag. Each element is folded once per copy, starting from ``base``, and those
     results are then folded again."""
 
-    def handled(x: Value) -> Value:
+    def fold_copies(x: Value) -> Value:
         value = base
         for _ in range(bag_of(b, x)):
             value = op(value, f(x))
         return value
 
-    return fold(op, base, [handled(x) for x in reversed(in_order(domain(b)))])
+    return fold(op, base, [fold_copies(x) for x in reversed(in_order(domain(b)))])
 
 
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:
@@ -204,6 +204,6 @@ BAGS_EXT: dict[str, Operator] = {
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,
     "FoldBag": fold_bag,
-    "SumBag": lambda b: sum(x * n for x, n in a_bag(b)),
-    "ProductBag": lambda b: math.prod(x**n for x, n in a_bag(b)),
+    "SumBag": lambda b: sum(x * n for x, n in expect_bag(b)),
+    "ProductBag": lambda b: math.prod(x**n for x, n in expect_bag(b)),
 }

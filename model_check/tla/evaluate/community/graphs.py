@@ -20,7 +20,7 @@ __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
 Edges = Callable[[Value], Iterable[Value]]
 
 
-def reached(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
+def reachable_from(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
     """Return the nodes that are reachable in one or more steps."""
     found: dict[Value, None] = {}
     waiting = list(starts)
@@ -42,7 +42,7 @@ def edges_of(graph: Value) -> list[tuple[Value, Value]]:
     ]
 
 
-def ahead(graph: Value) -> Edges:
+def directed_adjacency(graph: Value) -> Edges:
     after: dict[Value, list[Value]] = {}
     for a, b in edges_of(graph):
         after.setdefault(a, []).append(b)
@@ -58,13 +58,13 @@ def predecessors(graph: Value, n: Value) -> frozenset[Value]:
     return frozenset(m for m in graph["node"] if (m, n) in graph["edge"])
 
 
-def connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
+def are_connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
     """Whether a path leads from ``m`` to ``n``. Both must be nodes; the path may be empty."""
     nodes = graph["node"]
-    return m in nodes and n in nodes and (m == n or n in reached([m], follow))
+    return m in nodes and n in nodes and (m == n or n in reachable_from([m], follow))
 
 
-def bipartite(graph: Value, u: Any, v: Any) -> bool:
+def is_bipartite(graph: Value, u: Any, v: Any) -> bool:
     return (
         not cap(u, v)
         and graph["node"] <= u | v
@@ -77,7 +77,7 @@ def transpose(graph: Value) -> Value:
     return Function({"edge": edges, "node": graph["node"]})
 
 
-def beside(graph: Value) -> Edges:
+def undirected_adjacency(graph: Value) -> Edges:
     """Return the neighbour function of a graph whose edges are sets of nodes."""
     near: dict[Value, set[Value]] = {}
     for edge in graph["edge"]:
@@ -87,9 +87,9 @@ def beside(graph: Value) -> Edges:
     return lambda x: near.get(x, ())
 
 
-def components(graph: Value) -> frozenset[Value]:
-    follow = beside(graph)
-    return frozenset(reached([n], follow) | {n} for n in graph["node"])
+def connected_components(graph: Value) -> frozenset[Value]:
+    follow = undirected_adjacency(graph)
+    return frozenset(reachable_from([n], follow) | {n} for n in graph["node"])
 
 
 def simple_paths(graph: Value, follow: Edges) -> frozenset[Value]:
@@ -99,27 +99,27 @@ def simple_paths(graph: Value, follow: Edges) -> frozenset[Value]:
     return frozenset(found)
 
 
-def pairs(s: Any) -> frozenset[Value]:
+def all_pairs(s: Any) -> frozenset[Value]:
     return frozenset(itertools.product(s, repeat=2))
 
 
 def is_directed(graph: Value) -> bool:
-    return set(graph) == {"node", "edge"} and graph["edge"] <= pairs(graph["node"])
+    return set(graph) == {"node", "edge"} and graph["edge"] <= all_pairs(graph["node"])
 
 
 def has_cycle(graph: Value) -> bool:
-    return any(n in reached([n], ahead(graph)) for n in graph["node"])
+    return any(n in reachable_from([n], directed_adjacency(graph)) for n in graph["node"])
 
 
 def is_tree(graph: Value, root: Value) -> bool:
     """Whether a graph is a tree with this root, where edges lead from a node to its parent."""
     if not is_directed(graph) or root not in graph["node"]:
         return False
-    follow = ahead(graph)
+    follow = directed_adjacency(graph)
     return all(
         not list(follow(n))
         if n == root
-        else len(list(follow(n))) == 1 and root in reached([n], follow)
+        else len(list(follow(n))) == 1 and root in reachable_from([n], follow)
         for n in graph["node"]
     )
 
@@ -129,33 +129,36 @@ GRAPHS: dict[str, Operator] = {
     "DirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
         for n in Subsets(g["node"])
-        for e in Subsets(cap(g["edge"], pairs(n)))
+        for e in Subsets(cap(g["edge"], all_pairs(n)))
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
         is_directed(g) and all((b, a) in g["edge"] for a, b in g["edge"])
     ),
-    "SimplePath": lambda g: simple_paths(g, ahead(g)),
-    "AreConnectedIn": lambda m, n, g: connected(m, n, g, ahead(g)),
+    "SimplePath": lambda g: simple_paths(g, directed_adjacency(g)),
+    "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, directed_adjacency(g)),
     "IsStronglyConnected": lambda g: all(
-        reached([n], ahead(g)) | {n} == g["node"] for n in g["node"]
+        reachable_from([n], directed_adjacency(g)) | {n} == g["node"] for n in g["node"]
     ),
     "ConnectionsIn": lambda g: function(
-        {(m, n): m == n or n in reached([m], ahead(g)) for m, n in pairs(g["node"])}
+        {
+            (m, n): m == n or n in reachable_from([m], directed_adjacency(g))
+            for m, n in all_pairs(g["node"])
+        }
     ),
     "IsTreeWithRoot": is_tree,
     "GraphUnion": lambda g, h: Function(
         {"edge": g["edge"] | h["edge"], "node": g["node"] | h["node"]}
     ),
-    "IsBipartiteWithPartitions": bipartite,
+    "IsBipartiteWithPartitions": is_bipartite,
     "HasCycle": has_cycle,
     "IsDag": lambda g: is_directed(g) and not has_cycle(g),
     "Successors": successors,
     "AllSuccessors": lambda g, s: frozenset(m for n in a_set(s) for m in successors(g, n)),
     "Predecessors": predecessors,
     "AllPredecessors": lambda g, s: frozenset(m for n in a_set(s) for m in predecessors(g, n)),
-    "Ancestors": lambda g, n: reached([n], ahead(transpose(g))),
-    "Descendants": lambda g, n: reached([n], ahead(g)),
+    "Ancestors": lambda g, n: reachable_from([n], directed_adjacency(transpose(g))),
+    "Descendants": lambda g, n: reachable_from([n], directed_adjacency(g)),
     "InDegree": lambda g, n: len(predecessors(g, n)),
     "OutDegree": lambda g, n: len(successors(g, n)),
     "Roots": lambda g: g["node"] - frozenset(b for _, b in edges_of(g)),
@@ -164,10 +167,10 @@ GRAPHS: dict[str, Operator] = {
     "UndirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
         for n in Subsets(g["node"])
-        for e in Subsets(cap(g["edge"], pairs(n)))
+        for e in Subsets(cap(g["edge"], all_pairs(n)))
         if all((b, a) in e for a, b in e)
     ),
-    "Graphs": lambda s: Records({"node": frozenset({s}), "edge": Subsets(pairs(s))}),
+    "Graphs": lambda s: Records({"node": frozenset({s}), "edge": Subsets(all_pairs(s))}),
 }
 
 
@@ -183,41 +186,45 @@ UNDIRECTED: dict[str, Operator] = {
     "UndirectedSubgraph": lambda g: frozenset(
         h for h in Records({k: Subsets(g[k]) for k in ("node", "edge")}) if is_undirected(h)
     ),
-    "SimplePath": lambda g: simple_paths(g, beside(g)),
-    "AreConnectedIn": lambda m, n, g: connected(m, n, g, beside(g)),
-    "ConnectedComponents": components,
-    "IsStronglyConnected": lambda g: components(g) == frozenset({g["node"]}),
+    "SimplePath": lambda g: simple_paths(g, undirected_adjacency(g)),
+    "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, undirected_adjacency(g)),
+    "ConnectedComponents": connected_components,
+    "IsStronglyConnected": lambda g: connected_components(g) == frozenset({g["node"]}),
     "UndirectedGraphs": lambda s: Records(
-        {"node": frozenset({s}), "edge": Subsets(frozenset(map(frozenset, pairs(s))))}
+        {"node": frozenset({s}), "edge": Subsets(frozenset(map(frozenset, all_pairs(s))))}
     ),
 }
 
 
 # --------------------------------------------------------------------------------- relations
-def relation(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def law_for_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
     return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), a_set(s))
 
 
-def under(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def law_for_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     return lambda op, s: test(lambda x, y: truth(op(x, y)), a_set(s))
 
 
-def closure(r: Value, s: Any, *, reflexive: bool) -> Value:
-    def follow(x: Value) -> list[Value]:
+def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
+    def related_to(x: Value) -> list[Value]:
         return [y for y in s if truth(apply(r, (x, y)))]
 
-    ahead_of = {x: reached([x], follow) | ({x} if reflexive else set()) for x in s}
+    ahead_of = {x: reachable_from([x], related_to) | ({x} if reflexive else set()) for x in s}
     return function({(x, y): y in ahead_of[x] for x in s for y in s})
 
 
 LAWS: dict[str, Callable[[Callable[..., bool], Any], bool]] = {
     "IsReflexive": lambda r, s: all(r(x, x) for x in s),
     "IsIrreflexive": lambda r, s: not any(r(x, x) for x in s),
-    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in pairs(s)),
-    "IsAntiSymmetric": lambda r, s: all(x == y or not (r(x, y) and r(y, x)) for x, y in pairs(s)),
-    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in pairs(s)),
-    "IsTransitive": lambda r, s: all(r(x, z) for x, y in pairs(s) if r(x, y) for z in s if r(y, z)),
+    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in all_pairs(s)),
+    "IsAntiSymmetric": lambda r, s: all(
+        x == y or not (r(x, y) and r(y, x)) for x, y in all_pairs(s)
+    ),
+    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in all_pairs(s)),
+    "IsTransitive": lambda r, s: all(
+        r(x, z) for x, y in all_pairs(s) if r(x, y) for z in s if r(y, z)
+    ),
 }
 LAWS |= {
     "IsStrictlyPartiallyOrdered": lambda r, s: (
@@ -230,17 +237,19 @@ LAWS |= {
 LAWS |= {
     "IsStrictlyTotallyOrdered": lambda r, s: (
         LAWS["IsStrictlyPartiallyOrdered"](r, s)
-        and all(x == y or r(x, y) or r(y, x) for x, y in pairs(s))
+        and all(x == y or r(x, y) or r(y, x) for x, y in all_pairs(s))
     ),
     "IsTotallyOrdered": lambda r, s: (
-        LAWS["IsPartiallyOrdered"](r, s) and all(r(x, y) or r(y, x) for x, y in pairs(s))
+        LAWS["IsPartiallyOrdered"](r, s) and all(r(x, y) or r(y, x) for x, y in all_pairs(s))
     ),
 }
 
 RELATION: dict[str, Operator] = {
-    **{name: relation(law) for name, law in LAWS.items()},
-    **{f"{name}Under": under(law) for name, law in LAWS.items()},
-    "TransitiveClosure": lambda r, s: closure(r, s, reflexive=False),
-    "ReflexiveTransitiveClosure": lambda r, s: closure(r, s, reflexive=True),
-    "IsConnected": lambda r, s: all(v for _, v in items_of(closure(r, s, reflexive=True))),
+    **{name: law_for_function(law) for name, law in LAWS.items()},
+    **{f"{name}Under": law_for_operator(law) for name, law in LAWS.items()},
+    "TransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=False),
+    "ReflexiveTransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=True),
+    "IsConnected": lambda r, s: all(
+        v for _, v in items_of(transitive_closure(r, s, reflexive=True))
+    ),
 }

@@ -18,24 +18,24 @@ __all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "STATISTICS", 
 WORD_BITS = 32
 
 
-def natural(n: Value) -> int:
+def expect_natural(n: Value) -> int:
     if number(n) < 0:
         raise fail(f"{n} is negative, and this operator takes natural numbers")
     return int(n)
 
 
 def shift_right(a: Value, n: Value) -> int:
-    if natural(n) >= WORD_BITS:
+    if expect_natural(n) >= WORD_BITS:
         raise fail(f"shiftR by {n}: TLC departs from the definition and shifts by {n % WORD_BITS}",
                    "shift by less than 32, or divide by a power of 2")  # fmt: skip
-    return natural(a) >> int(n)
+    return expect_natural(a) >> int(n)
 
 
 BITWISE: dict[str, Operator] = {
     "&": lambda a, b: number(a) & number(b),
     "|": lambda a, b: number(a) | number(b),
     "^^": lambda a, b: number(a) ^ number(b),
-    "Not": lambda a: natural(a) ^ ((1 << a.bit_length()) - 1),
+    "Not": lambda a: expect_natural(a) ^ ((1 << a.bit_length()) - 1),
     "shiftR": shift_right,
 }
 
@@ -50,7 +50,7 @@ def rational(above: int, below: int) -> Value:
     return Function({"num": above // common, "den": below // common})
 
 
-def add(p: Value, q: Value) -> Value:
+def add_rationals(p: Value, q: Value) -> Value:
     """Add dyadic rationals. As in the definition, one denominator must divide the other."""
     if p == rational(0, 1):
         return q
@@ -58,7 +58,7 @@ def add(p: Value, q: Value) -> Value:
     return rational(sum(r["num"] * (common // r["den"]) for r in (p, q)), common)
 
 
-def written(p: Value) -> str:
+def format_rational(p: Value) -> str:
     whole = p["den"] == 1 and p["num"] in (0, 1)
     return str(p["num"]) if whole else f"{p['num']}/{p['den']}"
 
@@ -66,16 +66,18 @@ def written(p: Value) -> str:
 DYADIC: dict[str, Operator] = {
     "Zero": lambda: rational(0, 1),
     "One": lambda: rational(1, 1),
-    "Add": add,
+    "Add": add_rationals,
     "Half": lambda p: rational(p["num"], 2 * p["den"]),
     "IsDyadicRational": lambda p: p["den"] > 0 and p["den"] & (p["den"] - 1) == 0,
-    "PrettyPrint": written,
+    "PrettyPrint": format_rational,
 }
 
 
 def chi_square(expected: Value, actual: Value, alpha: Value) -> bool:
     """Whether Pearson's test accepts the counts; the expected ones are scaled to the same sum."""
-    wanted, seen = ([natural(apply(f, k)) for k in in_order(domain(f))] for f in (expected, actual))
+    wanted, seen = (
+        [expect_natural(apply(f, k)) for k in in_order(domain(f))] for f in (expected, actual)
+    )
     if len(wanted) != len(seen) or len(seen) < 2 or 0 in wanted or not any(seen):
         raise fail("ChiSquare takes two or more positive expected counts, and as many actual ones")
     if not isinstance(alpha, str) or not 0 < float(alpha) <= 0.5:
@@ -97,14 +99,14 @@ STATISTICS: dict[str, Operator] = {"ChiSquare": chi_square}
 
 
 def random_subset(size: int, s: Any) -> Value:
-    return frozenset(random.sample(in_order(a_set(s)), min(natural(size), len(s))))
+    return frozenset(random.sample(in_order(a_set(s)), min(expect_natural(size), len(s))))
 
 
 def random_subsets(picks: int, size: int, s: Any) -> Value:
     """Draw random subsets of average ``size``. Elements are drawn independently, so any subset can
     occur."""
     elements = in_order(a_set(s))
-    if natural(size) > len(elements) or natural(picks) > 2 ** len(elements):
+    if expect_natural(size) > len(elements) or expect_natural(picks) > 2 ** len(elements):
         raise fail(f"RandomSetOfSubsets({picks}, {size}, ...) of a set of {len(elements)} elements")
     return frozenset(
         frozenset(x for x in elements if random.randrange(len(elements)) < size)
@@ -119,19 +121,19 @@ RANDOMIZATION: dict[str, Operator] = {
 
 
 # ------------------------------------------------------------------------------------- clocks
-def before(a: Value, b: Value) -> bool:
+def happens_before(a: Value, b: Value) -> bool:
     """Whether the vector clock ``a`` precedes ``b``. A missing entry counts as 0."""
     keys = domain(a) | domain(b)
     pairs = [(a.get(k, 0), b.get(k, 0)) for k in keys]
     return all(x <= y for x, y in pairs) and any(x < y for x, y in pairs)
 
 
-def entries(clock: Value) -> Value:
+def clock_entries(clock: Value) -> Value:
     return Function(enumerate(clock, 1)) if isinstance(clock, tuple) else clock
 
 
 def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
-    clocks = [entries(clock(x)) for x in a_sequence(log)]
+    clocks = [clock_entries(clock(x)) for x in a_sequence(log)]
     return all(  # equal clocks are neither ordered nor concurrent
         any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
         for early, late in itertools.combinations(clocks, 2)
@@ -143,8 +145,8 @@ def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _:
     left = list(a_sequence(log))
     found: list[Value] = []
     while left:
-        clocks = [entries(clock(x)) for x in left]
-        ready = (i for i, c in enumerate(clocks) if not any(before(d, c) for d in clocks))
+        clocks = [clock_entries(clock(x)) for x in left]
+        ready = (i for i, c in enumerate(clocks) if not any(happens_before(d, c) for d in clocks))
         first = next(ready, None)
         if first is None:
             raise fail("the clocks of this log contradict each other")

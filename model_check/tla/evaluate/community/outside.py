@@ -22,7 +22,7 @@ from ..values import Function, ModelValue, Value, in_order, show
 __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
 
 
-def refused(name: str, takes: int) -> Operator:
+def unsupported_operator(name: str, takes: int) -> Operator:
     """Create an operator with ``takes`` arguments that always raises an error."""
 
     def refuse(*_: Value) -> Value:
@@ -37,7 +37,7 @@ def refused(name: str, takes: int) -> Operator:
 
 
 # --------------------------------------------------------------------------------------- JSON
-def text(value: Value) -> str:
+def to_json_string(value: Value) -> str:
     """Format a value as a JSON string. Any value but a string is first shown as TLA+."""
     shown = value if isinstance(value, str) else show(value)
     return json.dumps(shown, ensure_ascii=False)
@@ -53,14 +53,14 @@ def to_json(value: Value) -> str:
             items = value if isinstance(value, tuple) else in_order(value)
             return "[" + ",".join(map(to_json, items)) + "]"
         case Function():
-            return to_object(value)
+            return to_json_object(value)
         case str() | ModelValue():
-            return text(value)
+            return to_json_string(value)
         case _:
             return to_json(value.force())
 
 
-def to_object(value: Value) -> str:
+def to_json_object(value: Value) -> str:
     if isinstance(value, tuple):
         raise EvaluationError(
             "ToJsonObject of a sequence is an object or an array in TLC, by how it was written",
@@ -68,16 +68,16 @@ def to_object(value: Value) -> str:
         )
     if not isinstance(value, Function):
         return to_json(value)
-    return "{" + ",".join(f"{text(k)}:{to_json(value[k])}" for k in in_order(value)) + "}"
+    return "{" + ",".join(f"{to_json_string(k)}:{to_json(value[k])}" for k in in_order(value)) + "}"
 
 
-def to_array(value: Value) -> str:
+def to_json_array(value: Value) -> str:
     if isinstance(value, Function):
         return "[" + ",".join(to_json(value[k]) for k in in_order(value)) + "]"
     return to_json(value)
 
 
-def contents(file: str) -> str:
+def read_text(file: str) -> str:
     """Read a text file. **Errors** EvaluationError."""
     try:
         return Path(file).read_text(encoding="utf-8")
@@ -88,7 +88,7 @@ def contents(file: str) -> str:
         ) from None
 
 
-def parsed(source: str, file: str) -> Value:
+def parse_json(source: str, file: str) -> Value:
     try:
         return from_json(json.loads(source))
     except ValueError as error:
@@ -109,36 +109,36 @@ def from_json(x: Any) -> Value:
             return x
 
 
-def lines(file: str) -> list[str]:
+def read_lines(file: str) -> list[str]:
     """Read a file's lines. ``splitlines`` would also split at a form feed or U+2028."""
-    found = contents(file).split("\n")
+    found = read_text(file).split("\n")
     return found if found[-1] else found[:-1]
 
 
-def lines_of(file: str) -> Value:
-    return tuple(parsed(line, file) for line in lines(file) if line.strip())
+def read_ndjson(file: str) -> Value:
+    return tuple(parse_json(line, file) for line in read_lines(file) if line.strip())
 
 
 JSON: dict[str, Operator] = {
     "ToJson": to_json,
-    "ToJsonArray": to_array,
-    "ToJsonObject": to_object,
+    "ToJsonArray": to_json_array,
+    "ToJsonObject": to_json_object,
     "JsonSerialize": lambda _, __: True,
     "ndJsonSerialize": lambda _, __: True,
-    "JsonDeserialize": lambda file: parsed(contents(file), file),
-    "ndJsonDeserialize": lines_of,
+    "JsonDeserialize": lambda file: parse_json(read_text(file), file),
+    "ndJsonDeserialize": read_ndjson,
 }
 
 CSV: dict[str, Operator] = {
     "CSVWrite": lambda _, __, ___: True,
     "CSVWriteRecord": lambda _, __, ___, ____: True,
-    "CSVRead": refused("CSVRead", 3),
-    "CSVRecords": lambda file: len(lines(file)) if Path(file).exists() else 0,
+    "CSVRead": unsupported_operator("CSVRead", 3),
+    "CSVRecords": lambda file: len(read_lines(file)) if Path(file).exists() else 0,
 }
 
 
 # ------------------------------------------------------------------------------ files, commands
-def number(digits: str) -> int:
+def atoi(digits: str) -> int:
     if not re.fullmatch(r"[+-]?[0-9]+", digits):
         raise EvaluationError(f"{show(digits)} is not a number", "give atoi digits")
     return int(digits)
@@ -148,40 +148,40 @@ DONE = {"exitValue": 0, "stdout": "", "stderr": ""}
 
 IO_UTILS: dict[str, Operator] = {
     "IOEnv": lambda: Function(os.environ),
-    "atoi": number,
+    "atoi": atoi,
     "zeroPadN": lambda n, width: str(n).rjust(width, "0"),
     "Serialize": lambda _, __, ___: Function(DONE),
     "IOSerialize": lambda _, __, ___: True,
-    "Deserialize": refused("Deserialize", 2),
-    "IODeserialize": refused("IODeserialize", 2),
-    "IOExec": refused("IOExec", 1),
-    "IOEnvExec": refused("IOEnvExec", 2),
-    "IOExecTemplate": refused("IOExecTemplate", 2),
-    "IOEnvExecTemplate": refused("IOEnvExecTemplate", 3),
+    "Deserialize": unsupported_operator("Deserialize", 2),
+    "IODeserialize": unsupported_operator("IODeserialize", 2),
+    "IOExec": unsupported_operator("IOExec", 1),
+    "IOEnvExec": unsupported_operator("IOEnvExec", 2),
+    "IOExecTemplate": unsupported_operator("IOExecTemplate", 2),
+    "IOEnvExecTemplate": unsupported_operator("IOEnvExecTemplate", 3),
 }
 
 
 # ------------------------------------------------------------------------------------ pictures
-def element(name: str, attributes: Value, children: Value, inner: Value) -> Value:
+def svg_element(name: str, attributes: Value, children: Value, inner: Value) -> Value:
     return Function({"name": name, "attrs": attributes, "children": children, "innerText": inner})
 
 
-def shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "") -> Value:
+def svg_shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "") -> Value:
     said = Function({k: v if k == "xlink:href" else show(v) for k, v in attributes.items()})
-    return element(name, merge(said, more), (), inner)
+    return svg_element(name, merge(said, more), (), inner)
 
 
-def markup(e: Value) -> str:
+def svg_to_string(e: Value) -> str:
     """Format an SVG element as text."""
     given = e["attrs"] or {}
     attributes = "".join(f" {k.replace('_', '-')}='{v}'" for k, v in given.items())
     children = dict(items_of(e["children"]))
-    inside = "".join(markup(children[k]) for k in in_order(frozenset(children)))
+    inside = "".join(svg_to_string(children[k]) for k in in_order(frozenset(children)))
     inner = e["innerText"].replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
     return f"<{e['name']}{attributes}>{inner}{inside}</{e['name']}>"
 
 
-def on_ring(x: int, y: int, radius: int, n: int, of: int) -> Value:
+def position_on_ring(x: int, y: int, radius: int, n: int, of: int) -> Value:
     angle = 2 * math.pi / of * n
     place = x + radius * math.cos(angle), y + radius * math.sin(angle)
     return Function({"x": int(place[0]), "y": int(place[1])})
@@ -190,22 +190,24 @@ def on_ring(x: int, y: int, radius: int, n: int, of: int) -> Value:
 NAMESPACES = {"xmlns": "http://www.w3.org/2000/svg", "xmlns:xlink": "http://www.w3.org/1999/xlink"}
 
 SVG: dict[str, Operator] = {
-    "SVGElem": element,
-    "Line": lambda a, b, c, d, more: shape("line", {"x1": a, "y1": b, "x2": c, "y2": d}, more),
-    "Circle": lambda x, y, r, more: shape("circle", {"cx": x, "cy": y, "r": r}, more),
-    "Rect": lambda x, y, w, h, more: shape("rect", {"x": x, "y": y, "width": w, "height": h}, more),
-    "Text": lambda x, y, words, more: shape("text", {"x": x, "y": y}, more, words),
-    "Image": lambda x, y, w, h, href, more: shape(
+    "SVGElem": svg_element,
+    "Line": lambda a, b, c, d, more: svg_shape("line", {"x1": a, "y1": b, "x2": c, "y2": d}, more),
+    "Circle": lambda x, y, r, more: svg_shape("circle", {"cx": x, "cy": y, "r": r}, more),
+    "Rect": lambda x, y, w, h, more: svg_shape(
+        "rect", {"x": x, "y": y, "width": w, "height": h}, more
+    ),
+    "Text": lambda x, y, words, more: svg_shape("text", {"x": x, "y": y}, more, words),
+    "Image": lambda x, y, w, h, href, more: svg_shape(
         "image", {"xlink:href": href, "x": x, "y": y, "width": w, "height": h}, more
     ),
-    "Group": lambda children, more: element("g", more, children, ""),
-    "Svg": lambda children, more: element("svg", more, children, ""),
-    "SVGDoc": lambda children, x, y, w, h, more: element(
+    "Group": lambda children, more: svg_element("g", more, children, ""),
+    "Svg": lambda children, more: svg_element("svg", more, children, ""),
+    "SVGDoc": lambda children, x, y, w, h, more: svg_element(
         "svg", merge(Function({**NAMESPACES, "viewBox": f"{x} {y} {w} {h}"}), more), (children,), ""
     ),
-    "SVGElemToString": markup,
+    "SVGElemToString": svg_to_string,
     "SVGSerialize": lambda _, __, ___: Function(DONE),
-    "NodeOfRingNetwork": on_ring,
+    "NodeOfRingNetwork": position_on_ring,
     "NodesOfDirectedMultiGraph": lambda nodes, _, __: Function(
         {n: Function({"x": 0, "y": 0}) for n in nodes}
     ),

@@ -11,7 +11,7 @@ from ..natives import Operator, a_sequence, bag, concat, fail, items, merge, sor
 from ..sets import Functions
 from ..strict import a_set, cup, number, truth
 from ..values import Value, apply, contains, domain, function, in_order, same
-from .folds import fold, function_fold, values_of
+from .folds import fold, function_fold, function_range
 
 __all__ = ["SEQUENCES_EXT"]
 
@@ -40,7 +40,7 @@ def select_last(q: Value, test: Operator) -> int:
     return next((i for i in range(len(items(q)), 0, -1) if truth(test(q[i - 1]))), 0)
 
 
-def between(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
+def select_in_range(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
     """Select within a range of positions, and return the position in the whole sequence."""
     found = select(sub_seq(q, low, high), test)
     return found + low - 1 if found else 0
@@ -87,13 +87,13 @@ def sub_seqs(q: Value) -> frozenset[Value]:
     return frozenset(q[i:j] for i in range(size + 1) for j in range(i, size + 1))
 
 
-def places(s: Value, t: Value) -> Iterator[int]:
+def occurrences(s: Value, t: Value) -> Iterator[int]:
     """Yield each offset at which ``s`` occurs in ``t``."""
     return (i for i in range(len(t) - len(s) + 1) if t[i : i + len(s)] == s)
 
 
 def replace_first(r: Value, s: Value, t: Value) -> Value:
-    found = next(places(s, items(t)), None)
+    found = next(occurrences(s, items(t)), None)
     return t if found is None else concat(concat(t[:found], r), t[found + len(s) :])
 
 
@@ -108,16 +108,16 @@ def replace_every(r: Value, s: Value, t: Value) -> Value:
     return found
 
 
-def tuples(s: Any, n: int) -> Any:
+def tuples_of_length(s: Any, n: int) -> Any:
     return Functions(frozenset(range(1, n + 1)), s)
 
 
-def bounded(s: Any, n: int) -> Any:
-    return reduce(cup, [tuples(s, k) for k in range(n + 1)], frozenset[Value]())
+def bounded_sequences(s: Any, n: int) -> Any:
+    return reduce(cup, [tuples_of_length(s, k) for k in range(n + 1)], frozenset[Value]())
 
 
 SEQUENCES_EXT: dict[str, Operator] = {
-    "ToSet": values_of,
+    "ToSet": function_range,
     "ToBag": lambda q: bag({x: q.count(x) for x in a_sequence(q)}),
     "SetToSeq": lambda s: tuple(in_order(a_set(s))),
     "SetToSeqs": lambda s: frozenset(itertools.permutations(a_set(s))),
@@ -125,9 +125,9 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "SetToAllKPermutations": lambda s: frozenset(
         p for k in range(len(a_set(s)) + 1) for p in itertools.permutations(s, k)
     ),
-    "TupleOf": tuples,
-    "SeqOf": bounded,
-    "BoundedSeq": bounded,
+    "TupleOf": tuples_of_length,
+    "SeqOf": bounded_sequences,
+    "BoundedSeq": bounded_sequences,
     "Contains": lambda q, x: any(same(x, y) for y in a_sequence(q)),
     "IsSorted": lambda q, op: all(
         truth(op(a, b)) for a, b in itertools.combinations(a_sequence(q), 2)
@@ -137,8 +137,10 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "ReplaceAll": lambda q, old, new: tuple(new if same(x, old) else x for x in a_sequence(q)),
     "SelectInSeq": select_in,
     "SelectLastInSeq": select_last,
-    "SelectInSubSeq": lambda q, low, high, test: between(q, low, high, select_in, test),
-    "SelectLastInSubSeq": lambda q, low, high, test: between(q, low, high, select_last, test),
+    "SelectInSubSeq": lambda q, low, high, test: select_in_range(q, low, high, select_in, test),
+    "SelectLastInSubSeq": lambda q, low, high, test: select_in_range(
+        q, low, high, select_last, test
+    ),
     "InsertAt": lambda q, i, x: splice(q, i, 0, (x,)),
     "ReplaceAt": replace_at,
     "RemoveAt": remove_at,
@@ -170,7 +172,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "AllSubSeqs": lambda q: frozenset(
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(a_sequence(q), k)
     ),
-    "IndexFirstSubSeq": lambda s, t: next(places(s, items(t))) + 1,
+    "IndexFirstSubSeq": lambda s, t: next(occurrences(s, items(t))) + 1,
     "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(items(s)), r),
     "ReplaceFirstSubSeq": replace_first,
     "ReplaceAllSubSeqs": replace_every,

@@ -23,9 +23,15 @@ from ...frontend.discover import find
 from ...frontend.read import read
 from ...models import TlaModel
 from ..model import Claim, Model
-from .claims import Marked
+from .properties import PropertyMethod
 
-__all__ = ["NOT_COMPARED", "Rejected", "Trial", "loaded", "tried"]
+__all__ = [
+    "NOT_COMPARED",
+    "Comparison",
+    "TranslationRejected",
+    "compare_with_module",
+    "load_models",
+]
 
 COMPARED = 5_000
 """Both are searched for as many complete levels as contain about this many states."""
@@ -38,7 +44,7 @@ WALKS = Walks(seed=1, number=20, steps=100)
 """Random walks beyond the compared states, to find deeper recursion or an ambiguous CHOOSE."""
 
 
-class Rejected(Exception):
+class TranslationRejected(Exception):
     """The generated text is not a valid specification, or differs from the module. Where known,
     ``method`` and its class ``owner`` give the location, and ``code`` the diagnostic."""
 
@@ -48,7 +54,7 @@ class Rejected(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Trial:
+class Comparison:
     """A module and its translation, to be compared.
 
     Properties may be left out ``partly``, or ``dropped`` entirely. ``owed`` are the invariants of
@@ -57,12 +63,14 @@ class Trial:
 
     model: Model
     text: str
-    marked: Mapping[str, Marked]
+    marked: Mapping[str, PropertyMethod]
     dropped: set[str]
     partly: set[str]
     owed: list[Claim]
 
-    def module(self, limits: Limits, *, safety: bool = True, keep_going: bool = True) -> Verdict:
+    def check_module(
+        self, limits: Limits, *, safety: bool = True, keep_going: bool = True
+    ) -> Verdict:
         claims = {x.claim for x in self.marked.values()}
         model = replace(self.model, symmetry=[], postcondition=None, view=None)
         model.invariants = [
@@ -78,43 +86,43 @@ class Trial:
         settings = replace(TlaModel.from_parsed(model), safety_only=safety, deadlock=deadlock)
         verdict = check(settings, limits=limits, keep_going=keep_going)
         if {v.name for v in violations_of(verdict)} & {c.name for c in self.owed}:
-            raise Rejected("fairness of steps that Next does not have", code="fairness")
+            raise TranslationRejected("fairness of steps that Next does not have", code="fairness")
         return verdict
 
-    def broken(self, verdict: Verdict, depth: int) -> dict[str, int]:
+    def translated_violation_depths(self, verdict: Verdict, depth: int) -> dict[str, int]:
         """Return the number of steps to each safety violation of the translation, by property."""
         found: dict[str, int] = {}
-        for name, steps in broken(verdict, depth).items():
-            part = self.marked.get(name, Marked(name, ""))
+        for name, steps in violation_depths(verdict, depth).items():
+            part = self.marked.get(name, PropertyMethod(name, ""))
             if not part.late:
                 found[part.claim] = min(steps, found.get(part.claim, steps))
         return found
 
-    def differs(self, claim: str) -> Rejected:
+    def verdict_mismatch(self, claim: str) -> TranslationRejected:
         method = next((m for m, x in self.marked.items() if x.claim == claim), "")
-        return Rejected("a property whose translation has another verdict", method)
+        return TranslationRejected("a property whose translation has another verdict", method)
 
 
-def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
+def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> tuple[str, str]:
     """Compare the two. Return the model's expected result, and a remark if the comparison was
     incomplete.
 
-    **Errors** Rejected.
+    **Errors** TranslationRejected.
     """
     limits = Limits(states=COMPARED)
-    theirs = trial.module(limits)
+    theirs = trial.check_module(limits)
     if theirs.evidence.complete:
         limits = Limits(states=theirs.evidence.states + COMPARED)
     else:
         limits = Limits(depth=max(2, len(theirs.evidence.levels)), states=WIDEST * COMPARED)
-        theirs = trial.module(limits)
+        theirs = trial.check_module(limits)
     if theirs.evidence.states >= WIDEST * COMPARED:
-        with loaded(trial.text) as models:
+        with load_models(trial.text) as models:
             for model in models:
                 read(model.protocol, model)
         return "", NOT_COMPARED
     complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
-    with loaded(trial.text) as (model, *variants):
+    with load_models(trial.text) as (model, *variants):
         others = [check(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
         mine = check(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
         if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
@@ -126,15 +134,18 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
         )
     if mine.evidence.states != theirs.evidence.states:
         counts = f"{mine.evidence.states:,} instead of {theirs.evidence.states:,}"
-        raise Rejected(f"a module whose translation has other states ({counts})")
-    for name, _ in trial.broken(mine, depth).items() ^ broken(theirs, depth).items():
-        raise trial.differs(name)
+        raise TranslationRejected(f"a module whose translation has other states ({counts})")
+    for name, _ in (
+        trial.translated_violation_depths(mine, depth).items()
+        ^ violation_depths(theirs, depth).items()
+    ):
+        raise trial.verdict_mismatch(name)
     late = any(x.late for x in trial.marked.values())
     if late and complete and not violations_of(theirs):
-        there = {v.name for v in violations_of(trial.module(limits, safety=False))}
+        there = {v.name for v in violations_of(trial.check_module(limits, safety=False))}
         here = {trial.marked[v.name].claim for x in (mine, *others) for v in violations_of(x)}
         for name in sorted((here - there) | (there - here - trial.partly)):
-            raise trial.differs(name)
+            raise trial.verdict_mismatch(name)
     said = (
         ""
         if complete
@@ -143,10 +154,10 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
     if not with_expectation:
         return "", said
     if violations_of(first):
-        return expectation(first, {name: name for name in trial.marked}), said
-    whole = theirs if complete else trial.module(COUNTED, safety=not late, keep_going=False)
+        return format_expectation(first, {name: name for name in trial.marked}), said
+    whole = theirs if complete else trial.check_module(COUNTED, safety=not late, keep_going=False)
     parts = Counter(x.claim for x in trial.marked.values())
-    return expectation(
+    return format_expectation(
         whole,
         {
             x.claim: m
@@ -156,7 +167,7 @@ def tried(trial: Trial, *, with_expectation: bool = True) -> tuple[str, str]:
     ), said
 
 
-def broken(verdict: Verdict, depth: int) -> dict[str, int]:
+def violation_depths(verdict: Verdict, depth: int) -> dict[str, int]:
     """Return the number of steps to each violation. Those near the depth limit are ignored, because
     the engines differ there."""
     steps = {
@@ -166,7 +177,7 @@ def broken(verdict: Verdict, depth: int) -> dict[str, int]:
     return {name: n for name, n in steps.items() if n < depth - 1}
 
 
-def expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
+def format_expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
     """Format the ``expect=`` value; empty if it is unknown which of the ``methods`` is violated."""
     for first in violations_of(verdict):
         if first.kind is Kind.DEADLOCK:
@@ -178,9 +189,9 @@ def expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
 
 
 @contextmanager
-def loaded(text: str) -> Iterator[list[lang.Model]]:
-    """Load the models of a generated text. **Errors** Rejected, also for its errors inside the
-    ``with`` block."""
+def load_models(text: str) -> Iterator[list[lang.Model]]:
+    """Load the models of a generated text. **Errors** TranslationRejected, also for its errors
+    inside the ``with`` block."""
     paths = list(sys.path)
     with tempfile.TemporaryDirectory(prefix="imported_") as folder:
         path = Path(folder, f"{Path(folder).name}.py")
@@ -196,7 +207,7 @@ def loaded(text: str) -> Iterator[list[lang.Model]]:
             methods = re.findall(r"^    def (\w+)", above, re.MULTILINE) or [""]
             owners = re.findall(r"^class (\w+)", above, re.MULTILINE) or [""]
             reason = f"code that the Python front end rejects ({said})"
-            raise Rejected(reason, methods[-1], owners[-1], code) from error
+            raise TranslationRejected(reason, methods[-1], owners[-1], code) from error
         finally:
             sys.path[:] = paths
             sys.modules.pop(path.stem, None)

@@ -10,21 +10,21 @@ import textwrap
 from ....spec import lang
 
 __all__ = [
-    "attribute",
+    "attribute_name",
     "class_name",
-    "cleaned",
-    "commented",
-    "docstring",
+    "comment_paragraphs",
+    "format_comment",
+    "format_docstring",
+    "inline_comment",
     "member_name",
-    "remark",
-    "safe",
+    "safe_identifier",
 ]
 
 TAKEN = {*keyword.kwlist, *dir(builtins), *lang.__all__, "self", "after", "init", "Enum", "replace"}
 WIDTH = 96
 
 
-def safe(name: str) -> str:
+def safe_identifier(name: str) -> str:
     """Make a valid identifier that clashes with nothing in Python or the specification language."""
     plain = re.sub(r"\W", "_", name)
     if plain[:1].isdigit():
@@ -32,7 +32,7 @@ def safe(name: str) -> str:
     return f"{plain}_" if plain in TAKEN else plain
 
 
-def attribute(name: str) -> str:
+def attribute_name(name: str) -> str:
     """Make the name of a field or variable. It may equal the name of a Python built-in."""
     plain = re.sub(r"\W", "_", name)
     plain = "x" * plain[:1].isdigit() + plain
@@ -45,7 +45,7 @@ def class_name(text: str, before: str = "Message") -> str:
     made = "".join(p[:1].upper() + p[1:] for p in parts)
     if not made or made[0].isdigit():
         made = f"{before}{made}"
-    return safe(made)
+    return safe_identifier(made)
 
 
 def member_name(text: str) -> str:
@@ -56,7 +56,7 @@ def member_name(text: str) -> str:
     return f"X{made}" if made[0].isdigit() else made
 
 
-def cleaned(comment: str) -> list[str]:
+def comment_paragraphs(comment: str) -> list[str]:
     """Split a comment into paragraphs, and remove the LaTeX markup that TLA+ comments often
     have."""
     text = re.sub(r"\\(?:vspace|vspace\*|hspace)\{[^}]*\}", "", comment)
@@ -67,9 +67,9 @@ def cleaned(comment: str) -> list[str]:
     return [" ".join(p.split()) for p in paragraphs if p.strip()]
 
 
-def docstring(comment: str, indent: str) -> list[str]:
+def format_docstring(comment: str, indent: str) -> list[str]:
     """Format a comment as the docstring of a method or class. An empty comment gives no lines."""
-    paragraphs = cleaned(comment)
+    paragraphs = comment_paragraphs(comment)
     if not paragraphs:
         return []
     lines: list[str] = []
@@ -84,11 +84,11 @@ def docstring(comment: str, indent: str) -> list[str]:
     return [*(f"{indent}{line}".rstrip() for line in lines), f'{indent}"""']
 
 
-def remark(comment: str) -> str:
+def inline_comment(comment: str) -> str:
     """Return a comment if it is short enough to follow code on a line, else an empty string."""
-    found = " ".join(cleaned(comment))
+    found = " ".join(comment_paragraphs(comment))
     return found if len(found) <= 60 else ""
 
 
-def commented(text: str, indent: str) -> list[str]:
+def format_comment(text: str, indent: str) -> list[str]:
     return textwrap.wrap(text, 100, initial_indent=f"{indent}# ", subsequent_indent=f"{indent}# ")

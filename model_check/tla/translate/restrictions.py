@@ -19,17 +19,17 @@ from ..evaluate.values import ModelValue, Value, show
 from ..model import Formula
 from ..names import Defined, Meaning, Scope, Substituted
 
-__all__ = ["Narrowing", "line_of"]
+__all__ = ["Restrictions", "format_location"]
 
 LONGEST = 40
 """A value is shown if it has at most this many characters."""
 
 
-def line_of(at: Span) -> str:
+def format_location(at: Span) -> str:
     return f"{Path(at.file).name}:{at.line}"
 
 
-class Narrowing:
+class Restrictions:
     """The restrictions of an import. ``fixed`` lists the root module's constants whose configured
     value was used."""
 
@@ -46,16 +46,16 @@ class Narrowing:
     def assume(self, condition: str) -> None:
         self.conditions[condition] = None
 
-    def fix(self, e: s.Expr, scope: Scope) -> None:
+    def fix_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that this expression's value in the configured model was used."""
         self.fixed.update(self.constants_in(e, scope))
 
-    def fix_text(self, text: str) -> None:
+    def fix_constants_of_text(self, text: str) -> None:
         """Call :meth:`fix_constants` for every expression that was translated to this text."""
         for formula in self.sources.pop(text, ()):
-            self.fix(*formula)
+            self.fix_constants(*formula)
 
-    def constant_of(self, e: s.Expr, scope: Scope) -> str | None:
+    def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""
         while isinstance(e, s.Apply) and not e.args:
             meaning, inside = self.levels.find(e, scope)
@@ -84,7 +84,7 @@ class Narrowing:
             inner = self.levels.let(part.definitions, around) if isinstance(part, s.Let) else around
             waiting += [(x, inner) for x, _ in children(part)]
 
-    def declared(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
+    def sizes_and_conditions(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
         """Return the fixed sizes and the conditions. ``general`` names the sorts and ``Const``s."""
         model, sizes, conditions = self.machine.model, dict[str, int](), list[str]()
         claims = (*model.invariants, *model.properties, *model.action_constraints)
@@ -109,7 +109,7 @@ class Narrowing:
                 elif isinstance(value, ModelValue) and value.name == name:
                     distinct.append(name)
                 elif name not in replaced:
-                    conditions.append(f"{name} is {described(value)}")
+                    conditions.append(f"{name} is {describe_value(value)}")
         if distinct:
             verb = "differ" if distinct[1:] else "differs"
             conditions.append(f"{', '.join(distinct)} {verb} from all other values")
@@ -135,6 +135,6 @@ def body_of(meaning: Meaning | None) -> Formula | None:
     return None
 
 
-def described(value: Value) -> str:
+def describe_value(value: Value) -> str:
     text = show(value)
     return "empty" if text == "{}" else text if len(text) <= LONGEST else "as configured"

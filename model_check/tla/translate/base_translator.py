@@ -15,26 +15,26 @@ from ..evaluate.machine import Machine
 from ..evaluate.values import ModelValue, Value, in_order
 from ..model import Formula, unfold
 from ..names import Defined, Local, Meaning, Native, Scope, Substituted
-from .code import Code, Table, Thing, mentioned
+from .code import SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
-from .library import definition_of
-from .narrowing import Narrowing
+from .library import library_definition
+from .restrictions import Restrictions
 from .types import (
     BOOL,
     NEVER,
-    Never,
     Type,
-    Types,
-    beyond,
-    family,
-    is_open,
-    only,
-    placed,
-    typed,
+    TypeInference,
+    UnreachableCode,
+    cannot_import,
+    is_incomplete,
+    locate_errors,
+    make_type,
+    single_form,
+    type_family,
 )
-from .values import Values
+from .values import ValueBuilder
 
-__all__ = ["Fields", "Recursion", "Texts"]
+__all__ = ["BaseTranslator", "FieldTypes", "RecursiveCall"]
 
 DEEPEST = 60
 LONGEST = 20_000
@@ -43,35 +43,39 @@ MOST_PARTS = 30_000
 
 
 @dataclass(slots=True)
-class Fields:
+class FieldTypes:
     """The inferred type of each variable. For a ``Map`` it is the type of the entries, and ``keys``
     holds the domains of the nested functions, outermost first."""
 
     names: list[str]
     padded: bool = False  # entries outside a domain get a default, as initial values differ
     types: dict[str, Type] = field(default_factory=dict)
-    keys: dict[str, list[tuple[Code, ...]]] = field(default_factory=dict)
+    keys: dict[str, list[tuple[TypedCode, ...]]] = field(default_factory=dict)
 
-    def signature(self, name: str, t: Texts) -> str:
+    def signature(self, name: str, t: BaseTranslator) -> str:
         """Return a text that is equal for fields with the same representation; empty if unknown."""
         overs = [x for xs in self.keys.get(name, ()) for x in xs]
         if name not in self.types or any(x.how != ("all",) for x in overs):
             return ""
         return str(
-            ([x.text for x in overs], t.types.text(self.types[name]), self.is_set(name, t.types))
+            (
+                [x.text for x in overs],
+                t.types.annotation(self.types[name]),
+                self.is_set(name, t.types),
+            )
         )
 
-    def is_set(self, name: str, types: Types) -> bool:
+    def is_set(self, name: str, types: TypeInference) -> bool:
         """Whether a variable becomes a ``Set``: it holds records that are added and removed
         singly."""
-        form = only(self.types.get(name, NEVER))
+        form = single_form(self.types.get(name, NEVER))
         if form.kind != "set" or self.keys.get(name) or name in types.lessons.whole:
             return False
         return {f.kind for f in form.of} == {"record"}
 
 
 @dataclass(slots=True)
-class Recursion:
+class RecursiveCall:
     """A recursive helper under construction. ``fixed`` holds the operator and function arguments
     that it is specialised for, and ``types`` the types of its other parameters."""
 
@@ -80,12 +84,12 @@ class Recursion:
     result: Type = NEVER
 
     @property
-    def marks(self) -> tuple[str, str]:
+    def placeholders(self) -> tuple[str, str]:
         """Placeholders for the helper's name and additional parameters, until they are known."""
         return f"\1{id(self)}\1", f"\2{id(self)}\2"
 
 
-class Texts(Values, ABC):
+class BaseTranslator(ValueBuilder, ABC):
     """The state and the services that all translation rules share.
 
     ``state`` selects the values that variables denote: ``self``, ``after``, ``next`` for those that
@@ -93,7 +97,7 @@ class Texts(Values, ABC):
     composed actions.
     """
 
-    def __init__(self, machine: Machine, types: Types, fields: Fields) -> None:
+    def __init__(self, machine: Machine, types: TypeInference, fields: FieldTypes) -> None:
         super().__init__(types, fields.names)
         self.names = fields.names
         self.machine, self.fields = machine, fields
@@ -102,7 +106,7 @@ class Texts(Values, ABC):
         self.state = "self"
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
         self.middle: Mapping[str, Callable[[], Thing]] = {}
-        self.recursions: Mapping[Defined, Recursion] = {}
+        self.recursions: Mapping[Defined, RecursiveCall] = {}
         self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
         self.in_place: set[object] = set()  # definitions that are always inlined
         self.operators: dict[Defined, Defined] = {}  # the operator form of each function definition
@@ -110,13 +114,13 @@ class Texts(Values, ABC):
         self.spelled: s.Expr | None = None
         self.work = 0
         self.notes: set[str] = set()
-        self.narrowing = Narrowing(machine)
+        self.narrowing = Restrictions(machine)
 
-    def relies_on(self, *codes: Code) -> None:
+    def relies_on(self, *codes: TypedCode) -> None:
         for code in codes:
-            self.narrowing.fix_text(code.text)
+            self.narrowing.fix_constants_of_text(code.text)
 
-    def same_values(self, ours: Sequence[Code], theirs: Sequence[Code]) -> bool:
+    def same_values(self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]) -> bool:
         """Whether constant sets are equal in this model, which the translation then relies on."""
         if [x.value for x in ours] != [x.value for x in theirs]:
             return False
@@ -126,7 +130,7 @@ class Texts(Values, ABC):
         return True
 
     @contextmanager
-    def seen(self, state: str) -> Iterator[None]:
+    def reading_state(self, state: str) -> Iterator[None]:
         before, self.state = self.state, state
         try:
             yield
@@ -138,11 +142,11 @@ class Texts(Values, ABC):
         self.things.update({names[name]: thing for name, thing in things.items()})
         return scope.inside(names)
 
-    def known(self, e: s.Expr, scope: Scope) -> Value:
+    def constant_value(self, e: s.Expr, scope: Scope) -> Value:
         """Return the value of a constant expression, or None for any other expression."""
         return (self.machine.x.known(e, scope) or (None,))[0]
 
-    def opened(self, e: s.Expr, scope: Scope) -> Formula:
+    def expand_aliases(self, e: s.Expr, scope: Scope) -> Formula:
         """Expand names without arguments to the expression that they stand for."""
         for _ in range(DEEPEST):
             if not isinstance(e, s.Apply) or e.args:
@@ -152,11 +156,11 @@ class Texts(Values, ABC):
             e, scope = inner
         return e, scope
 
-    def unfolded(self, e: s.Apply, scope: Scope) -> Formula | None:
+    def expand_call(self, e: s.Apply, scope: Scope) -> Formula | None:
         """Expand one operator application to its body. Return None for a recursive operator."""
         meaning = self.levels.find(e, scope)[0]
         if isinstance(meaning, Native):
-            meaning = definition_of(e.name, meaning)
+            meaning = library_definition(e.name, meaning)
         if isinstance(meaning, Defined) and is_recursive(meaning):
             return None
         if not (isinstance(meaning, Substituted) and e.args):
@@ -168,30 +172,32 @@ class Texts(Values, ABC):
         given = {f"{i}": a for i, a in enumerate(args)}
         return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.inside(given)
 
-    def operated(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
+    def apply_operator(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
         given = {f"{i}": x for i, x in enumerate(args)}
         inside = self.bind(Scope({"op": Substituted(op, scope)}), given)
-        return self.of(s.Apply("op", tuple(map(s.Apply, given))), inside)
+        return self.translate(s.Apply("op", tuple(map(s.Apply, given))), inside)
 
-    def settled(self) -> None:
+    def raise_deferred_errors(self) -> None:
         """Raise the errors that were deferred because wider types might have resolved them."""
         if self.spelled is not None:
-            with placed(self.spelled):
-                raise beyond("a string as a sequence of letters")
+            with locate_errors(self.spelled):
+                raise cannot_import("a string as a sequence of letters")
 
-    def fix(self, e: s.Expr, scope: Scope, value: Value) -> None:
+    def record_fixed_value(self, e: s.Expr, scope: Scope, value: Value) -> None:
         """Record that an expression was replaced by its value. Nothing is lost for a CHOOSE that
         becomes an arbitrary element of a sort, or a value outside all sets."""
         inner, around = e, scope
-        if self.narrowing.constant_of(e, scope) is None:
-            inner, around = self.opened(e, scope)
+        if self.narrowing.aliased_constant(e, scope) is None:
+            inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Choose) and isinstance(value, ModelValue):
             over, sort = inner.bound.domain, self.types.sort_of(value)
-            if over is None or (sort and self.narrowing.constant_of(over, around) == sort.name):
+            if over is None or (
+                sort and self.narrowing.aliased_constant(over, around) == sort.name
+            ):
                 return
-        self.narrowing.fix(e, scope)
+        self.narrowing.fix_constants(e, scope)
 
-    def fixed(self, e: s.Expr, scope: Scope) -> Thing | None:
+    def evaluate_as_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
         """Translate a constant expression to its value in this model, if possible."""
         if self.levels.of(e, scope):
             return None
@@ -200,125 +206,129 @@ class Texts(Values, ABC):
             made = self.literal(value)
         except TlaError:
             return None
-        self.fix(e, scope, value)
+        self.record_fixed_value(e, scope, value)
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
     # ------------------------------------------------------------------------- expressions
-    def of(self, e: s.Expr, scope: Scope) -> Thing:
-        with placed(e):
+    def translate(self, e: s.Expr, scope: Scope) -> Thing:
+        with locate_errors(e):
             self.work += 1
             if self.work > MOST_PARTS:
-                raise beyond("an expression that is very long when it is written out")
+                raise cannot_import("an expression that is very long when it is written out")
             try:
-                made = self.written(e, scope)
-            except Never:
+                made = self.translate_node(e, scope)
+            except UnreachableCode:
                 if self.spelling:
                     self.spelling, self.spelled = False, e
                 raise
             except TlaError:
-                if found := self.fixed(e, scope):
+                if found := self.evaluate_as_literal(e, scope):
                     return found
                 raise
-            if isinstance(made, Table):
+            if isinstance(made, SymbolicFunction):
                 return made
             if len(made.text) > LONGEST:
-                raise beyond("an expression that is very long when it is written out")
+                raise cannot_import("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
             if made.value is None and made.type != BOOL and not self.levels.of(e, scope):
-                value = self.known(e, scope)
+                value = self.constant_value(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
 
     @abstractmethod
-    def written(self, e: s.Expr, scope: Scope) -> Thing:
+    def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
         """Translate an expression by the rule for its kind of node."""
 
-    def code(self, e: s.Expr, scope: Scope) -> Code:
-        with placed(e):
-            return self.plain(self.of(e, scope))
+    def translate_to_code(self, e: s.Expr, scope: Scope) -> TypedCode:
+        with locate_errors(e):
+            return self.to_code(self.translate(e, scope))
 
-    def test(self, e: s.Expr, scope: Scope) -> Code:
-        return self.present(self.code(e, scope))
+    def translate_set_or_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
+        return self.expect_family(self.translate_to_code(e, scope))
 
-    def domains(self, e: s.Expr, scope: Scope) -> tuple[Code, ...]:
+    def translate_domain(self, e: s.Expr, scope: Scope) -> tuple[TypedCode, ...]:
         """Translate the domain of a function into the factors of a Cartesian product."""
-        inner, around = self.opened(e, scope)
+        inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Apply) and inner.name == "\\X":
-            return tuple(self.test(part, around) for part in inner.args)
-        value = self.known(e, scope)
+            return tuple(self.translate_set_or_condition(part, around) for part in inner.args)
+        value = self.constant_value(e, scope)
         kinds = set(map(type, value)) if isinstance(value, frozenset) else set()
         if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
             self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
-            self.narrowing.fix(e, scope)
-            return (self.enumeration(value),)
-        return (self.test(e, scope),)
+            self.narrowing.fix_constants(e, scope)
+            return (self.mixed_enumeration(value),)
+        return (self.translate_set_or_condition(e, scope),)
 
-    def enumeration(self, values: frozenset[Value]) -> Code:
+    def mixed_enumeration(self, values: frozenset[Value]) -> TypedCode:
         """Translate a set of names and numbers, such as PlusCal's processes, to an enumeration."""
         lessons = self.types.lessons
         sorts = [sort for sort in map(self.types.sort_of, values) if sort]
         if sorts or values & lessons.nones:
             lessons.nones -= values
             lessons.no_nones |= values
-            raise self.types.no_sort(*sorts)
-        self.types.join(*[typed("label", x) for x in values])
-        return self.set_of([self.label(x) for x in in_order(values)])
+            raise self.types.retry_without_sort(*sorts)
+        self.types.join(*[make_type("label", x) for x in values])
+        return self.make_set([self.enum_member(x) for x in in_order(values)])
 
     # ------------------------------------------------------------------------------- names
 
-    def variable(self, name: str, keys: tuple[str, ...] = (), depth: int = 0) -> Thing:
+    def read_variable(self, name: str, keys: tuple[str, ...] = (), depth: int = 0) -> Thing:
         state = self.state
         if state in ("next", "middle"):
             given = self.nexts if state == "next" else self.middle
             if not given or name not in given:
-                raise beyond("a variable that is read before it has a value")
-            with self.seen("self"):
+                raise cannot_import("a variable that is read before it has a value")
+            with self.reading_state("self"):
                 return given[name]()
         text = f"{state}.{name}" + (f"[{', '.join(keys)}]" if keys else "")
         if depth == len(self.fields.keys[name]):
             type_ = self.types.join(self.fields.types[name])
-            return self.narrowed(
-                Code(text, type_, how=("field", text), loose=self.fields.is_set(name, self.types))
+            return self.apply_narrowing(
+                TypedCode(
+                    text, type_, how=("field", text), loose=self.fields.is_set(name, self.types)
+                )
             )
         domains = self.fields.keys[name][depth]
 
-        def entry(key: Code) -> Thing:
-            with self.seen(state):
-                return self.variable(name, (*keys, *self.keyed(key, domains)), depth + 1)
+        def read_entry(key: TypedCode) -> Thing:
+            with self.reading_state(state):
+                return self.read_variable(
+                    name, (*keys, *self.map_key_texts(key, domains)), depth + 1
+                )
 
-        return Table(domains, entry, ("field", text))
+        return SymbolicFunction(domains, read_entry, ("field", text))
 
-    def application(self, f: Thing, key: Code, name: str) -> Thing:
+    def apply_function(self, f: Thing, key: TypedCode, name: str) -> Thing:
         """Translate the module's ``f[key]``.
 
         Where this inlines the entry, nothing checks the domain. The import then declares that
         restriction, unless the type of the key guarantees it.
         """
-        if isinstance(f, Code):
+        if isinstance(f, TypedCode):
             unchecked = f.how[:1] == ("table",) or (
                 f.how[:1] == ("put",) and f.how[2].text == key.text
             )
         else:
             over, *more = f.domains
-            covered = not more and over.how[:1] == ("all",) and key.type <= self.element(over)
+            covered = not more and over.how[:1] == ("all",) and key.type <= self.element_type(over)
             unchecked = f.how[:1] != ("field",) and not covered
         if unchecked:
             self.narrowing.partial.add(name)
-        return self.entry(f, key)
+        return self.read_entry(f, key)
 
-    def keyed(self, key: Code, domains: Sequence[Code]) -> Iterator[str]:
-        for part, over in zip(self.parts(key, len(domains)), domains, strict=True):
-            of = self.element(over)
-            inner = self.unboxed(self.plain(part), family(only(of)))
+    def map_key_texts(self, key: TypedCode, domains: Sequence[TypedCode]) -> Iterator[str]:
+        for part, over in zip(self.split_key(key, len(domains)), domains, strict=True):
+            of = self.element_type(over)
+            inner = self.unbox(self.to_code(part), type_family(single_form(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
-                raise Never
-            yield self.widened(inner, of).text
+                raise UnreachableCode
+            yield self.convert_to(inner, of).text
 
     # ------------------------------------------------------------------------- definitions
 
-    def block(
+    def translate_body(
         self, e: s.Expr, scope: Scope, result: Type | None = None, *, tables: bool = False
     ) -> tuple[list[str], Thing]:
         """Return the statements that return an expression's value, and that value.
@@ -328,42 +338,52 @@ class Texts(Values, ABC):
         """
         named: list[tuple[str, str]] = []
         while isinstance(e, s.Let):
-            scope = self.let(e, scope, named)
+            scope = self.bind_let(e, scope, named)
             e = e.body
-        made = self.of(e, scope)
+        made = self.translate(e, scope)
         if result is not None:
-            made = self.firm(made)
-            made = self.widened(made, self.types.join(made.type, result))
-        elif tables and isinstance(made, Table) and any(x.value is None for x in made.domains):
-            made = self.plain(made)
-        lines = returning(made) if isinstance(made, Code) else []
+            made = self.to_storable(made)
+            made = self.convert_to(made, self.types.join(made.type, result))
+        elif (
+            tables
+            and isinstance(made, SymbolicFunction)
+            and any(x.value is None for x in made.domains)
+        ):
+            made = self.to_code(made)
+        lines = return_statements(made) if isinstance(made, TypedCode) else []
         for name, text in reversed(named):
-            if mentioned(name, "\n".join(lines)):
+            if mentions_name(name, "\n".join(lines)):
                 lines.insert(0, f"{name} = {text}")
         return lines, made
 
-    def let(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
+    def bind_let(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
         """Return the scope of a LET's body. A definition that is always defined becomes a local
         variable; the others are inlined."""
         for definition in e.definitions:
             inner, body, risks = scope.inside({}), definition.body, self.risks
             inner.names[definition.name] = Defined(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                with suppress(Never, TlaError):
-                    made = self.of(body, scope)
-                    plain = isinstance(made, Code) and self.risks == risks
+                with suppress(UnreachableCode, TlaError):
+                    made = self.translate(body, scope)
+                    plain = isinstance(made, TypedCode) and self.risks == risks
                     if plain and not is_primed(e, definition.name):
                         inner = self.bind(
                             scope,
-                            {definition.name: self.named(definition.name, self.plain(made), named)},
+                            {
+                                definition.name: self.bind_to_local(
+                                    definition.name, self.to_code(made), named
+                                )
+                            },
                         )
             scope = inner
         return scope
 
-    def named(self, wanted: str, made: Code, named: list[tuple[str, str]]) -> Code:
-        if made.loose or made.yes or made.text.isidentifier() or is_open(made.type):
+    def bind_to_local(
+        self, wanted: str, made: TypedCode, named: list[tuple[str, str]]
+    ) -> TypedCode:
+        if made.loose or made.yes or made.text.isidentifier() or is_incomplete(made.type):
             return made
-        name = self.local(wanted, made.type)
+        name = self.declare_local(wanted, made.type)
         named.append((name.text, made.text))
         return name
 
@@ -374,8 +394,12 @@ def is_primed(e: s.Expr, name: str) -> bool:
     return any(is_primed(inner, name) for inner, _ in children(e))
 
 
-def returning(made: Code) -> list[str]:
+def return_statements(made: TypedCode) -> list[str]:
     if made.how[:1] != ("if",) or len(made.text) < 80:
         return [f"return {made.text}"]
     _, test, a, b = made.how
-    return [f"if {test.text}:", *(f"    {line}" for line in returning(a)), *returning(b)]
+    return [
+        f"if {test.text}:",
+        *(f"    {line}" for line in return_statements(a)),
+        *return_statements(b),
+    ]

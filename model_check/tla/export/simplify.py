@@ -9,7 +9,7 @@ from typing import Any
 from .. import syntax as s
 from ..evaluate.levels import bound_names, children
 
-__all__ = ["tidy"]
+__all__ = ["simplify"]
 
 TRUE, FALSE = s.Apply("TRUE"), s.Apply("FALSE")
 OPPOSITE = {
@@ -18,38 +18,38 @@ OPPOSITE = {
 }  # fmt: skip
 
 
-def tidy(e: s.Expr) -> s.Expr:
+def simplify(e: s.Expr) -> s.Expr:
     """Simplify an expression bottom-up until no rule applies."""
-    made = rebuilt(e, tidy)
+    made = map_children(e, simplify)
     while True:
-        brief = briefly(made)
+        brief = simplify_node(made)
         if brief is made:
             return made
-        made = rebuilt(brief, briefly)
+        made = map_children(brief, simplify_node)
 
 
-def rebuilt(node: Any, change: Callable[[Any], Any]) -> Any:
+def map_children(node: Any, change: Callable[[Any], Any]) -> Any:
     """Apply ``change`` to the direct subexpressions of a node."""
 
-    def inside(x: Any) -> Any:
+    def map_field(x: Any) -> Any:
         if isinstance(x, tuple):
-            return tuple([inside(i) for i in x])
+            return tuple([map_field(i) for i in x])
         if isinstance(x, s.Bound | s.Update | s.Definition):
-            return rebuilt(x, change)
+            return map_children(x, change)
         return change(x) if isinstance(x, s.Expr) else x
 
-    new = {f.name: inside(getattr(node, f.name)) for f in fields(node) if f.name != "at"}
+    new = {f.name: map_field(getattr(node, f.name)) for f in fields(node) if f.name != "at"}
     if all(new[name] is getattr(node, name) or new[name] == getattr(node, name) for name in new):
         return node
     return replace(node, **new)
 
 
-def briefly(e: s.Expr) -> s.Expr:
+def simplify_node(e: s.Expr) -> s.Expr:
     match e:
         case s.Apply(name, args, ()) if args:
-            return operation(e, name, args)
+            return simplify_operation(e, name, args)
         case s.Quantified(kind, (s.Bound((name,), s.Filter(inner, test)),), body):
-            asked = renamed(test, inner, name)
+            asked = rename_bound_variable(test, inner, name)
             if asked is None or inner.domain is None:
                 return e
             link = "=>" if kind == "\\A" else "/\\"
@@ -57,11 +57,11 @@ def briefly(e: s.Expr) -> s.Expr:
             return s.Quantified(kind, (over,), s.Apply(link, (asked, body)))
         case s.Quantified(kind, over, s.Quantified(inner_kind, more, body)) if kind == inner_kind:
             taken = {n for b in over for n in b.names}
-            if any(mentioned(b.domain, taken) or taken & set(b.names) for b in more):
+            if any(mentions_any(b.domain, taken) or taken & set(b.names) for b in more):
                 return e
-            return s.Quantified(kind, joined((*over, *more)), body)
+            return s.Quantified(kind, merge_bounds((*over, *more)), body)
         case s.Filter(s.Bound((name,), s.Filter(inner, test)), body):
-            asked = renamed(test, inner, name)
+            asked = rename_bound_variable(test, inner, name)
             if asked is None or inner.domain is None:
                 return e
             return s.Filter(s.Bound((name,), inner.domain), s.Apply("/\\", (asked, body)))
@@ -69,23 +69,23 @@ def briefly(e: s.Expr) -> s.Expr:
             return s.If(s.Apply("/\\", (test, also)), then, orelse)
         case s.Index(s.Except(function, (s.Update((key,), value),)), args) if args == keys_of(key):
             before = s.Index(function, args)
-            return replaced(value, lambda x: before if x == s.Apply(s.AT) else None)
+            return substitute(value, lambda x: before if x == s.Apply(s.AT) else None)
         case s.Except(function, (s.Update((key,), value),)):
             before = s.Index(function, keys_of(key))
-            same = replaced(value, lambda x: s.Apply(s.AT) if x == before else None)
+            same = substitute(value, lambda x: s.Apply(s.AT) if x == before else None)
             return e if same == value else s.Except(function, (s.Update((key,), same),))
         case s.Let():
-            return let(e)
+            return simplify_let(e)
         case s.Image(s.Apply(shown), (s.Bound((name,), domain),)) if domain and shown == name:
             return domain
         case _:
             return e
 
 
-def operation(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
+def simplify_operation(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
     match name, args:
         case (("/\\" | "\\/"), _):
-            return junction(e, name, args)
+            return simplify_junction(e, name, args)
         case "~", (s.Apply("~", (inner,), ()),):
             return inner
         case "~", (s.Apply(inner, sides, ()),) if inner in OPPOSITE:
@@ -96,7 +96,9 @@ def operation(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
                 return left
             return s.Apply("+" if rest > 0 else "-", (left, s.Number(abs(rest))))
         case "-", (s.Apply("+", (left, s.Number(more)), ()), s.Number(less)):
-            return operation(e, "+", (s.Apply("-", (left, s.Number(less))), s.Number(more)))
+            return simplify_operation(
+                e, "+", (s.Apply("-", (left, s.Number(less))), s.Number(more))
+            )
         case "\\o", (left, s.TupleLiteral((only,))):
             return s.Apply("Append", (left, only))
         case (("+" | "-"), (left, s.Number(0))):
@@ -117,7 +119,7 @@ def operation(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
             return e
 
 
-def junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
+def simplify_junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
     """Flatten nested conjunctions or disjunctions, and remove constant operands."""
     empty, full = (TRUE, FALSE) if name == "/\\" else (FALSE, TRUE)
     parts: list[s.Expr] = []
@@ -135,7 +137,7 @@ def junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr:
     first = parts[0]
     if name == "\\/" and isinstance(first, s.Apply) and first.name == "=":
         rest = parts[1] if len(parts) == 2 else s.Apply("\\/", tuple(parts[1:]))
-        if needs(rest, first.args[0]):
+        if uses_beyond_comparison(rest, first.args[0]):
             return s.Apply("=>", (s.Apply("#", first.args), rest))
     return e if tuple(parts) == args else s.Apply(name, tuple(parts))
 
@@ -146,7 +148,7 @@ def keys_of(key: s.Expr) -> tuple[s.Expr, ...]:
     return key.items if isinstance(key, s.TupleLiteral) else (key,)
 
 
-def let(e: s.Let) -> s.Expr:
+def simplify_let(e: s.Let) -> s.Expr:
     """Merge nested LETs, and inline definitions that are literals."""
     if isinstance(e.body, s.Let):
         return s.Let((*e.definitions, *e.body.definitions), e.body.body)
@@ -155,7 +157,7 @@ def let(e: s.Let) -> s.Expr:
             continue
         name, value = s.Apply(d.name), d.body
 
-        def change(x: s.Expr, name: s.Expr = name, value: s.Expr = value) -> s.Expr | None:
+        def inline_literal(x: s.Expr, name: s.Expr = name, value: s.Expr = value) -> s.Expr | None:
             match x:
                 case s.Index(of, (s.Number(n),)) if of == name:
                     return value.items[n - 1] if isinstance(value, s.TupleLiteral) else None
@@ -165,28 +167,28 @@ def let(e: s.Let) -> s.Expr:
                     return None
 
         rest = s.Let(e.definitions[i + 1 :], e.body)
-        made = replaced(rest, change)
+        made = substitute(rest, inline_literal)
         assert isinstance(made, s.Let)
-        if mentioned(made, {d.name}):
+        if mentions_any(made, {d.name}):
             continue
         left = (*e.definitions[:i], *made.definitions)
         return s.Let(left, made.body) if left else made.body
     return e
 
 
-def replaced(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
+def substitute(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
     """Replace subexpressions. An inner EXCEPT is skipped, because it rebinds ``@``."""
 
-    def go(x: s.Expr) -> s.Expr:
+    def visit(x: s.Expr) -> s.Expr:
         found = change(x)
         if found is not None:
             return found
-        return x if isinstance(x, s.Except) else rebuilt(x, go)
+        return x if isinstance(x, s.Except) else map_children(x, visit)
 
-    return go(e)
+    return visit(e)
 
 
-def needs(e: s.Expr, x: s.Expr) -> bool:
+def uses_beyond_comparison(e: s.Expr, x: s.Expr) -> bool:
     r"""Whether an expression does more with ``x`` than compare it.
 
     If so, the expression may be undefined when a preceding test is true. In an action TLC evaluates
@@ -194,12 +196,12 @@ def needs(e: s.Expr, x: s.Expr) -> bool:
     """
     match e:
         case s.Apply("=" | "#" | "\\in" | "\\notin", args, ()) if x in args:
-            return any(needs(a, x) for a in args if a != x)
+            return any(uses_beyond_comparison(a, x) for a in args if a != x)
         case _:
-            return e == x or any(needs(child, x) for child, _ in children(e))
+            return e == x or any(uses_beyond_comparison(child, x) for child, _ in children(e))
 
 
-def joined(over: tuple[s.Bound, ...]) -> tuple[s.Bound, ...]:
+def merge_bounds(over: tuple[s.Bound, ...]) -> tuple[s.Bound, ...]:
     r"""Merge ``x \in S, y \in S`` into ``x, y \in S``."""
     found: list[s.Bound] = []
     for b in over:
@@ -211,19 +213,19 @@ def joined(over: tuple[s.Bound, ...]) -> tuple[s.Bound, ...]:
 
 
 # --------------------------------------------------------------------------------------- names
-def mentioned(e: s.Expr | None, names: set[str]) -> bool:
-    return e is not None and any(n in names for n in every_name(e))
+def mentions_any(e: s.Expr | None, names: set[str]) -> bool:
+    return e is not None and any(n in names for n in names_in(e))
 
 
-def every_name(e: s.Expr) -> Iterator[str]:
+def names_in(e: s.Expr) -> Iterator[str]:
     yield from bound_names(e)
     if isinstance(e, s.Apply):
         yield e.name
     for child, _ in children(e):
-        yield from every_name(child)
+        yield from names_in(child)
 
 
-def renamed(test: s.Expr, inner: s.Bound, name: str) -> s.Expr | None:
+def rename_bound_variable(test: s.Expr, inner: s.Bound, name: str) -> s.Expr | None:
     """Rename the variable that ``inner`` binds to ``name`` in ``test``. Return None if that would
     capture another use of ``name``."""
     if inner.tuple or len(inner.names) != 1:
@@ -231,15 +233,15 @@ def renamed(test: s.Expr, inner: s.Bound, name: str) -> s.Expr | None:
     old = inner.names[0]
     if old == name:
         return test
-    if name in every_name(test):
+    if name in names_in(test):
         return None
 
-    def change(e: s.Expr) -> s.Expr:
+    def rename_in(e: s.Expr) -> s.Expr:
         if old in bound_names(e):
             return e
-        made = rebuilt(e, change)
+        made = map_children(e, rename_in)
         if isinstance(made, s.Apply) and made.name == old and not made.path:
             return replace(made, name=name)
         return made  # type: ignore[no-any-return]  # of the kind that went in
 
-    return change(test)
+    return rename_in(test)

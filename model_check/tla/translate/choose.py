@@ -1,0 +1,225 @@
+"""Translate CHOOSE, and the maximum and minimum of a set.
+
+TLC chooses the least value that satisfies the predicate. For compound values the import first
+guesses that exactly one value does, which ``the`` checks at every step. That needs no order, so
+sorts stay symmetric.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+
+from .. import syntax as s
+from ..evaluate.values import in_order
+from ..names import Scope
+from .base_translator import BaseTranslator
+from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
+from .context import HelperMethod
+from .sets import Comprehension
+from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, make_type, single_form
+
+__all__ = ["translate_choose", "translate_extremum"]
+
+SAMPLES = {"bool": False, "int": 0, "set": frozenset[int](), "seq": (0,), "tuple": (0,)}
+
+
+def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = "") -> TypedCode:
+    """Translate a CHOOSE, or one ``field`` of the chosen record."""
+    loops = Comprehension(t)
+    t.risks += 1
+    with t.nested_scope():
+        inside, item = loops.bind([e.bound], scope)
+        loops.add_condition(t.translate_set_or_condition(e.body, inside))
+        made = t.to_storable(item)
+        form, x = single_form(made.type), t.declare_local("x", made.type).text
+        if not loops.names:
+            return t.read_field(made, field) if field else made
+        if form.kind == "label":
+            among = (
+                f"{x} for {x} in {t.types.annotation(made.type)} if any({made.text} == {x} {loops})"
+            )
+            return TypedCode(f"tuple({among})[0]", made.type)
+        if form.kind == "sort":
+            form.of.ordered = True
+        if form.kind in ("sort", "int"):
+            return TypedCode(f"min({made.text} {loops})", made.type)
+        if e.body != s.Apply("TRUE") and not t.types.lessons.ambiguous:
+            t.notes.add(
+                f"The CHOOSE in line {e.at.line} is taken to have one answer; `the` checks it."
+            )
+            made = t.read_field(made, field) if field else made
+            return TypedCode(f"the({made.text} {loops})", made.type)
+    made = TypedCode(
+        f"self.{minimum_helper(t, made.type)}(frozenset({made.text} {loops}))", made.type
+    )
+    return t.read_field(made, field) if field else made
+
+
+def minimum_helper(t: BaseTranslator, of: Type) -> str:
+    """Return the name of a helper method that takes the least element of a set."""
+    if (key := ("least", of)) not in t.helpers:
+        with t.nested_scope():
+            t.used, t.facts = {}, {}
+            test = less_than(t, t.declare_local("y", of), t.declare_local("x", of))
+        lines = [f"return the(x for x in values if not any({test.text} for y in values))"]
+        said = "The first in the order in which CHOOSE looks at values."
+        t.helpers[key] = HelperMethod(
+            t.declare_member("least"), {"values": make_type("set", of)}, of, lines, said
+        )
+    return t.helpers[key].name
+
+
+def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+    """Build the test that ``a`` precedes ``b`` in the order that CHOOSE uses."""
+    form = single_form(a.type)
+    if a.text == b.text:
+        return FALSE
+    sizes = TypedCode(f"len({a.text})", INT), TypedCode(f"len({b.text})", INT)
+    match form.kind:
+        case "int" | "sort":
+            if form.kind == "sort":
+                form.of.ordered = True
+            return make_comparison(a, "<", b)
+        case "bool":
+            return make_junction("and", [make_not(a), b])
+        case "label":
+            members = t.types.members(a.type) or []
+            earlier = [
+                f"({t.enum_member(x).text}, {t.enum_member(y).text})"
+                for i, y in enumerate(members)
+                for x in members[:i]
+            ]
+            return (
+                make_comparison(
+                    t.make_tuple([a, b]), "in", TypedCode(f"{{{', '.join(earlier)}}}", BOOL)
+                )
+                if earlier
+                else FALSE
+            )
+        case "tuple":
+            return compare_lexicographically(
+                t, [*zip(t.split_key(a, len(form.of)), t.split_key(b, len(form.of)), strict=True)]
+            )
+        case _ if len(t.record_classes(a)) == len(a.type):
+            return compare_records(t, a, b)
+        case "fun":
+            keys, k, j = (
+                t.domain(a),
+                t.declare_local("key", form.of[0]),
+                t.declare_local("other", form.of[0]),
+            )
+            same = make_junction(
+                "or",
+                [
+                    make_not(less_than(t, j, k)),
+                    t.make_equality(t.read_entry(a, j), t.read_entry(b, j)),
+                ],
+            )
+            first = TypedCode(f"all({same.text} for {j.text} in {keys.text})", BOOL)
+            test = make_junction(
+                "and",
+                [less_than(t, t.to_code(t.read_entry(a, k)), t.to_code(t.read_entry(b, k))), first],
+            )
+            return compare_lexicographically(
+                t,
+                [(keys, t.domain(b))],
+                TypedCode(f"any({test.text} for {k.text} in {keys.text})", BOOL),
+            )
+        case "seq" if form.of:
+            i = t.declare_local("i", INT).text
+            test = less_than(
+                t, TypedCode(f"{a.text}[{i}]", form.of), TypedCode(f"{b.text}[{i}]", form.of)
+            )
+            places = f"for {i} in range(len({a.text})) if {a.text}[:{i}] == {b.text}[:{i}]"
+            return compare_lexicographically(
+                t, [sizes], TypedCode(f"any({test.text} {places})", BOOL)
+            )
+        case "set" if form.of:
+            x, y = t.declare_local("x", form.of), t.declare_local("y", form.of)
+            inner = f"all({less_than(t, x, y).text} for {y.text} in {b.text} - {a.text})"
+            return compare_lexicographically(
+                t, [sizes], TypedCode(f"any({inner} for {x.text} in {a.text} - {b.text})", BOOL)
+            )
+        case "none" | "seq" | "set":
+            return FALSE
+        case _:
+            return compare_optional(t, a, b)
+
+
+def compare_lexicographically(
+    t: BaseTranslator, pairs: Sequence[tuple[TypedCode, TypedCode]], last: TypedCode = FALSE
+) -> TypedCode:
+    for a, b in reversed(pairs):
+        last = make_junction(
+            "or", [less_than(t, a, b), make_junction("and", [t.make_equality(a, b), last])]
+        )
+    return last
+
+
+def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+    """Order records by their number of fields, then by field names, then by values."""
+    groups: dict[tuple[str, ...], Type] = {}
+    for record in t.record_classes(a):
+        names = tuple(sorted([*record.fields, *(record.tag or ())[:1]]))
+        groups[names] = groups.get(names, NEVER) | make_type("record", record)
+
+    def compare_fields(names: tuple[str, ...]) -> TypedCode:
+        x, y = (t.downcast(t.to_code(z), groups[names]) for z in (a, b))
+        return compare_lexicographically(
+            t, [(t.read_field(x, n), t.read_field(y, n)) for n in names]
+        )
+
+    ways, later = [], a.type
+    for names in in_order(groups):
+        later -= groups[names]
+        first = t.type_test(a, groups[names])
+        with t.nested_scope(first.yes):
+            same = t.short_circuit(
+                "and", [partial(t.type_test, b, groups[names]), partial(compare_fields, names)]
+            )
+        ways.append(
+            make_junction("and", [first, make_junction("or", [same, t.type_test(b, later)])])
+        )
+    return make_junction("or", ways)
+
+
+def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+    """Order optional values. The value that stands for None must be the first or the last."""
+    nothing = single_form(frozenset(f for f in a.type if f.kind == "none"))
+    rest = a.type - {nothing}
+    others = t.types.members(rest) or [SAMPLES.get(single_form(rest).kind, (0,))]
+    place = in_order([nothing.of, *others]).index(nothing.of) if nothing.kind == "none" else -1
+    if place not in (0, len(others)):
+        raise cannot_import("CHOOSE among values of several kinds")
+    first, last = (b, a) if place else (a, b)
+    inner: list[Callable[[], TypedCode]] = [
+        partial(t.type_test, first, [nothing]),
+        lambda: less_than(t, t.unbox(t.to_code(a)), t.unbox(t.to_code(b))),
+    ]
+    return t.short_circuit(
+        "and", [partial(t.type_test, last, rest), partial(t.short_circuit, "or", inner)]
+    )
+
+
+def translate_extremum(
+    t: BaseTranslator, over: TypedCode, word: str, default: int | None, counts: bool = False
+) -> TypedCode:
+    of = t.element_type(over)
+    if not of:
+        if default is None:
+            raise UnreachableCode
+        return int_literal(default)
+    inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.as_operand(OR)}"
+    if single_form(of).kind not in ("int", "sort"):
+        with t.nested_scope():
+            x, loop = t.iterate_product([over], "x")
+            inner, of, over = f"{t.expect_integer(x).text} {loop}", INT, replace(over, how=())
+    if default is not None:
+        text = f"{word}(({inner}), default={default})"
+        return TypedCode(f"{word}({default}, {text})" if counts else text, t.types.join(of, INT))
+    if over.how[:1] == ("set",) and len(over.how) == 3:
+        return TypedCode(f"{word}({over.how[1].text}, {over.how[2].text})", of)
+    t.risks += 1
+    return TypedCode(f"{word}({inner})", of)
