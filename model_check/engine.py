@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING, assert_never, overload
 
-from ..spec.lang.errors import Mistakes, SpecError
+from ..spec.lang.errors import ErrorCollector, SpecError
 from ..spec.lang.model import Model
 from ..spec.lang.values import Universe
 from .explore.system import PythonSystem
@@ -72,9 +72,9 @@ def universe_of(model: Model) -> Universe:
     except SpecError as error:
         from .frontend.read import read  # noqa: PLC0415  # only when there is a mistake
 
-        mistakes = Mistakes()
-        with mistakes.noted():
+        mistakes = ErrorCollector()
+        with mistakes.catching():
             read(model.protocol, model)
         mistakes.add(error)
-        mistakes.report()
+        mistakes.raise_if_any()
         raise

@@ -17,7 +17,7 @@ from typing import Literal, NamedTuple
 from ..spec.lang import model as expected
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import SpecError, Unsupported, UsageError
-from ..spec.lang.model import Model, laws_of, sorts_of
+from ..spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ..spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork
 from ..spec.lang.protocol import Protocol, methods_of
 from ..spec.lang.values import SubsetOf, TotalOrder
@@ -249,7 +249,7 @@ def _why_invalid(model: Model) -> str:
         universe = model.universe()
     except SpecError as error:
         return error.message
-    laws = laws_of(model.protocol, universe)
+    laws = evaluate_assumptions(model.protocol, universe)
     return next((f"{x} is false" for x, true in laws.items() if model.assume and not true), "")
 
 

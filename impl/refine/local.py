@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
-from ...spec.lang.execute import Execution, mapped_keys, node_sort
+from ...spec.lang.execute import Execution, map_keys, node_sort
 from ...spec.lang.network import Network, SetNetwork
 from ...spec.lang.protocol import Disabled
 from ...spec.lang.values import Map, Set, elements
@@ -155,7 +155,7 @@ class LocalSteps:
                 elif isinstance(value, Set):
                     self.sets.append(name)
                 elif isinstance(value, Map):
-                    self.maps[name] = mapped_keys(annotation)
+                    self.maps[name] = map_keys(annotation)
                 elif name not in self.constants:
                     self.usable = False
             if self.usable and self.networks:

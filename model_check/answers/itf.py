@@ -35,7 +35,7 @@ import msgspec
 
 from ... import __version__
 from ...spec.lang.errors import UsageError
-from ...spec.lang.execute import mapped_keys, node_sort
+from ...spec.lang.execute import map_keys, node_sort
 from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import FifoNetwork, Network, SetNetwork
@@ -411,7 +411,7 @@ class Codec:
                     part(k, arguments[0], i): part(v, arguments[1], i)
                     for i, (k, v) in enumerate(pairs())
                 }
-                keys = mapped_keys(t)
+                keys = map_keys(t)
                 if entries.keys() != set(keys):
                     raise UsageError(f"{where}: a map has one entry for each key of the sort")
                 return Map({k: entries[k] for k in keys})

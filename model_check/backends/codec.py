@@ -31,7 +31,7 @@ from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
-from ...spec.lang.source import hints_of, written_methods
+from ...spec.lang.source import hints_of, methods_in_class_body
 from ...spec.lang.values import Bag, Map, Set, Universe
 from ..ir import nodes as n
 from ..ir.sorts import (
@@ -328,7 +328,7 @@ def _referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
     for const in constants_of(protocol).values():
         visit(const.annotation())
     for cls in reversed(protocol.__mro__):
-        for method in written_methods(cls).values():
+        for method in methods_in_class_body(cls).values():
             if cls not in (Protocol, object):
                 for annotation in hints_of(method).values():
                     visit(annotation)

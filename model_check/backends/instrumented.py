@@ -99,7 +99,7 @@ class InstrumentedInterpreter:
     def _instrument_block(
         self, body: tuple[n.Stmt, ...], inside: Span | None, *, orelse: bool = False
     ) -> tuple[n.Stmt, ...]:
-        made: list[n.Stmt] = []
+        result: list[n.Stmt] = []
         for s in body:
             changed: n.Stmt
             parts = partial(self._instrument_expression, inside=s.span)
@@ -115,15 +115,15 @@ class InstrumentedInterpreter:
                 case _:
                     changed = map_statement(parts, s)
             if s.span.line and s.span != self.of.read.init.span:  # the span of generated statements
-                made.append(
+                result.append(
                     n.Let(
                         self._register_point(CoveragePoint(s.span, inside, orelse)),
                         TRUE,
                         span=s.span,
                     )
                 )
-            made.append(changed)
-        return tuple(made)
+            result.append(changed)
+        return tuple(result)
 
     def _instrument_expression(self, e: n.Expr, inside: Span) -> n.Expr:
         sometimes = _conditional_children(e)
@@ -155,10 +155,10 @@ class InstrumentedInterpreter:
     def successors(self, state: State) -> list[Transition]:
         """Return every step from a state."""
         unreached = self._reached.count(0)
-        made: list[Transition] = self._successors(state)
+        result: list[Transition] = self._successors(state)
         if self._reached.count(0) < unreached:
             self.witnesses[state] = list(self.of.actions)
-        return made
+        return result
 
     def run_uncovered_actions(self, state: State) -> None:
         """Execute only those actions in a state that have an unreached coverage point."""

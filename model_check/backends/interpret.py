@@ -150,12 +150,12 @@ class Interpreter:
     def _load_module(self, emitted: GeneratedModule) -> dict[str, Any]:
         """Compile a generated module. A helper depends only on the few cells that it is given, so
         one with a loop gets an LRU cache."""
-        made = execute_generated_source(
+        result = execute_generated_source(
             emitted.text, self.spec, self.model.name + ", counted" * bool(emitted.counters)
         )
         for helper in emitted.looping:
-            made[helper.name] = lru_cache(ANSWERS)(made[helper.name])
-        return made
+            result[helper.name] = lru_cache(HELPER_CACHE_SIZE)(result[helper.name])
+        return result
 
     def replace_helper(self, name: str, function: Callable[..., Any]) -> None:
         """Replace a helper that reads no state by ``function``."""
@@ -166,8 +166,8 @@ class Interpreter:
     def _guard_counters(self) -> dict[str, Callable[..., None]]:
         actions = replace(self.spec, properties=(), refinements=())
         emitted = emit_module(actions, self.codec, self.cells, {}, {}, counting=True)
-        made = self._load_module(emitted)
-        return {name: made[routine.name] for name, routine in emitted.counters.items()}
+        result = self._load_module(emitted)
+        return {name: result[routine.name] for name, routine in emitted.counters.items()}
 
     def _make_memo_table(
         self, routine: GeneratedFunction, *, of_steps: bool = False
@@ -357,8 +357,8 @@ class Interpreter:
         if claim not in self._judged:
             routine, tally = self._emitted.properties[claim.name], _QueryCounter()
             function = partial(self._compiled_function(routine), *claim.arguments)
-            made = _AdaptiveMemoTable(function, routine, tally, of_steps=False)
-            self._judged[claim] = (made, tally)
+            result = _AdaptiveMemoTable(function, routine, tally, of_steps=False)
+            self._judged[claim] = (result, tally)
         known, tally = self._judged[claim]
         tally.count += 1
         try:
@@ -408,14 +408,14 @@ class Interpreter:
         images = self._images[name]
         split = len(routine.cells)
 
-        def allowed(*cells: Any) -> bool:
+        def is_abstract_step(*cells: Any) -> bool:
             first, second = cells[:split], cells[split:]
             before = images[first if split != 1 else first[0]]
             after = images[second if split != 1 else second[0]]
             return bool(before == after or after in self._abstract_successors(name, before))
 
         both = replace(routine, after=routine.cells)
-        return _AdaptiveMemoTable(allowed, both, self._of_steps, of_steps=True)
+        return _AdaptiveMemoTable(is_abstract_step, both, self._of_steps, of_steps=True)
 
     def image(self, name: str, state: State) -> Mapping[str, Any]:
         return self._abstract[name].show(self._abstract_state(name, state))
@@ -431,7 +431,7 @@ class Interpreter:
     def _abstract_successors(self, name: str, state: State) -> frozenset[State]:
         known = self._abstract_steps[name]
         if state not in known:
-            if len(known) >= REMEMBER_UP_TO:
+            if len(known) >= MAX_MEMO_ENTRIES:
                 known.clear()
             known[state] = frozenset(map(itemgetter(2), self._abstract[name].triples(state)))
         return known[state]
@@ -482,9 +482,9 @@ class Interpreter:
 
 
 # --------------------------------------------------------------------------------- memoisation
-REMEMBER_UP_TO = 1 << 18
-TRIAL = 1 << 15
-ANSWERS = 1 << 12
+MAX_MEMO_ENTRIES = 1 << 18
+INITIAL_MEMO_ENTRIES = 1 << 15
+HELPER_CACHE_SIZE = 1 << 12
 
 
 @dataclass
@@ -515,7 +515,7 @@ class _AdaptiveMemoTable(dict[Hashable, Any]):
         self._function = function
         self._tally = tally
         self._of_steps = of_steps
-        self._limit = TRIAL
+        self._limit = INITIAL_MEMO_ENTRIES
         self._pays = True
         self._cells, self._cells_after = len(routine.cells), len(routine.after)
         self.before = _cell_selector(routine.cells)
@@ -535,7 +535,7 @@ class _AdaptiveMemoTable(dict[Hashable, Any]):
     def _grow_or_disable(self) -> None:
         """Grow the full table if its hit rate is good enough, and otherwise stop memoising."""
         self._pays = 3 * len(self) < 2 * self._tally.count
-        if self._pays and self._limit < REMEMBER_UP_TO:
+        if self._pays and self._limit < MAX_MEMO_ENTRIES:
             self._limit *= 2
         else:
             self.clear()
@@ -593,9 +593,9 @@ def _compile_cached(text: str, name: str) -> CodeType:
 
 @memoise_per_spec
 def _inline_effects_checked(spec: n.Spec) -> n.Spec:
-    made = inline_effects(spec)
-    check_wellformed(made, Stage.EFFECTS_INLINED)
-    return made
+    result = inline_effects(spec)
+    check_wellformed(result, Stage.EFFECTS_INLINED)
+    return result
 
 
 @memoise_per_spec

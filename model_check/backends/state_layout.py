@@ -73,21 +73,21 @@ class StateLayout:
 
     def fields_to_cells(self, state: State) -> State:
         """Convert a tuple of field values to a tuple of cells."""
-        made = list(state)
+        result = list(state)
         for first, bag, tags in self._split_fields:
             parts: dict[int, list[Value]] = {tag: [] for tag in tags}
-            for x in made[first]:
+            for x in result[first]:
                 parts[(x[0] if bag else x)[0]].append(x)
-            made[first : first + 1] = map(frozenset, parts.values())
-        return tuple(made)
+            result[first : first + 1] = map(frozenset, parts.values())
+        return tuple(result)
 
     def cells_to_fields(self, state: State) -> State:
         """Convert a tuple of cells to a tuple of field values."""
-        made = list(state)
+        result = list(state)
         for first, _, tags in reversed(self._split_fields):
             its = slice(first, first + len(tags))
-            made[its] = [frozenset().union(*made[its])]
-        return tuple(made)
+            result[its] = [frozenset().union(*result[its])]
+        return tuple(result)
 
     def encode(self, snapshot: Snapshot) -> State:
         return self.fields_to_cells(self.codec.encode_state(snapshot))

@@ -12,10 +12,10 @@ from typing import Any
 
 __all__ = ["SuccessorCache"]
 
-BEGINNING = 100
+WARM_UP_STATES = 100
 """Nothing is memoised for this many states at the start: a tiny model would not benefit."""
-TRIAL = 1 << 9
-MOST = 1 << 15
+HIT_RATE_WINDOW = 1 << 9
+MAX_ENTRIES = 1 << 15
 
 Triple = tuple[str, Any, Any]
 Action = Callable[[Any, list[Triple]], None]
@@ -31,7 +31,7 @@ class SuccessorCache:
         self._asked = 0
 
     def successors_of(self, state: Any) -> list[Triple]:
-        if self._asked == BEGINNING:
+        if self._asked == WARM_UP_STATES:
             for i, (action, used) in enumerate(self._given):
                 if 0 < len(used) < self._cells:
                     self._actions[i] = self._memoise_action(i, action, used)
@@ -51,14 +51,14 @@ class SuccessorCache:
             nonlocal tried_at
             steps: list[Triple] = []
             action(state, steps)
-            if len(known) >= MOST:
+            if len(known) >= MAX_ENTRIES:
                 known.clear()
-            made = known[part(state)] = [(a, x, None if t == state else t) for a, x, t in steps]
-            if len(known) % TRIAL == 0:
-                if self._asked - tried_at < 2 * TRIAL:
+            result = known[part(state)] = [(a, x, None if t == state else t) for a, x, t in steps]
+            if len(known) % HIT_RATE_WINDOW == 0:
+                if self._asked - tried_at < 2 * HIT_RATE_WINDOW:
                     self._actions[number] = action
                 tried_at = self._asked
-            return made
+            return result
 
         def append_successors(state: Any, out: list[Triple]) -> None:
             steps = known.get(part(state))

@@ -44,10 +44,10 @@ Permutation = Mapping[str, Sequence[int]]
 
 Map = Callable[[Value], Value]
 
-MOVES_KEPT = 1 << 14
+IMAGE_CACHE_SIZE = 1 << 14
 """The number of cached images of each cell; most cells have few values."""
 
-LARGEST_LISTED = 50_000
+MAX_ENUMERATED_PERMUTATIONS = 50_000
 """The most permutations that are enumerated to see which of them a model allows."""
 
 
@@ -125,16 +125,16 @@ class SymmetryGroup:
         blocks = {s: self._interchangeable_blocks(s) for s in self._free}
         whole = [s for s in self._free if len(blocks[s]) == 1]
         rest = [s for s in self._free if len(blocks[s]) > 1]
-        made = [_factor_of_blocks(s, blocks[s]) for s in whole]
+        result = [_factor_of_blocks(s, blocks[s]) for s in whole]
         apart = [_factor_of_blocks(s, blocks[s]) for s in rest]
         listed = math.prod(math.factorial(self._codec.sort_size(s)) for s in rest)
         # Any other permutation maps a block to another block of the same size.
         alike = any(len(set(map(len, blocks[s]))) < len(blocks[s]) for s in rest)
-        if alike and listed <= LARGEST_LISTED:
+        if alike and listed <= MAX_ENUMERATED_PERMUTATIONS:
             members = tuple(self.permutations(rest))
             if len(members) > math.prod(f.order for f in apart):
                 apart = [GroupFactor(tuple(rest), len(members), members=members)]
-        return tuple(f for f in (*made, *apart) if f.order > 1)
+        return tuple(f for f in (*result, *apart) if f.order > 1)
 
     def _interchangeable_blocks(self, sort: ElementSort) -> list[tuple[int, ...]]:
         """Partition a sort into blocks of elements that a transposition alone can exchange."""
@@ -196,15 +196,15 @@ class SymmetryGroup:
 
     def _cell_permuters(self, permutation: Permutation) -> list[Map | None]:
         """Return a permuting function for each cell of a state, or None where it has no effect."""
-        made: list[Map | None] = []
-        kept = MOVES_KEPT // len(self.group)
+        result: list[Map | None] = []
+        kept = IMAGE_CACHE_SIZE // len(self.group)
         for cell in self._cells.all_cells:
             sort = self._spec.field(cell.field).sort
             if cell.record is not None:
                 sort = (SetSort if isinstance(sort, SetSort) else BagSort)(cell.record)
             move = self.value_permuter(sort, permutation)
-            made.append(None if move is None else lru_cache(kept)(move))
-        return made
+            result.append(None if move is None else lru_cache(kept)(move))
+        return result
 
     def value_permuter(self, sort: Sort, permutation: Permutation) -> Map | None:
         """Return the function that permutes values of a sort, or None if it has no effect."""
@@ -292,7 +292,7 @@ def _bag_permuter(move: Map) -> Map:
 def _tuple_permuter(*parts: Map | None) -> Map:
     """Apply a function to each component of a tuple; None leaves a component unchanged."""
 
-    def move(v: Value) -> Value:
+    def permute_tuple(v: Value) -> Value:
         return tuple([x if f is None else f(x) for f, x in zip(parts, v, strict=True)])
 
-    return move
+    return permute_tuple

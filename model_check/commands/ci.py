@@ -24,7 +24,7 @@ from ..answers.verdict import ExitCode, worst
 from ..cache_keys import CacheKeys, verdict_cache
 from ..explore.resources import processors
 from ..files import text_of, write_text
-from ..frontend.contents import contents, line_of
+from ..frontend.contents import line_of, list_models_and_proofs
 from ..frontend.discover import Found, FoundProof
 from ..frontend.specifications import skipped_files, specifications
 from ..frontend.unused import warn_of_unused
@@ -142,7 +142,7 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
             questions.append(Question(file, at, None))
             continue
         try:
-            for found in contents(file):
+            for found in list_models_and_proofs(file):
                 subject = found.model if isinstance(found, Found) else found.proof
                 if subject.slow and not options.every_model:
                     slow += 1

@@ -10,7 +10,7 @@ import click
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution
-from ...spec.lang.model import Model, laws_of
+from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import span_of
 from ..answers.bounds import bounds_of
@@ -99,7 +99,7 @@ def _describe_checked_properties(model: Model, invariants: bool) -> str:
 
 def _false_assumption_warnings(model: Model) -> Iterator[NoEffect]:
     declared = methods_of(model.protocol, "assumption")
-    for name, holds in laws_of(model.protocol, model.universe()).items():
+    for name, holds in evaluate_assumptions(model.protocol, model.universe()).items():
         if model.assume and not holds:
             said = f"the assumption {name} is false in the instance of this log"
             at = span_of(declared[name]) if name in declared else model.at("quorums")

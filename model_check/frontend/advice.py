@@ -19,7 +19,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ...spec.lang.network import Network
 from ...spec.lang.protocol import Protocol
-from ...spec.lang.source import annotated_names, import_of, show_type, text_of
+from ...spec.lang.source import annotated_names, show_type, suggest_import, text_of
 from ...spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ..ir import sorts as ir
 
@@ -56,7 +56,7 @@ BY_NAME = {
 def advise_on_import_error(error: BaseException, span: Span | None) -> str | None:
     """Return advice for an exception that Python raised at ``span`` while importing a file."""
     if isinstance(error, NameError):
-        return import_of(error.name or "")
+        return suggest_import(error.name or "")
     if not isinstance(error, TypeError) or span is None:
         return None
     if text_of(span).startswith("Map["):
@@ -65,7 +65,7 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
     name = "" if called is None else called.group(1)
     if name in BY_NAME:
         return f"name the arguments: `{BY_NAME[name]}`"
-    if import_of(name) and text_of(span) == f"{name}()":
+    if suggest_import(name) and text_of(span) == f"{name}()":
         return f"write `@{name}`, without brackets"
     return None
 
@@ -365,8 +365,8 @@ def _advise_on_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
             of = generators[0].iter
             sort = ask(of.id) if isinstance(of, ast.Name) else None
             unordered = isinstance(sort, type) and issubclass(sort, Sort)
-            made = "frozenset" if unordered else "tuple"
-            return f"write `{made}{ast.unparse(ast.GeneratorExp(elt, generators))}`"
+            result = "frozenset" if unordered else "tuple"
+            return f"write `{result}{ast.unparse(ast.GeneratorExp(elt, generators))}`"
         case ast.List(elts=elts) if not any(isinstance(x, ast.Starred) for x in elts):
             return f"write `{ast.unparse(ast.Tuple(elts, ast.Load()))}`"
         case ast.List(elts=[ast.Starred(value=old), *new]) if not any(

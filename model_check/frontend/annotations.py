@@ -12,7 +12,7 @@ from typing import Any
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import Mistakes, Span, SpecError
+from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.network import Network
 from ...spec.lang.source import (
     class_ast,
@@ -172,10 +172,10 @@ def _check_class_body(cls: type[Any], *, own_sorts: bool = False) -> None:
     """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
     engine would run it. **Errors** BP134, BP137, BP140."""
     file, node = class_ast(cls)
-    twice = Mistakes()
+    twice = ErrorCollector()
     check_class_duplicates(file, node.body, twice)
     _check_enum_aliases(cls, twice)
-    twice.report()
+    twice.raise_if_any()
     for statement in node.body:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef):
             found = f"the method {statement.name}()"
@@ -195,12 +195,12 @@ def _check_class_body(cls: type[Any], *, own_sorts: bool = False) -> None:
                 )
 
 
-def _check_enum_aliases(cls: type[Any], mistakes: Mistakes) -> None:
+def _check_enum_aliases(cls: type[Any], errors: ErrorCollector) -> None:
     """Record an error for each enumeration member that is an alias of an earlier one."""
     for name, member in cls.__members__.items() if issubclass(cls, Enum) else ():
         if name != member.name:
             at = member_span(cls, name)
-            mistakes.add(
+            errors.add(
                 Diagnostic.SAME_MEMBER.error(at, cls=cls.__name__, name=name, other=member.name)
             )
 
@@ -209,8 +209,8 @@ def error_factory(span: Span | None) -> Fail:
     """Return a function that builds errors located at an annotation, or at the part of it that an
     error names as its ``type``."""
 
-    def fail(diagnostic: Diagnostic, **values: Any) -> SpecError:
+    def make_error(diagnostic: Diagnostic, **values: Any) -> SpecError:
         part = part_of_annotation(span, str(values.get("type", "")))
         return diagnostic.error(part, **values)
 
-    return fail
+    return make_error

@@ -192,16 +192,16 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
     span = e.span
     tests: list[n.Expr | None]
     if join_sorts(e.sort, sort) in (sort, None):
-        made = try_coerce(e, sort)
-        return None if made is None else (None, made)
+        result = try_coerce(e, sort)
+        return None if result is None else (None, result)
     if isinstance(e.sort, ir.OptionSort):
         absent, inner = n.IsNone(e, span=span), guarded_cast(unwrap_optional(e), sort)
         if inner is None or e.sort == NOTHING:
             return None
-        test, made = inner
+        test, result = inner
         if isinstance(sort, ir.OptionSort):
-            made = n.If(absent, n.Literal(None, sort, span=span), made, sort, span=span)
-            return (test and n.Or((absent, test), span=span)), made
+            result = n.If(absent, n.Literal(None, sort, span=span), result, sort, span=span)
+            return (test and n.Or((absent, test), span=span)), result
         tests = [n.Not(absent, span=span), test]
     elif isinstance(sort, ir.OptionSort):
         inner = guarded_cast(e, sort.of)
@@ -210,7 +210,7 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
         parts = [p for p in map(guarded_cast, _tuple_components(e), sort.items) if p is not None]
         if len(parts) < len(sort.items):
             return None
-        tests, made = (
+        tests, result = (
             [test for test, _ in parts],
             n.Tuple(tuple(x for _, x in parts), sort, span=span),
         )
@@ -221,11 +221,11 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
         return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
     elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
-        made = narrow(e, union_of_records(common))
+        result = narrow(e, union_of_records(common))
     else:
         return None
     asked = tuple(test for test in tests if test is not None)
-    return (n.And(asked, span=span) if len(asked) > 1 else next(iter(asked), None)), made
+    return (n.And(asked, span=span) if len(asked) > 1 else next(iter(asked), None)), result
 
 
 def filter_by_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:

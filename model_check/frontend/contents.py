@@ -8,10 +8,10 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError
 from .discover import Found, FoundProof, find, find_proofs, module_of
 
-__all__ = ["contents", "line_of"]
+__all__ = ["line_of", "list_models_and_proofs"]
 
 
-def contents(file: Path) -> list[Found | FoundProof]:
+def list_models_and_proofs(file: Path) -> list[Found | FoundProof]:
     """Return all models and proofs of a file. **Errors** SpecError, UsageError."""
     if file.suffix != ".py":
         raise UsageError(f"{file} is not a Python file")

@@ -11,11 +11,23 @@ from typing import Any, TypeGuard, get_args
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import Mistakes, Span, SpecError
+from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
-from ...spec.lang.resolution import Missing, closure_of, denoted, local_names, lookup
-from ...spec.lang.source import import_of, method_ast, nearest, sound_hints, span_in
+from ...spec.lang.resolution import (
+    Missing,
+    closure_of,
+    local_names,
+    resolve_expression,
+    resolve_name,
+)
+from ...spec.lang.source import (
+    method_ast,
+    span_in,
+    suggest_close_name,
+    suggest_import,
+    valid_hints_and_errors,
+)
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -57,7 +69,9 @@ class ProtocolContext:
     annotations: AnnotationTranslator = field(default_factory=AnnotationTranslator)
     declarations: list[n.FieldDecl] = field(default_factory=list)
     fields: dict[str, ir.Sort] = field(default_factory=dict)
-    changing: dict[str, str] = field(default_factory=dict)  # fields declared Map, Set, Bag, Network
+    mutable_fields: dict[str, str] = field(
+        default_factory=dict
+    )  # fields declared Map, Set, Bag, Network
     network_of: dict[str, n.Network] = field(default_factory=dict)
     messages: dict[str, ir.Sort] = field(default_factory=dict)  # the message sort of each network
     constants: dict[str, ir.Sort] = field(default_factory=dict)
@@ -68,8 +82,8 @@ class ProtocolContext:
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
     truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
-    mistakes: Mistakes = field(default_factory=Mistakes)
-    unclear: set[str] = field(default_factory=set)  # members whose declaration has an error
+    errors: ErrorCollector = field(default_factory=ErrorCollector)
+    unknown_names: set[str] = field(default_factory=set)  # members whose declaration has an error
     # Not translated again.
     refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)
 
@@ -110,9 +124,9 @@ class MethodContext:
         self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` is allowed
         self.reads: dict[str, None] = {}
         self.writes: dict[str, None] = {}
-        self.mistakes = Mistakes()
-        self.unclear: set[str] = set()  # names whose meaning is unknown after an error
-        self.gaps = 0  # the number of statements skipped because of an error
+        self.errors = ErrorCollector()
+        self.unknown_names: set[str] = set()  # names whose meaning is unknown after an error
+        self.skipped_statements = 0  # the number of statements skipped because of an error
 
     # ------------------------------------------------------------------------------ errors
     def span(self, node: ast.AST) -> Span:
@@ -183,14 +197,14 @@ class MethodContext:
         fields = ", ".join(self.declared.fields) or "none"
         text = f"write `self.{{}}`, or declare {name} in the class body with its type"
         error = self.make_error(Diagnostic.UNDECLARED_FIELD, node, name=name, fields=fields)
-        return error.advised(nearest(name, self.declared.fields, text))
+        return error.advised(suggest_close_name(name, self.declared.fields, text))
 
     def coerce(self, e: n.Expr, sort: ir.Sort, node: ast.AST) -> n.Expr:
         """Convert ``e`` to ``sort``. **Errors** BP404 if it can never have that sort."""
-        made = try_coerce(e, sort)
-        if made is None:
+        result = try_coerce(e, sort)
+        if result is None:
             raise self.make_error(Diagnostic.EXPECTED, node, expected=sort, found=e.sort)
-        return made
+        return result
 
     def expect_arguments(self, node: ast.Call, count: int, name: str) -> list[ast.expr]:
         """Return the arguments of a call, which must be exactly ``count`` positional ones."""
@@ -213,7 +227,7 @@ class MethodContext:
 
         As in Python, a name that the method assigns anywhere is local throughout the method.
         """
-        return lookup(self.method, name)
+        return resolve_name(self.method, name)
 
     def resolve_object(self, node: ast.expr, scope: Scope) -> Any:
         """Return the Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
@@ -222,7 +236,7 @@ class MethodContext:
             root = root.value
         if isinstance(root, ast.Name) and root.id in scope.locals:
             return Missing
-        return denoted(self.method, node)
+        return resolve_expression(self.method, node)
 
     def undefined_name_error(self, node: ast.Name) -> SpecError:
         """Build the error for a name that is undefined, or not yet assigned."""
@@ -233,7 +247,7 @@ class MethodContext:
         error = self.make_error(Diagnostic.UNKNOWN_NAME, node, name=node.id)
         if node.id in self.declared.fields or node.id in self.declared.constants:
             return error.advised(f"write `{self.self_name}.{node.id}`")
-        return error.advised(import_of(node.id) or nearest(node.id, known, text))
+        return error.advised(suggest_import(node.id) or suggest_close_name(node.id, known, text))
 
     def check_defined(self, node: ast.expr, scope: Scope) -> None:
         """Raise an error if ``node`` is an undefined name."""
@@ -258,8 +272,8 @@ class MethodContext:
 
     def type_hints(self) -> dict[str, Any]:
         """Return the method's valid type hints, and record errors for the others."""
-        hints, wrong = sound_hints(self.method)
-        wrong.into(self.mistakes)
+        hints, wrong = valid_hints_and_errors(self.method)
+        wrong.merge_into(self.errors)
         return hints
 
     def evaluate_annotation(self, annotation: ast.expr) -> ir.Sort:
@@ -312,7 +326,7 @@ class MethodContext:
     # ------------------------------------------------------------------------------- mutable fields
     def mutable_field_kind(self, e: n.Expr) -> str | None:
         """Return Map, Set, Bag or Network if ``e`` is such a field, and None for a value."""
-        return self.declared.changing.get(self.field_name(e) or "")
+        return self.declared.mutable_fields.get(self.field_name(e) or "")
 
     def field_name(self, e: n.Expr) -> str | None:
         """Return the name of the field that ``e`` is or aliases, or None."""
@@ -327,7 +341,7 @@ class MethodContext:
         return (
             isinstance(node, ast.Attribute)
             and self.is_self(node.value, scope)
-            and node.attr in self.declared.changing
+            and node.attr in self.declared.mutable_fields
         )
 
     def require_immutable_operand(self, e: n.Expr, node: ast.AST, operator: str) -> n.Expr:

@@ -22,8 +22,8 @@ from ...spec.lang.source import (
     class_span,
     member_span,
     name_span,
-    sound_hints,
     span_in,
+    valid_hints_and_errors,
 )
 from ...spec.lang.values import Bag, Map, Set
 from ..ir import nodes as n
@@ -49,21 +49,21 @@ def read_constants(d: ProtocolContext) -> None:
         try:
             d.constants[name] = d.annotations.value_sort(const.annotation(), fail)
         except SpecError as error:
-            d.mistakes.add(error)
-            d.unclear.add(name)
+            d.errors.add(error)
+            d.unknown_names.add(name)
 
 
 def read_fields(d: ProtocolContext) -> None:
-    hints, wrong = sound_hints(d.protocol)
-    wrong.into(d.mistakes)
+    hints, wrong = valid_hints_and_errors(d.protocol)
+    wrong.merge_into(d.errors)
     for name in field_names(d.protocol):
         try:
             if name in hints:
                 _read_field(d, name, hints[name])
         except SpecError as error:
-            d.mistakes.add(error)
+            d.errors.add(error)
         if name not in d.fields:
-            d.unclear.add(name)
+            d.unknown_names.add(name)
 
 
 def _read_field(d: ProtocolContext, name: str, annotation: Any) -> None:
@@ -75,7 +75,7 @@ def _read_field(d: ProtocolContext, name: str, annotation: Any) -> None:
         messages, (network, sort) = sort, _network_representation(d, name, sort)
         d.messages[name], d.network_of[name] = messages, network
     if kind in (Map, Set, Bag, NetworkField):
-        d.changing[name] = kind.__name__
+        d.mutable_fields[name] = kind.__name__
     d.fields[name] = sort
     kept = n.Persistence(persists) if persists is not None else None
     declared = n.FieldDecl(name, sort, kept, d.network_of.get(name), span=span or n.NOWHERE)
@@ -100,7 +100,7 @@ def _network_representation(
 def _channel_key_sort(d: ProtocolContext, name: str, messages: ir.Sort) -> ir.TupleSort:
     """Return the sort of (source, destination) pairs, which all messages must share."""
 
-    def fail(record: ir.Sort) -> SpecError:
+    def missing_endpoints_error(record: ir.Sort) -> SpecError:
         return Diagnostic.FIFO_WITHOUT_ENDS.error(member_span(d.protocol, name), record=record)
 
     found: tuple[ir.Sort, ...] = ()
@@ -108,10 +108,10 @@ def _channel_key_sort(d: ProtocolContext, name: str, messages: ir.Sort) -> ir.Tu
         ends = (record.field("source"), record.field("dest"))
         own = tuple(s for s in ends if isinstance(s, ir.ElementSort))
         if len(own) < len(ends) or own != (found or own):
-            raise fail(record)
+            raise missing_endpoints_error(record)
         found = own
     if not found:
-        raise fail(messages)
+        raise missing_endpoints_error(messages)
     return ir.TupleSort(found)
 
 
@@ -119,7 +119,7 @@ def _channel_key_sort(d: ProtocolContext, name: str, messages: ir.Sort) -> ir.Tu
 def check_methods(d: ProtocolContext) -> None:
     """Check that methods are plain functions with the language's decorators, and that each override
     keeps the role (action or property) of the method it overrides."""
-    check_duplicate_definitions(d.protocol, d.mistakes)
+    check_duplicate_definitions(d.protocol, d.errors)
     kinds: dict[str, tuple[str, type[Any]]] = {}
     for cls in reversed(d.protocol.__mro__):
         if cls in (Protocol, object):
@@ -130,17 +130,17 @@ def check_methods(d: ProtocolContext) -> None:
                 try:
                     _check_method(cls, file, node, kinds)
                 except SpecError as error:
-                    d.mistakes.add(error)
+                    d.errors.add(error)
                     d.refused[vars(cls)[node.name]] = error
-                    d.unclear.add(node.name)
+                    d.unknown_names.add(node.name)
         for node in _conditionally_defined_methods(tree):
-            with d.mistakes.noted():
+            with d.errors.catching():
                 if any(
                     is_language_decorator(x, sys.modules[cls.__module__])
                     for x in node.decorator_list
                 ):
                     _check_decorators(file, node, sys.modules[cls.__module__])
-    if not d.mistakes:
+    if not d.errors:
         _check_shadowed_methods(d)
 
 
@@ -166,7 +166,7 @@ def _check_shadowed_methods(d: ProtocolContext) -> None:
         if _method_kind(value) or _method_kind(inner):
             if not inspect.isfunction(value):
                 error = Diagnostic.DECORATOR.error(_member_or_class_span(cls, name), name=name)
-                d.mistakes.add(
+                d.errors.add(
                     error.advised(f"define {name}() with a plain `def` under its decorator")
                 )
         elif value is not None and name != "init":
@@ -178,7 +178,7 @@ def _check_shadowed_methods(d: ProtocolContext) -> None:
                     base=base.__name__,
                 )
                 advice = f"mark it, rename it, or write `{name} = None` to remove that method"
-                d.mistakes.add(error.advised(advice))
+                d.errors.add(error.advised(advice))
 
 
 def _method_kind(member: object) -> str | None:

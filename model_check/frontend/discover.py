@@ -34,7 +34,14 @@ from typing import Any, ClassVar
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import BallotproofError, Mistakes, Span, SpecError, UsageError, shown_path
+from ...spec.lang.errors import (
+    BallotproofError,
+    ErrorCollector,
+    Span,
+    SpecError,
+    UsageError,
+    shown_path,
+)
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
@@ -126,13 +133,13 @@ def _models_of(module: ModuleType, name: str) -> list[Found]:
     models = getattr(module, "MODELS", ())
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
         raise Diagnostic.NO_MODELS.error(_file_span(module), name=name)
-    mistakes, seen = Mistakes(), set()
+    mistakes, seen = ErrorCollector(), set()
     for model in models:
         if (model.name, model.protocol) in seen:
             shown = getattr(model.protocol, "__name__", repr(model.protocol))
             mistakes.add(Diagnostic.MODEL_TWICE.error(model.span, name=model.name, protocol=shown))
         seen.add((model.name, model.protocol))
-    mistakes.report()
+    mistakes.raise_if_any()
     return [Found(name, model) for model in models]
 
 

@@ -119,8 +119,8 @@ def translate_operand(
     refuse_mutable_set(m, node, scope)
     if m.is_truth_only(e) and expect != ir.BOOL:
         raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, node)
-    made = m.coerce(m.require_immutable(e, node), expect, node)
-    return m.mark_truth_only(made, [e]) if m.is_truth_only(e) else made
+    result = m.coerce(m.require_immutable(e, node), expect, node)
+    return m.mark_truth_only(result, [e]) if m.is_truth_only(e) else result
 
 
 def translate_without_narrowing(
@@ -191,7 +191,7 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
 
     An error is recorded in ``m``, and translation continues with the next statement.
     """
-    made: list[n.Stmt] = []
+    result: list[n.Stmt] = []
     for i, node in enumerate(body):
         match node:
             case ast.Expr(value=ast.Constant(value=str())) if i == 0:
@@ -200,21 +200,21 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 break  # unreachable; mypy skips it too
             case _:
                 try:
-                    made += _translate_statement(m, node, scope)
+                    result += _translate_statement(m, node, scope)
                 except SpecError as error:
                     if not _is_cascading_error(m, node):
-                        m.mistakes.add(error)
+                        m.errors.add(error)
                     mark_names_unknown(m, header_nodes(node), scope)
                     for inner in nested_blocks(node):
                         translate_block(m, inner, scope.fork())
-                    made += make_placeholder(m, node, scope)
-    return tuple(made)
+                    result += make_placeholder(m, node, scope)
+    return tuple(result)
 
 
 def _is_cascading_error(m: MethodContext, node: ast.stmt) -> bool:
     """Return whether an error in this statement may follow from one that is already recorded. The
     first error is never suppressed: the statement would silently be missing from the IR."""
-    return bool(m.mistakes or m.declared.mistakes) and depends_on_earlier_error(m, node)
+    return bool(m.errors or m.declared.errors) and depends_on_earlier_error(m, node)
 
 
 def _translate_statement(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import Mistakes, Span
+from ...spec.lang.errors import ErrorCollector, Span
 from ...spec.lang.protocol import Protocol, field_names
 from ...spec.lang.source import class_ast, name_span, span_in, span_of, tree_of
 from ...spec.lang.values import Const
@@ -22,7 +22,7 @@ Given = tuple[str, Span, str]
 Definitions = Callable[[str, ast.stmt], Iterable[Given]]
 
 
-def check_duplicate_definitions(protocol: type[Protocol], mistakes: Mistakes) -> None:
+def check_duplicate_definitions(protocol: type[Protocol], errors: ErrorCollector) -> None:
     """Record errors for names defined twice in a protocol's class, in two of its bases or in its
     file. **Errors** BP137, BP138, BP139."""
     files: dict[str, None] = {}
@@ -32,7 +32,7 @@ def check_duplicate_definitions(protocol: type[Protocol], mistakes: Mistakes) ->
             continue
         file, tree = class_ast(cls)
         files[file] = None
-        check_class_duplicates(file, tree.body, mistakes)
+        check_class_duplicates(file, tree.body, errors)
         for statement in tree.body:
             match statement:
                 case ast.AnnAssign(target=ast.Name(id=name), value=ast.expr() as value):
@@ -44,16 +44,16 @@ def check_duplicate_definitions(protocol: type[Protocol], mistakes: Mistakes) ->
             if name in fields and not isinstance(inspect.getattr_static(cls, name, None), Const):
                 written = ast.unparse(value)
                 span = span_in(file, value)
-                mistakes.add(Diagnostic.FIELD_VALUE.error(span, name=name, value=written))
-    _check_shadowing_by_bases(protocol, mistakes)
+                errors.add(Diagnostic.FIELD_VALUE.error(span, name=name, value=written))
+    _check_shadowing_by_bases(protocol, errors)
     for file in files:
         classes = [x for x in tree_of(file).body if not isinstance(x, ast.AnnAssign)]
-        _check_block(file, classes, {}, _module_definitions, mistakes)
+        _check_block(file, classes, {}, _module_definitions, errors)
 
 
-def check_class_duplicates(file: str, body: Iterable[ast.stmt], mistakes: Mistakes) -> None:
+def check_class_duplicates(file: str, body: Iterable[ast.stmt], errors: ErrorCollector) -> None:
     """Record an error for each name that a class body defines again, by any kind of statement."""
-    _check_block(file, body, {}, _class_definitions, mistakes)
+    _check_block(file, body, {}, _class_definitions, errors)
 
 
 def _check_block(
@@ -61,7 +61,7 @@ def _check_block(
     body: Iterable[ast.stmt],
     first: dict[str, tuple[int, str]],
     defined: Definitions,
-    mistakes: Mistakes,
+    errors: ErrorCollector,
 ) -> None:
     """Check a block. ``first`` maps each earlier name to its line and what was defined there."""
     for statement in body:
@@ -69,13 +69,13 @@ def _check_block(
             line, before = first.get(name, (0, ""))
             whole = {before, part} == {"type", "value"}
             if before and not whole:
-                mistakes.add(Diagnostic.DEFINED_TWICE.error(span, name=name, line=line))
+                errors.add(Diagnostic.DEFINED_TWICE.error(span, name=name, line=line))
             first[name] = span.line, "both" if whole else part
         if defined is _class_definitions:
             # Only one branch of a statement runs, so branches do not redefine each other's names.
             branches = [dict(first) for _ in _same_scope_blocks(statement)]
             for block, names in zip(_same_scope_blocks(statement), branches, strict=True):
-                _check_block(file, block, names, defined, mistakes)
+                _check_block(file, block, names, defined, errors)
             for names in branches:
                 first.update(names)
 
@@ -129,7 +129,7 @@ def _target_names(targets: list[ast.expr], use: type[ast.expr_context]) -> Itera
             yield part
 
 
-def _check_shadowing_by_bases(protocol: type[Protocol], mistakes: Mistakes) -> None:
+def _check_shadowing_by_bases(protocol: type[Protocol], errors: ErrorCollector) -> None:
     """Record an error for each property or action that another base class shadows by accident."""
     taken: dict[str, tuple[type[Any], Any]] = {}
     for cls in protocol.__mro__:
@@ -141,7 +141,7 @@ def _check_shadowing_by_bases(protocol: type[Protocol], mistakes: Mistakes) -> N
             if issubclass(owner, cls) or not marked or "super" in used.__code__.co_names:
                 continue
             at = span_of(method)
-            mistakes.add(
+            errors.add(
                 Diagnostic.HIDDEN_BY_BASE.error(
                     span_of(used),
                     name=name,

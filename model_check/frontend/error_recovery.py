@@ -44,9 +44,9 @@ def depends_on_earlier_error(m: MethodContext, node: ast.stmt) -> bool:
     """Return whether a statement mentions a name that an earlier error has left unknown."""
     for part in header_nodes(node):
         match part:
-            case ast.Name(id=name) if name in m.unclear:
+            case ast.Name(id=name) if name in m.unknown_names:
                 return True
-            case ast.Attribute(attr=name) if name in m.declared.unclear:
+            case ast.Attribute(attr=name) if name in m.declared.unknown_names:
                 return True
             case _:
                 pass
@@ -59,22 +59,22 @@ def mark_names_unknown(m: MethodContext, parts: Iterable[ast.AST], scope: Scope)
     for part in parts:
         match part:
             case ast.Name(id=name, ctx=ast.Store()):
-                m.unclear.add(name)
+                m.unknown_names.add(name)
             case ast.MatchAs(name=str() as name) | ast.MatchStar(name=str() as name):
-                m.unclear.add(name)
+                m.unknown_names.add(name)
             case ast.Call(func=ast.Name("isinstance"), args=[ast.Name(id=name), *_]):
-                m.unclear.add(name)
+                m.unknown_names.add(name)
             case ast.Compare(left=ast.Name(id=name), comparators=[ast.Constant(value=None)]):
-                m.unclear.add(name)
+                m.unknown_names.add(name)
             case ast.Match(subject=ast.Name(id=name)):
-                m.unclear.add(name)
+                m.unknown_names.add(name)
             case ast.Name(id=name) if name in scope.locals:
                 _assume_domains([name], scope)
             case ast.Compare(left=ast.Name(id=name), ops=[ast.In()]) if name not in scope.locals:
                 # This gives a parameter its domain, but the name is misspelt.
                 _assume_domains([*scope.locals], scope)
             case ast.Name(id="self") if m.self_name != "self":
-                m.unclear.add("self")
+                m.unknown_names.add("self")
             case _:
                 pass
 
@@ -82,26 +82,26 @@ def mark_names_unknown(m: MethodContext, parts: Iterable[ast.AST], scope: Scope)
 def _assume_domains(names: Iterable[str], scope: Scope) -> None:
     """Treat these parameters as having a domain."""
     for name in names:
-        if scope.locals[name].undecided:
+        if scope.locals[name].needs_domain:
             scope.rebind(name, LocalBinding(scope.locals[name].expr))
 
 
 def make_placeholder(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
     """Build a placeholder for a statement with an error. It writes the same fields and returns if
     the statement does, which avoids cascading errors."""
-    m.gaps += 1
+    m.skipped_statements += 1
     mark_names_unknown(m, ast.walk(node), scope)
-    made: list[n.Stmt] = []
+    result: list[n.Stmt] = []
     for part in ast.walk(node):
         match part:
             case ast.Attribute(attr=name) if name in m.declared.fields and _is_written(part, node):
                 sort, span = m.declared.fields[name], m.span(part)
-                made.append(m.write_field(name, n.Field(name, sort, span=span), span))
+                result.append(m.write_field(name, n.Field(name, sort, span=span), span))
             case _:
                 pass
     if isinstance(node, ast.Return):
-        made.append(n.Return(None, span=m.span(node)))
-    return made
+        result.append(n.Return(None, span=m.span(node)))
+    return result
 
 
 def _is_written(field: ast.Attribute, node: ast.stmt) -> bool:

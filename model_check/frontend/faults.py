@@ -35,7 +35,7 @@ __all__ = ["make_network_fault_actions", "make_restart_action"]
 def make_network_fault_actions(d: ProtocolContext, actions: list[n.Action]) -> list[n.Action]:
     """Generate the actions ``lose`` and ``duplicate``, if the network model has these faults."""
     model = d.model.network
-    made: list[n.Action] = []
+    result: list[n.Action] = []
     for network in d.network_of:
         m = MethodContext(d, d.protocol.init)
         span = span_of(d.protocol.init)
@@ -59,8 +59,8 @@ def make_network_fault_actions(d: ProtocolContext, actions: list[n.Action]) -> l
                     name=name,
                 )
             doc = f"The network {fault}s a message."
-            made.append(n.Action(name, (parameter,), body, doc=doc, added="network", span=span))
-    return made
+            result.append(n.Action(name, (parameter,), body, doc=doc, added="network", span=span))
+    return result
 
 
 # ----------------------------------------------------------------------------------- restarts

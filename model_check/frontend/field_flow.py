@@ -74,11 +74,11 @@ class _FieldFlowAnalysis:
         return now
 
     def report_invalid_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
-        if self.d.mistakes:  # the statement may be a placeholder for one with an error
+        if self.d.errors:  # the statement may be a placeholder for one with an error
             return
         for name, e in self.field_reads(s) if unreadable else ():
             for error in (error for field, error in unreadable if field == name):
-                self.d.mistakes.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
+                self.d.errors.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
 
     def field_reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
         for e in (e for root in expressions_of(s) for e in subexpressions(root)):

@@ -10,8 +10,8 @@ from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.execute import inherited
-from ...spec.lang.source import sound_hints, span_of, statements_in
+from ...spec.lang.execute import find_super_method
+from ...spec.lang.source import span_of, statements_in, valid_hints_and_errors
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import is_subsort
@@ -39,7 +39,7 @@ __all__ = [
 ]  # fmt: skip
 
 Function = Callable[..., Any]
-NATURAL = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
+ENUMERABLE_SORTS = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
 
 
 # ------------------------------------------------------------------------------------- calls
@@ -52,15 +52,19 @@ def translate_value_call(
         raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
     m.reads.update(dict.fromkeys(function.reads))
     args = _translate_arguments(m, target, function, node, scope)
-    made = n.Call(function.name, args, function.result, span=m.span(node))
-    return m.mark_truth_only(made, filter(m.is_truth_only, args)) if made.sort == ir.BOOL else made
+    result = n.Call(function.name, args, function.result, span=m.span(node))
+    return (
+        m.mark_truth_only(result, filter(m.is_truth_only, args))
+        if result.sort == ir.BOOL
+        else result
+    )
 
 
 def translate_effect_call(
     m: MethodContext, target: Function, node: ast.Call, scope: Scope
 ) -> list[n.Stmt]:
     """Translate a call of a helper, or of an overridden action, for its side effects."""
-    hints, _ = sound_hints(target)
+    hints, _ = valid_hints_and_errors(target)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.check_may_write(node)
     function = _get_or_translate_function(m.declared, target, False, m.span(node))
@@ -74,7 +78,7 @@ def translate_effect_call(
     for name, argument in given:
         if isinstance(argument, ast.Name) and name in drawn and not scope.nested:
             local = scope.locals.get(argument.id)
-            if local is not None and local.undecided:
+            if local is not None and local.needs_domain:
                 # The callee chooses it, so no other argument may depend on it or convert it.
                 others = (x for _, other in given if other is not argument for x in ast.walk(other))
                 if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
@@ -96,21 +100,21 @@ def _translate_arguments(
         given[keyword.arg] = keyword.value
     if len(given) != len(names) or len(node.args) > len(names):
         raise m.argument_count_error(node, name, len(names))
-    made = []
+    result = []
     for p, sort in function.parameters:
         tested = sort == ir.BOOL and is_used_only_as_condition(
             target, p, returns_bool=function.result == ir.BOOL
         )
-        made.append(
+        result.append(
             (translate_operand if tested else translate_expression)(m, given[p], scope, sort)
         )
-    return tuple(made)
+    return tuple(result)
 
 
 def resolve_super_method(m: MethodContext, name: str, at: Span) -> Function:
     """Return the function that ``super().name`` refers to."""
     try:
-        found: Function = inherited(m.declared.protocol, m.method, name)
+        found: Function = find_super_method(m.declared.protocol, m.method, name)
     except SpecError as error:
         error.span = at
         raise
@@ -195,19 +199,19 @@ def _translate_function(d: ProtocolContext, key: str, method: Function, after: b
     is_action = kind == "action" or m.name == "init"
     m.pure = None if is_action else kind
     scope = Scope({}, NameAllocator())
-    with m.mistakes.noted():
+    with m.errors.catching():
         m.result = _result_sort(m)
     given = translate_parameters(m, scope, draws=is_action)
     _raise_signature_errors(m)
     statements = translate_block(m, m.node.body, scope)
-    if m.result is not None and not m.gaps and not always_returns(statements):
-        m.mistakes.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
+    if m.result is not None and not m.skipped_statements and not always_returns(statements):
+        m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
         _check_parameter_domains(m, given, scope)
         d.drawn[key] = {p.name for p in given if p.drawn}
     if m.returns_truth_only:
         d.truth_only.add(key)
-    m.mistakes.into(d.mistakes)
+    m.errors.merge_into(d.errors)
     return n.Function(
         key,
         tuple((p.name, p.sort) for p in given),
@@ -233,7 +237,7 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
 def _raise_signature_errors(m: MethodContext) -> None:
     """Raise the errors in a helper's signature, since its callers cannot be checked without it."""
     try:
-        m.mistakes.report()
+        m.errors.raise_if_any()
     except SpecError as error:
         m.declared.refused[m.method] = error
         raise
@@ -247,7 +251,7 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     statements = translate_block(m, m.node.body, scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
-    m.mistakes.into(d.mistakes)
+    m.errors.merge_into(d.errors)
     doc = inspect.getdoc(method) or ""
     return n.Action(name, tuple(given), statements, doc=doc, span=span_of(method))
 
@@ -259,35 +263,35 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
     check_function(m)
     for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
         if bad is not None:
-            m.mistakes.add(m.make_error(Diagnostic.PARAMETER_STAR, bad))
-            m.unclear.add(bad.arg)
+            m.errors.add(m.make_error(Diagnostic.PARAMETER_STAR, bad))
+            m.unknown_names.add(bad.arg)
     if args.defaults:
-        m.mistakes.add(m.make_error(Diagnostic.PARAMETER_DEFAULT, args.defaults[0]))
-    hints, made = m.type_hints(), []
+        m.errors.add(m.make_error(Diagnostic.PARAMETER_DEFAULT, args.defaults[0]))
+    hints, result = m.type_hints(), []
     for argument in args.args[1:]:
         name, span = argument.arg, m.span(argument)
         _refuse_private_parameter(m, argument)
         if argument.annotation is None:
-            m.mistakes.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
+            m.errors.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
         sort = None
         if name in hints and argument.annotation is not None:
-            with m.mistakes.noted():
+            with m.errors.catching():
                 fail = m.error_factory(argument.annotation)
                 sort = m.declared.annotations.value_sort(hints[name], fail)
         if sort is None:
-            m.unclear.add(name)
+            m.unknown_names.add(name)
             continue
         drawn = draws and not is_enumerable(sort)
         scope.names.used.add(name)
-        scope.locals[name] = LocalBinding(n.Var(name, sort, span=span), undecided=drawn)
-        made.append(n.Parameter(name, sort, drawn, span=span))
-    return made
+        scope.locals[name] = LocalBinding(n.Var(name, sort, span=span), needs_domain=drawn)
+        result.append(n.Parameter(name, sort, drawn, span=span))
+    return result
 
 
 def _refuse_private_parameter(m: MethodContext, parameter: ast.arg) -> None:
     if parameter.arg.startswith("__") and not parameter.arg.endswith("__"):
         advice = "remove the leading underscores: inside a class, Python mangles the name"
-        m.mistakes.add(m.unsupported_error(parameter, f"the private name {parameter.arg}", advice))
+        m.errors.add(m.unsupported_error(parameter, f"the private name {parameter.arg}", advice))
 
 
 def check_function(m: MethodContext) -> None:
@@ -297,13 +301,13 @@ def check_function(m: MethodContext) -> None:
     """
     code, args = m.method.__code__, m.node.args
     if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
-        m.mistakes.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
+        m.errors.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
     if not (args.posonlyargs or args.args or args.vararg):
-        m.mistakes.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
+        m.errors.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
     for node in statements_in(m.node):
         if isinstance(node, ast.Global | ast.Nonlocal):
             word = describe_node(node)
-            m.mistakes.add(
+            m.errors.add(
                 m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
             )
 
@@ -311,10 +315,10 @@ def check_function(m: MethodContext) -> None:
 def _check_parameter_domains(m: MethodContext, given: list[n.Parameter], scope: Scope) -> None:
     """Record BP109 for each drawn parameter that was never given a domain."""
     for parameter in given:
-        if parameter.drawn and scope.locals[parameter.name].undecided:
-            m.mistakes.add(m.missing_domain_error(parameter.name, parameter.sort, parameter.span))
+        if parameter.drawn and scope.locals[parameter.name].needs_domain:
+            m.errors.add(m.missing_domain_error(parameter.name, parameter.sort, parameter.span))
 
 
 def is_enumerable(sort: ir.Sort) -> bool:
     """Return whether a parameter of this sort ranges over all its values without a domain."""
-    return isinstance(strip_optional(sort), NATURAL)
+    return isinstance(strip_optional(sort), ENUMERABLE_SORTS)

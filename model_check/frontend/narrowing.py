@@ -62,9 +62,9 @@ def narrow_if_true(m: MethodContext, test: ast.expr, scope: Scope) -> Facts:
     impossible, ignore them, so that the dependent code can still be translated."""
     facts = narrow_by_test(m, test, scope, True)
     if facts is None:
-        anew = scope.fork()
-        anew.narrowed.clear()
-        facts = narrow_by_test(m, test, anew, True)
+        unnarrowed = scope.fork()
+        unnarrowed.narrowed.clear()
+        facts = narrow_by_test(m, test, unnarrowed, True)
     return facts or {}
 
 

@@ -39,10 +39,10 @@ class Overrides:
         return given or self.restarts is not None
 
     def describe(self) -> str:
-        said = [*self.sizes, *self.quorums, *self.constants]
-        said += [f"network {self.network}"] if self.network else []
-        said += [f"restarts {self.restarts}"] if self.restarts is not None else []
-        return ", ".join(said)
+        option = [*self.sizes, *self.quorums, *self.constants]
+        option += [f"network {self.network}"] if self.network else []
+        option += [f"restarts {self.restarts}"] if self.restarts is not None else []
+        return ", ".join(option)
 
 
 def apply_overrides(model: Model, overrides: Overrides) -> Model:
@@ -60,22 +60,22 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
     plain = {n: s for n, s in sorts.items() if not issubclass(s, SubsetOf)}
     subsets = {n: s for n, s in sorts.items() if issubclass(s, SubsetOf)}
     sizes: dict[type[Sort], int] = dict(model.sizes)
-    for said in overrides.sizes:
-        name, value = _split_assignment(said, "--size Acceptor=3")
+    for option in overrides.sizes:
+        name, value = _split_assignment(option, "--size Acceptor=3")
         if not value.isascii() or not value.isdigit() or int(value) < 1:
-            raise UsageError(f"--size {said}: {value!r} is not a positive integer")
+            raise UsageError(f"--size {option}: {value!r} is not a positive integer")
         sizes[_lookup_or_suggest(name, plain, "sort", model)] = int(value)
     quorums: dict[type[SubsetOf[Any]], QuorumSystem] = dict(model.quorums)
-    for said in overrides.quorums:
-        name, value = _split_assignment(said, "--quorum Quorum=at_least:2")
+    for option in overrides.quorums:
+        name, value = _split_assignment(option, "--quorum Quorum=at_least:2")
         sort = _lookup_or_suggest(name, subsets, "sort of quorums", model)
         quorums[sort] = parse_quorum(value)
     constants = dict(model.constants)
     declared = constants_of(model.protocol)
-    for said in overrides.constants:
-        name, value = _split_assignment(said, "--const max_requests=2")
+    for option in overrides.constants:
+        name, value = _split_assignment(option, "--const max_requests=2")
         _lookup_or_suggest(name, declared, "constant", model)
-        constants[name] = parse_constant(value, declared[name].annotation(), said)
+        constants[name] = parse_constant(value, declared[name].annotation(), option)
     return replace(
         model,
         name=f"{model.name} with {overrides.describe()}",
@@ -88,10 +88,10 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
     )
 
 
-def _split_assignment(said: str, example: str) -> tuple[str, str]:
-    name, separator, value = said.partition("=")
+def _split_assignment(option: str, example: str) -> tuple[str, str]:
+    name, separator, value = option.partition("=")
     if not separator or not name or not value:
-        raise UsageError(f"{said!r} has no value; write it as in `{example}`")
+        raise UsageError(f"{option!r} has no value; write it as in `{example}`")
     return name, value
 
 
@@ -156,14 +156,14 @@ def parse_network(text: str) -> NetworkModel:
     """
     kind, *words = text.split(":")
     capacity = next((int(w) for w in words if w.isascii() and w.isdigit()), None)
-    said = {w for w in words if not w.isdigit()}
+    option = {w for w in words if not w.isdigit()}
     match kind:
         case "set" if not words:
             return SetNetwork()
-        case "bag" if said <= {"lossy", "duplicating"}:
-            return BagNetwork(capacity, "lossy" in said, "duplicating" in said)
-        case "fifo" if said <= {"lossy"}:
-            return FifoNetwork(capacity, "lossy" in said)
+        case "bag" if option <= {"lossy", "duplicating"}:
+            return BagNetwork(capacity, "lossy" in option, "duplicating" in option)
+        case "fifo" if option <= {"lossy"}:
+            return FifoNetwork(capacity, "lossy" in option)
         case _:
             raise UsageError(
                 f"{text!r} is not a network model; choose from set, bag, bag:2, "
@@ -199,7 +199,7 @@ def _format_network_options(capacity: int | None, loses: bool) -> list[str]:
     return ([] if capacity is None else [str(capacity)]) + ["lossy"] * loses
 
 
-def parse_constant(text: str, annotation: Any, said: str) -> Any:
+def parse_constant(text: str, annotation: Any, option: str) -> Any:
     """Parse a constant of the declared type. Sort elements are given by number, collections with
     commas, and the components of a pair with a colon.
 
@@ -211,20 +211,20 @@ def parse_constant(text: str, annotation: Any, said: str) -> Any:
 
     def invalid_value_error() -> UsageError:
         shown = getattr(annotation, "__name__", str(annotation))
-        return UsageError(f"--const {said}: {text!r} is not a valid {shown}")
+        return UsageError(f"--const {option}: {text!r} is not a valid {shown}")
 
     arguments = get_args(annotation)
     if get_origin(annotation) in (Union, UnionType):
         if text == "none":
             return None
-        return parse_constant(text, next(a for a in arguments if a is not NoneType), said)
+        return parse_constant(text, next(a for a in arguments if a is not NoneType), option)
     if get_origin(annotation) is tuple and arguments[1:] != (Ellipsis,):
         halves = text.split(":")
         if len(halves) != len(arguments):
             raise invalid_value_error()
-        return tuple(parse_constant(h, a, said) for h, a in zip(halves, arguments, strict=True))
+        return tuple(parse_constant(h, a, option) for h, a in zip(halves, arguments, strict=True))
     if get_origin(annotation) in (tuple, frozenset):
-        parts = [parse_constant(t, arguments[0], said) for t in text.split(",") if t]
+        parts = [parse_constant(t, arguments[0], option) for t in text.split(",") if t]
         return get_origin(annotation)(parts)
     if annotation is bool:
         if text not in ("true", "false"):

@@ -46,7 +46,7 @@ def translate_property(
                 error = Diagnostic.LIVENESS_PARAMETER.error(
                     p.span, name=name, kind=kind.value, parameter=p.name, type=shown
                 )
-                m.mistakes.add(error)
+                m.errors.add(error)
     elif kind is n.PropertyKind.STEP_INVARIANT:
         if len(given) != 1:
             raise Diagnostic.STEP_INVARIANT_PARAMETERS.error(at, name=name)
@@ -54,14 +54,14 @@ def translate_property(
     elif given:
         raise Diagnostic.INVARIANT_PARAMETERS.error(at, kind=kind.value, name=name, result="bool")
     body = translate_block(m, m.node.body, scope)
-    if not m.gaps and not always_returns(body):
-        m.mistakes.add(Diagnostic.MISSING_RETURN.error(at, name=name))
+    if not m.skipped_statements and not always_returns(body):
+        m.errors.add(Diagnostic.MISSING_RETURN.error(at, name=name))
     if kind is n.PropertyKind.ASSUMPTION and m.reads:
         field = next(iter(m.reads))
         seen = (e for e in subexpressions(body) if isinstance(e, n.Field) and e.name == field)
         span = next((e.span for e in seen), at)
-        m.mistakes.add(Diagnostic.ASSUMPTION_READS_STATE.error(span, name=name, field=field))
-    m.mistakes.into(d.mistakes)
+        m.errors.add(Diagnostic.ASSUMPTION_READS_STATE.error(span, name=name, field=field))
+    m.errors.merge_into(d.errors)
     doc = inspect.getdoc(method) or ""
     return n.Property(name, kind, body, doc=doc, parameters=tuple(chosen), span=at)
 
@@ -104,7 +104,7 @@ def translate_refinement(
         if any(isinstance(x, ast.Return) for x in ast.walk(statement)):
             raise m.make_error(Diagnostic.REFINEMENT_FORM, statement, abstract=abstract.__name__)
     bindings = translate_block(m, before, scope)
-    m.mistakes.report()
+    m.errors.raise_if_any()
     match last:
         case ast.Return(value=ast.Call(func=func, args=[], keywords=keywords)) if (
             m.resolve_class(func, scope) is abstract
@@ -125,7 +125,7 @@ def translate_refinement(
         )
     except SpecError:
         if depends_on_earlier_error(m, last):
-            d.mistakes.report()  # this error follows from those already recorded
+            d.errors.raise_if_any()  # this error follows from those already recorded
         raise
     doc = inspect.getdoc(method) or ""
     return n.Refinement(name, spec, lets, mapping, doc=doc, span=span_of(method))
@@ -137,6 +137,6 @@ def _translate_abstract_field(
     """Translate the value that a refinement mapping gives to one abstract field."""
     sort, m.whole_values = other.fields[field], conditional_branches(node)
     e = translate_expression(m, node, scope, None if m.is_mutable_field(node, scope) else sort)
-    if m.mutable_field_kind(e) not in (None, other.changing.get(field)):
+    if m.mutable_field_kind(e) not in (None, other.mutable_fields.get(field)):
         raise m.make_error(Diagnostic.EXPECTED, node, expected=sort, found=m.show_type(e))
     return m.coerce(e, sort, node)

@@ -32,7 +32,7 @@ __all__ = ["read"]
 
 T = TypeVar("T")
 
-FRAMES = 3_000
+RECURSION_LIMIT = 3_000
 """A recursion limit that suffices for the 200 nested brackets that Python's parser allows."""
 
 
@@ -47,8 +47,8 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     try:
         return _translate_cached(protocol, model)
     except RecursionError:
-        if sys.getrecursionlimit() < FRAMES:
-            sys.setrecursionlimit(FRAMES)  # not restored: the passes recurse as deeply
+        if sys.getrecursionlimit() < RECURSION_LIMIT:
+            sys.setrecursionlimit(RECURSION_LIMIT)  # not restored: the passes recurse as deeply
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
 
@@ -72,7 +72,7 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
 def _translate_protocol(d: ProtocolContext) -> n.Spec:
     protocol, at = d.protocol, class_span(d.protocol)
     check_methods(d)
-    if not d.mistakes:
+    if not d.errors:
         check_protocol_class(protocol)
     read_constants(d)
     read_fields(d)
@@ -88,9 +88,9 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     refinements = tuple(
         _translate_methods(d, "refines", partial(translate_refinement, read=_translate_protocol))
     )
-    if not actions and not d.mistakes:
+    if not actions and not d.errors:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
-    d.mistakes.report()
+    d.errors.raise_if_any()
     assert init is not None
     actions += make_network_fault_actions(d, actions)
     if d.model.restarts:
@@ -119,26 +119,26 @@ def _translate_init(d: ProtocolContext) -> n.Action | None:
         at = class_span(d.protocol)
         missing = Diagnostic.NO_INIT.error(at, protocol=d.protocol.__name__)
         misnamed = "__init__" in vars(d.protocol)
-        d.mistakes.add(missing.advised("rename `__init__` to `init`" if misnamed else None))
+        d.errors.add(missing.advised("rename `__init__` to `init`" if misnamed else None))
         return None
     try:
         init = translate_action(d, "init", method)
     except SpecError as error:
-        d.mistakes.add(error)
+        d.errors.add(error)
         return None
     written = definitely_assigned_fields(d, init)
     for field in (f for f in d.declarations if f.name not in written):
-        value = suggest_initial_value(d.fields[field.name], d.changing.get(field.name))
+        value = suggest_initial_value(d.fields[field.name], d.mutable_fields.get(field.name))
         missing = Diagnostic.FIELD_NOT_INITIALISED.error(init.span, name=field.name)
-        d.mistakes.add(missing.advised(f"write `self.{field.name} = {value}` in init()"))
+        d.errors.add(missing.advised(f"write `self.{field.name} = {value}` in init()"))
     return init
 
 
 def _translate_methods(d: ProtocolContext, kind: str, read: Callable[..., T]) -> list[T]:
     """Translate each method of the given ``kind`` with ``read``, and record its errors."""
-    made = []
+    result = []
     for name, method in methods_of(d.protocol, kind).items():
         if method not in d.refused:
-            with d.mistakes.noted():
-                made.append(read(d, name, method))
-    return made
+            with d.errors.catching():
+                result.append(read(d, name, method))
+    return result

@@ -16,12 +16,12 @@ __all__ = ["LocalBinding", "NameAllocator", "Scope"]
 class LocalBinding:
     """The meaning of a Python name: an expression, or with ``variable`` an assignable IR local.
 
-    ``undecided`` marks a drawn parameter whose ``require(x in ...)`` has not been reached yet.
+    ``needs_domain`` marks a drawn parameter whose ``require(x in ...)`` has not been reached yet.
     """
 
     expr: n.Expr
     variable: bool = False
-    undecided: bool = False
+    needs_domain: bool = False
 
 
 @dataclass
@@ -33,12 +33,12 @@ class NameAllocator:
     sets: set[str] = field(default_factory=set)  # locals that may be a mutable set
 
     def fresh(self, name: str) -> str:
-        made, count = name, 1
-        while made in self.used:
+        result, count = name, 1
+        while result in self.used:
             count += 1
-            made = f"{name}_{count}"
-        self.used.add(made)
-        return made
+            result = f"{name}_{count}"
+        self.used.add(result)
+        return result
 
     def copy(self) -> NameAllocator:
         return NameAllocator(set(self.used), dict(self.variables), set(self.sets))
@@ -52,22 +52,24 @@ class NameAllocator:
 class Scope:
     """The meaning of each name at one point of a method.
 
-    ``maybe`` holds locals that are assigned on some paths only. ``narrowed`` maps the text of a
-    name or attribute (``m``, ``m.vote``) to its sort after the enclosing tests. ``dead`` marks
-    unreachable code. ``nested`` says that this is not the top level of the method, and
+    ``maybe_unassigned`` holds locals that are assigned on some paths only. ``narrowed`` maps the
+    text of a name or attribute (``m``, ``m.vote``) to its sort after the enclosing tests. ``dead``
+    marks unreachable code. ``nested`` says that this is not the top level of the method, and
     ``comprehension`` that Python evaluates it in the implicit function of a comprehension.
     """
 
     locals: dict[str, LocalBinding]
     names: NameAllocator
     narrowed: dict[str, Sort] = field(default_factory=dict)
-    maybe: set[str] = field(default_factory=set)
+    maybe_unassigned: set[str] = field(default_factory=set)
     dead: bool = False
     nested: bool = False
     comprehension: bool = False
 
     def fork(self) -> Scope:
-        inner = Scope(dict(self.locals), self.names, dict(self.narrowed), set(self.maybe))
+        inner = Scope(
+            dict(self.locals), self.names, dict(self.narrowed), set(self.maybe_unassigned)
+        )
         inner.nested, inner.comprehension = True, self.comprehension
         return inner
 
@@ -80,7 +82,7 @@ class Scope:
     def rebind(self, name: str, local: LocalBinding) -> None:
         """Give a name a new meaning, and discard its narrowing."""
         self.locals[name] = local
-        self.maybe.discard(name)
+        self.maybe_unassigned.discard(name)
         self.forget_narrowing(name)
 
     def forget_narrowing(self, path: str) -> None:

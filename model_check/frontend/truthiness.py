@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ...spec.lang.protocol import implies, require
-from ...spec.lang.resolution import denoted
+from ...spec.lang.resolution import resolve_expression
 from ...spec.lang.source import method_ast
 from ..ir import nodes as n
 from ..ir.walk import children
@@ -54,7 +54,10 @@ def _condition_children(
             return tests
         case ast.Return(value=ast.expr() as value) if returns_bool:
             return [value]
-        case ast.Call(func=func, args=args) if denoted(method, func) in (require, implies):
+        case ast.Call(func=func, args=args) if resolve_expression(method, func) in (
+            require,
+            implies,
+        ):
             return args[:1]
         case _:
             return []

@@ -16,7 +16,14 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.network import Network
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
-from ...spec.lang.source import class_ast, name_span, span_in, span_of, tree_of, written_methods
+from ...spec.lang.source import (
+    class_ast,
+    methods_in_class_body,
+    name_span,
+    span_in,
+    span_of,
+    tree_of,
+)
 from ..explore.system import NoEffect
 from .context import ProtocolContext
 from .declarations import check_methods, is_language_decorator
@@ -30,7 +37,7 @@ __all__ = [
     "warn_of_unused_network",
 ]
 
-MOST_FILES = 200
+MAX_SIBLING_FILES = 200
 """How many files of a folder are searched for uses, in case the folder is very large."""
 
 
@@ -49,7 +56,7 @@ def warn_of_lost_methods(model: Model) -> Iterator[NoEffect]:
     declared = ProtocolContext(model.protocol, model)
     try:
         check_methods(declared)
-        declared.mistakes.report()
+        declared.errors.raise_if_any()
     except SpecError as errors:
         yield from (NoEffect(x.message, x.span, x.advice) for x in errors.each)
 
@@ -60,7 +67,7 @@ def is_used_in_sibling_file(pattern: str, file: Path) -> bool:
     module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
     use = re.compile(pattern.encode())
     others = [other for other in file.parent.glob("*.py") if other != file]
-    for other in others[:MOST_FILES]:
+    for other in others[:MAX_SIBLING_FILES]:
         with suppress(OSError):  # a folder, an editor's lock file, or no permission
             if use.search(text := other.read_bytes()) and module.search(text):
                 return True
@@ -88,8 +95,8 @@ def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[NoEffec
             continue
         else:
             where = "is outside the class"
-        said = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
-        yield NoEffect(said, name_span(file, node), "make it a method of the protocol")
+        message = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
+        yield NoEffect(message, name_span(file, node), "make it a method of the protocol")
 
 
 def _functions_with_scopes(
@@ -113,8 +120,8 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
     """Return whether a class may be a protocol, be a mixin of one, or lend it this method."""
     tree = tree_of(file)
     if node in tree.body:
-        made = vars(module).get(node.name)
-        if isinstance(made, type) and _is_protocol_or_base(made):
+        result = vars(module).get(node.name)
+        if isinstance(result, type) and _is_protocol_or_base(result):
             return True
     elif node.bases:  # a local class, which may not exist yet
         return True
@@ -144,18 +151,18 @@ def _warn_of_changed_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
         for name, value in vars(cls).items():
             members.setdefault(name, []).append((cls, value))
     for name, ((cls, method), *hidden) in members.items():
-        new = getattr(written_methods(cls).get(name), "__kind__", None) if hidden else None
+        new = getattr(methods_in_class_body(cls).get(name), "__kind__", None) if hidden else None
         for base, value in hidden if new else ():
             if value is None:  # removed on purpose
                 break
             old = getattr(value, "__kind__", None)
             if old not in (None, new, "constraint", "terminal"):
-                said = (
+                message = (
                     f"{name} is marked @{new} in {cls.__name__}, "
                     f"which removes the @{old} of that name in {base.__name__}"
                 )
                 advice = f"rename it; to remove the inherited one, write `{name} = None`"
-                yield NoEffect(said, span_of(method), advice)
+                yield NoEffect(message, span_of(method), advice)
                 break
 
 
@@ -165,8 +172,8 @@ def warn_of_unused_network(model: Model) -> Iterator[NoEffect]:
     protocol, name = model.protocol, model.protocol.__name__
     kinds = [get_origin(persistence(x)[0]) for x in fields_of(protocol).values()]
     if model.network is not None and Network not in kinds and not methods_of(protocol, "refines"):
-        said = f"network has no effect: no field of {name} is a Network"
-        yield NoEffect(said, model.at("network"), "keep the messages in a `Network[...]`")
+        message = f"network has no effect: no field of {name} is a Network"
+        yield NoEffect(message, model.at("network"), "keep the messages in a `Network[...]`")
 
 
 def warn_of_unlisted_models(file: str) -> Iterator[NoEffect]:
@@ -178,21 +185,23 @@ def warn_of_unlisted_models(file: str) -> Iterator[NoEffect]:
     for statement in tree.body:
         match statement:
             case ast.Expr(value) if _creates_model(value):
-                said = "this model is not added to MODELS, so it is not checked"
-                yield NoEffect(said, span_in(file, value), "write `MODELS += [Model(...)]`")
+                message = "this model is not added to MODELS, so it is not checked"
+                yield NoEffect(message, span_in(file, value), "write `MODELS += [Model(...)]`")
             case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
                 ast.Name(name), _, ast.expr() as value
             ) if name != "MODELS" and _creates_model(value):
                 if not _is_name_read(name, tree) and not is_used_in_sibling_file(
                     rf"\b{name}\b", Path(file)
                 ):
-                    said = f"{name} is not in MODELS, so it is not checked"
-                    yield NoEffect(said, span_in(file, value), "add it to MODELS, or remove it")
+                    message = f"{name} is not in MODELS, so it is not checked"
+                    yield NoEffect(message, span_in(file, value), "add it to MODELS, or remove it")
             case ast.For(body=body) if not _is_name_read("MODELS", statement):
                 if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
                     for x in filter(_assigns_models, body):
-                        said = "MODELS is replaced in each iteration, so only the last is checked"
-                        yield NoEffect(said, span_in(file, x), "write `MODELS += [...]`")
+                        message = (
+                            "MODELS is replaced in each iteration, so only the last is checked"
+                        )
+                        yield NoEffect(message, span_in(file, x), "write `MODELS += [...]`")
             case _:
                 pass
 
@@ -208,8 +217,8 @@ def warn_of_overwritten_list(file: str, name: str) -> Iterator[NoEffect]:
                 ast.Name(given) as target, _, ast.expr() as value
             ) if given == name:
                 if filled and not reads:
-                    said = f"{name} is replaced, so the entries of line {filled} are not checked"
-                    yield NoEffect(said, span_in(file, target), f"write `{name} += [...]`")
+                    message = f"{name} is replaced, so the entries of line {filled} are not checked"
+                    yield NoEffect(message, span_in(file, target), f"write `{name} += [...]`")
                 empty = isinstance(value, ast.List | ast.Tuple) and not value.elts
                 filled = 0 if empty else statement.lineno
             case ast.AugAssign(ast.Name(given)) | ast.Expr(

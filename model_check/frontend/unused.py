@@ -19,11 +19,11 @@ from ...spec.lang.source import (
     class_ast,
     member_span,
     method_ast,
+    methods_in_class_body,
     name_span,
     span_in,
     span_of,
     tree_of,
-    written_methods,
 )
 from ..explore.system import NoEffect
 from .unchecked import (
@@ -50,8 +50,10 @@ def warn_of_unused(model: Model) -> Iterator[NoEffect]:
         for sort in given:
             if sort not in sorts:
                 name = sort.__name__
-                said = f"{model.protocol.__name__} does not use the sort {name}"
-                yield NoEffect(said, model.at(argument, name), f"remove {name} from `{argument}`")
+                message = f"{model.protocol.__name__} does not use the sort {name}"
+                yield NoEffect(
+                    message, model.at(argument, name), f"remove {name} from `{argument}`"
+                )
 
 
 _found: dict[type[Protocol], tuple[NoEffect, ...]] = {}
@@ -77,16 +79,16 @@ def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[N
     for node in tree.body:
         if isinstance(node, ast.FunctionDef) and [a.arg for a in node.args.args[:1]] == ["self"]:
             if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
-                said = f"{node.name}() is outside the class, so it is not part of the protocol"
+                message = f"{node.name}() is outside the class, so it is not part of the protocol"
                 advice = f"indent it like the methods of {protocol.__name__}"
-                yield NoEffect(said, name_span(file, node), advice)
+                yield NoEffect(message, name_span(file, node), advice)
 
 
 def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[NoEffect]:
     """Warn of assignments that lack ``self.``: to an unread local with the name of a field."""
     fields = set(field_names(protocol))
     for cls in [c for c in protocol.__mro__ if c not in (Protocol, object)]:
-        for method in filter(inspect.isfunction, written_methods(cls).values()):
+        for method in filter(inspect.isfunction, methods_in_class_body(cls).values()):
             if alike := fields.intersection(method.__code__.co_varnames):
                 nodes = list(ast.walk(method_ast(method)))
                 alike -= {
@@ -95,8 +97,8 @@ def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[NoEffect]:
                 for x in [t for s in nodes if isinstance(s, ast.Assign) for t in s.targets]:
                     if isinstance(x, ast.Name) and x.id in alike:
                         at = span_in(method.__code__.co_filename, x)
-                        said = f"{x.id} is a local here, and is never read"
-                        yield NoEffect(said, at, f"write `self.{x.id}` for the field")
+                        message = f"{x.id} is a local here, and is never read"
+                        yield NoEffect(message, at, f"write `self.{x.id}` for the field")
 
 
 def _warn_of_unread_fields(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
@@ -117,19 +119,20 @@ def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> It
     method that each may be meant to override."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     helpers = {
-        name for c in classes for name, x in written_methods(c).items() if _is_helper(name, x)
+        name for c in classes for name, x in methods_in_class_body(c).items() if _is_helper(name, x)
     }
     named = _reachable_attributes([(where, {x.attr for x in its}) for where, its in parts], helpers)
     seen: set[str] = set()
     for i, cls in enumerate(classes):
-        for name, method in written_methods(cls).items():
+        for name, method in methods_in_class_body(cls).items():
             if not _is_helper(name, method) or name in seen:
                 continue
             seen.add(name)
             if name in named or _is_attribute_used_in_sibling(name, Path(class_ast(cls)[0])):
                 continue
             meant = _find_similar_method(
-                method, [x for base in classes[i + 1 :] for x in written_methods(base).items()]
+                method,
+                [x for base in classes[i + 1 :] for x in methods_in_class_body(base).items()],
             )
             advice = (
                 f"write `def {meant}(...)` to override that method"

@@ -14,7 +14,7 @@ from dataclasses import field
 from enum import Enum
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.model import Model, laws_of
+from ...spec.lang.model import Model, evaluate_assumptions
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.words import count
@@ -256,7 +256,7 @@ def check_proof_on_instance(
         for cell in _order_for_display(failing)[:ctis]
         if finite.check_obligation(cell) is ObligationStatus.FAILS
     ]
-    laws = laws_of(finite.model.protocol, finite.codec.universe)
+    laws = evaluate_assumptions(finite.model.protocol, finite.codec.universe)
     if failing and (all(laws.values()) or not model.assume):
         diagnose_failures(made, conditions, effort or ReachabilityLimits(solver=solver))
     if cells is None:

@@ -28,7 +28,7 @@ from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one
 from ..backends.z3.evaluate import ActionEncoder
 from ..backends.z3.evaluate import State as Guarded
 from ..backends.z3.free_states import FreeStateFactory, ValueEnumerator
-from ..backends.z3.orbits import NOT_ALIKE, instance_symmetries
+from ..backends.z3.orbits import NO_SYMMETRY, instance_symmetries
 from ..backends.z3.solver import SatAnswer, SolverName, create_solver
 from ..ir import nodes as n
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
@@ -134,7 +134,7 @@ class FiniteInstance:
             self.spec, self.codec, self.circuit, ValueEnumerator(self.codec, self.model)
         )
         self.solver = create_solver(self.circuit, solver, resources)
-        self._alike = instance_symmetries(self.spec, self.codec) if orbits else NOT_ALIKE
+        self._alike = instance_symmetries(self.spec, self.codec) if orbits else NO_SYMMETRY
         self.before = self.free.new_state()
         self.solver.add_clauses(self.free.clauses)
         self.hypotheses: dict[str, Literal] = {

@@ -9,7 +9,7 @@ from itertools import combinations
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
-from ...spec.lang.model import Model, laws_of, sorts_of
+from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
@@ -262,7 +262,7 @@ def _assumptions_hold_at_size(
     """
     model = replace(start, sizes={**start.sizes, sort: size})
     try:
-        laws = laws_of(model.protocol, model.universe())
+        laws = evaluate_assumptions(model.protocol, model.universe())
     except BallotproofError:
         return True
     return all(laws[name] for name in assumptions)

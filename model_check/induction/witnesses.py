@@ -13,7 +13,7 @@ from dataclasses import field, replace
 from itertools import islice
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.model import Model, laws_of
+from ...spec.lang.model import Model, evaluate_assumptions
 from ..answers.counterexample import Behaviour, behaviour_of
 from ..backends.interpret import Interpreter
 from ..explore.reachable import ReachableStates
@@ -79,7 +79,7 @@ def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
     models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
     found.instances = tuple(m.name for m in models)
     for model in models:
-        for name, holds in laws_of(model.protocol, model.universe()).items():
+        for name, holds in evaluate_assumptions(model.protocol, model.universe()).items():
             if not holds and name not in found.false:
                 found.false[name] = model.name
     for model in models:

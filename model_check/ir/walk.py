@@ -87,12 +87,12 @@ def rename_variables(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
         case n.Var():
             return replace(e, name=renaming.get(e.name, e.name))
         case n.Fold():
-            made = map_children(lambda x: rename_variables(x, renaming), e)
-            assert isinstance(made, n.Fold)
+            result = map_children(lambda x: rename_variables(x, renaming), e)
+            assert isinstance(result, n.Fold)
             generators = tuple(
-                replace(g, name=renaming.get(g.name, g.name)) for g in made.generators
+                replace(g, name=renaming.get(g.name, g.name)) for g in result.generators
             )
-            return replace(made, generators=generators)
+            return replace(result, generators=generators)
         case n.MapOf():
             value = rename_variables(e.value, renaming)
             return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
@@ -166,7 +166,7 @@ def rewrite_statements(
             )
         return replace(s, body=rewrite_statements(f, s.body)) if isinstance(s, n.Loop) else s
 
-    return tuple(made for s in body if (made := f(rewrite_nested_blocks(s))) is not None)
+    return tuple(result for s in body if (result := f(rewrite_nested_blocks(s))) is not None)
 
 
 def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, cast
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported
-from ...spec.lang.model import Model, laws_of
+from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.network import BagNetwork
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span, span_of
@@ -57,7 +57,7 @@ class LoadedProtocol(SearchableProtocol):
         _refuse_unsupported_liveness(model, plan)
         self.model = model
         self.universe = universe_of(model)
-        laws = laws_of(model.protocol, self.universe)
+        laws = evaluate_assumptions(model.protocol, self.universe)
         self._false_assumptions = [name for name, true in laws.items() if not true]
         ignored = () if model.assume else self._false_assumptions
         self._bounds = bounds_of(model, self.universe, ignored)

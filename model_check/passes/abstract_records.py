@@ -77,28 +77,28 @@ class RecordAbstraction:
         self._made: dict[int, tuple[Any, Any]] = {}
 
     def __call__(self, node: N) -> N:
-        made: N = self._rewrite(node) if self.records else node
-        return made
+        result: N = self._rewrite(node) if self.records else node
+        return result
 
     def _rewrite(self, x: Any) -> Any:
         if id(x) in self._made:
             return self._made[id(x)][1]
-        made: Any
+        result: Any
         if isinstance(x, RecordSort) and x in self.records:
-            made = ElementSort(f"{x.name}/whole")
+            result = ElementSort(f"{x.name}/whole")
         elif isinstance(x, n.Record) and x.sort in self.records:
-            made = _abstract_constructor(
+            result = _abstract_constructor(
                 f"{x.sort.name}/", self._rewrite(x.sort), (), self._rewrite(x.args)
             )
         else:
             old = x if isinstance(x, tuple) else [getattr(x, name) for name in _attribute_names(x)]
-            made = tuple(map(self._rewrite, old))
-            if all(map(is_, made, old)):
-                made = x
+            result = tuple(map(self._rewrite, old))
+            if all(map(is_, result, old)):
+                result = x
             elif not isinstance(x, tuple):
-                made = replace(x, **dict(zip(_attribute_names(x), made, strict=True)))
-        self._made[id(x)] = x, made
-        return made
+                result = replace(x, **dict(zip(_attribute_names(x), result, strict=True)))
+        self._made[id(x)] = x, result
+        return result
 
 
 def _abstract_constructor(

@@ -21,9 +21,9 @@ class FreshNames:
     def fresh(self, name: str) -> str:
         """Return ``name`` if it is unused, and otherwise add the least suffix that makes it
         unique."""
-        made, count = name, 0
-        while made in self._used:
+        result, count = name, 0
+        while result in self._used:
             count += 1
-            made = f"{name}_{count}"
-        self._used.add(made)
-        return made
+            result = f"{name}_{count}"
+        self._used.add(result)
+        return result

@@ -17,15 +17,15 @@ from .memoise import memoise_per_spec
 __all__ = ["inline"]
 
 Block = tuple[n.Stmt, ...]
-Meaning = Mapping[str, n.Expr]
+Substitution = Mapping[str, n.Expr]
 """A substitution for the names of a helper: renamed variables, or constants."""
 
-OWN: Meaning = {}
+NO_SUBSTITUTION: Substitution = {}
 """The identity substitution, for the caller's own names, which need no renaming."""
 
-LARGE = 1_000
+LARGE_BODY_NODES = 1_000
 """Calls may be left in an action or property whose full inlining would exceed this many nodes."""
-SMALL = 60
+SMALL_HELPER_NODES = 60
 """A helper of fewer nodes is always inlined. A comprehension counts as two thirds of this."""
 
 
@@ -62,11 +62,18 @@ class _HelperTable:
     def measure_block(self, body: Block) -> tuple[int, int]:
         """Return a block's size with all helpers inlined, and its weight with only the small
         ones."""
-        whole, weight = 0, SMALL * any(isinstance(s, n.Loop) for s in walk.statements_in(body))
+        whole, weight = (
+            0,
+            SMALL_HELPER_NODES * any(isinstance(s, n.Loop) for s in walk.statements_in(body)),
+        )
         for e in walk.subexpressions(body):
             nodes, its = self.measure_helper(e.function) if isinstance(e, n.Call) else (1, 1)
             whole += nodes
-            weight += 2 * SMALL // 3 if isinstance(e, n.Fold) or its >= SMALL else its
+            weight += (
+                2 * SMALL_HELPER_NODES // 3
+                if isinstance(e, n.Fold) or its >= SMALL_HELPER_NODES
+                else its
+            )
         return whole, weight
 
     def measure_helper(self, name: str) -> tuple[int, int]:
@@ -75,7 +82,7 @@ class _HelperTable:
         return self._sizes[name]
 
     def make_inliner(self, body: Block, used: Iterable[str]) -> _Inliner:
-        return _Inliner(self, used, self.sparing and self.measure_block(body)[0] > LARGE)
+        return _Inliner(self, used, self.sparing and self.measure_block(body)[0] > LARGE_BODY_NODES)
 
 
 def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
@@ -88,7 +95,8 @@ def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
     return replace(
         a,
         body=tuple(
-            walk.map_statement(lambda e: expander.inline_expression(e, OWN), s) for s in a.body
+            walk.map_statement(lambda e: expander.inline_expression(e, NO_SUBSTITUTION), s)
+            for s in a.body
         ),
     )
 
@@ -119,9 +127,12 @@ def _inline_in_refinement(r: n.Refinement, helpers: _HelperTable) -> n.Refinemen
         r,
         abstract=inline(r.abstract, sparing=helpers.sparing),
         bindings=tuple(
-            replace(b, value=expander.inline_expression(b.value, OWN)) for b in r.bindings
+            replace(b, value=expander.inline_expression(b.value, NO_SUBSTITUTION))
+            for b in r.bindings
         ),
-        mapping=tuple((name, expander.inline_expression(value, OWN)) for name, value in r.mapping),
+        mapping=tuple(
+            (name, expander.inline_expression(value, NO_SUBSTITUTION)) for name, value in r.mapping
+        ),
     )
 
 
@@ -150,7 +161,7 @@ class _Inliner:
                 return e
 
     # ------------------------------------------------------------------------- expressions
-    def inline_expression(self, e: n.Expr, meaning: Meaning) -> n.Expr:
+    def inline_expression(self, e: n.Expr, meaning: Substitution) -> n.Expr:
         """Inline the calls in ``e``, and apply the substitution ``meaning`` to its names."""
         match e:
             case n.Var():
@@ -160,7 +171,10 @@ class _Inliner:
                 return n.Var(new.name, e.sort, span=e.span) if isinstance(new, n.Var) else new
             case n.Call():
                 args = tuple(self.inline_expression(a, meaning) for a in e.args)
-                if not self.sparing or self.helpers.measure_helper(e.function)[1] < SMALL:
+                if (
+                    not self.sparing
+                    or self.helpers.measure_helper(e.function)[1] < SMALL_HELPER_NODES
+                ):
                     return self.inline_call(e, args)
                 if e.function not in self.helpers.spared:
                     self.helpers.spared.append(e.function)
@@ -194,16 +208,16 @@ class _Inliner:
         return n.Bind(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
 
     def freshen_names(
-        self, meaning: Meaning, names: tuple[str, ...]
-    ) -> tuple[Meaning, tuple[str, ...]]:
+        self, meaning: Substitution, names: tuple[str, ...]
+    ) -> tuple[Substitution, tuple[str, ...]]:
         """Give fresh names to variables that are bound inside a helper."""
-        if meaning is OWN:
+        if meaning is NO_SUBSTITUTION:
             return meaning, names
         fresh = tuple(map(self.names.fresh, names))
         variables = {old: n.Var(new, BOOL) for old, new in zip(names, fresh, strict=True)}
         return {**meaning, **variables}, fresh
 
-    def inline_fold(self, e: n.Fold, meaning: Meaning) -> n.Expr:
+    def inline_fold(self, e: n.Fold, meaning: Substitution) -> n.Expr:
         generators = []
         default = None if e.default is None else self.inline_expression(e.default, meaning)
         for g in e.generators:
@@ -226,13 +240,13 @@ class _Inliner:
                 given.append((name, argument))
                 meaning[parameter] = n.Var(name, argument.sort, span=argument.span)
         assert function.result is not None
-        made = self.block_to_expression(function.body, meaning, function.result)
+        result = self.block_to_expression(function.body, meaning, function.result)
         for name, argument in reversed(given):
-            made = n.Bind(name, argument, made, made.sort, span=e.span)
-        return made
+            result = n.Bind(name, argument, result, result.sort, span=e.span)
+        return result
 
     # -------------------------------------------------------------------------- statements
-    def block_to_expression(self, body: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def block_to_expression(self, body: Block, meaning: Substitution, result: Sort) -> n.Expr:
         """Convert a block to the expression that it returns, of sort ``result`` or a subsort."""
         for i, s in enumerate(body):
             rest = body[i + 1 :]
@@ -249,7 +263,9 @@ class _Inliner:
                     raise InternalError(f"{s.span}: `{show_stmt(s)}` in a helper with a value")
         raise InternalError("a helper with a value ends without one")
 
-    def let_to_expression(self, s: n.Let, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def let_to_expression(
+        self, s: n.Let, rest: Block, meaning: Substitution, result: Sort
+    ) -> n.Expr:
         value = self.inline_expression(s.value, meaning)
         name = self.names.fresh(s.name)
         var = n.Var(name, value.sort, span=s.span)
@@ -257,7 +273,7 @@ class _Inliner:
         return n.Bind(name, value, body, body.sort, span=s.span)
 
     def branch_to_expression(
-        self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort
+        self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort
     ) -> n.Expr:
         if not any(isinstance(x, n.Return) for x in walk.statements_in((s,))):
             return self.merge_branch_assignments(s, rest, meaning, result)
@@ -271,7 +287,7 @@ class _Inliner:
         return _make_conditional(test, then, orelse, result, s)
 
     def merge_branch_assignments(
-        self, s: n.Branch, rest: Block, meaning: Meaning, result: Sort
+        self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort
     ) -> n.Expr:
         """Convert a branch that only assigns locals: each local becomes its own conditional."""
         test = self.inline_expression(s.test, meaning)
@@ -293,18 +309,18 @@ class _Inliner:
             fresh = self.names.fresh(name)
             given.append((fresh, value))
             after[name] = n.Var(fresh, value.sort, span=s.span)
-        made = self.block_to_expression(rest, after, result)
+        built = self.block_to_expression(rest, after, result)
         for name, value in reversed(given):
-            made = n.Bind(name, value, made, made.sort, span=s.span)
-        return made
+            built = n.Bind(name, value, built, built.sort, span=s.span)
+        return built
 
-    def evaluate_for_errors(self, body: Block, meaning: Meaning, s: n.Stmt) -> n.Expr:
+    def evaluate_for_errors(self, body: Block, meaning: Substitution, s: n.Stmt) -> n.Expr:
         """Convert a block without results to True, keeping the run-time errors that it may
         raise."""
         ending = n.Return(n.Literal(True, BOOL, span=s.span), span=s.span)
         return self.block_to_expression((*body, ending), meaning, BOOL)
 
-    def loop_to_fold(self, s: n.Loop, rest: Block, meaning: Meaning, result: Sort) -> n.Expr:
+    def loop_to_fold(self, s: n.Loop, rest: Block, meaning: Substitution, result: Sort) -> n.Expr:
         """Convert a loop to a fold, whose accumulator is the tuple of the locals that it
         changes."""
         at = s.span
@@ -314,7 +330,7 @@ class _Inliner:
         sort = TupleSort(tuple(kept.values()))
         before, after = self.names.fresh("before"), self.names.fresh("after")
 
-        def unpack_accumulator(whole: str) -> Meaning:
+        def unpack_accumulator(whole: str) -> Substitution:
             var = n.Var(whole, sort, span=at)
             return {x: n.Item(var, i, kept[x], span=at) for i, x in enumerate(kept)}
 
@@ -324,16 +340,16 @@ class _Inliner:
             carried = n.Generator(before, sort, first, None, span=at)
             block = (*s.body, n.Return(now, span=at))
             body = self.block_to_expression(block, {**inner, **unpack_accumulator(before)}, sort)
-            made = n.Fold(n.Op.LOOP, body, (carried, rounds), sort, span=at)
+            built = n.Fold(n.Op.LOOP, body, (carried, rounds), sort, span=at)
         else:
-            made = n.Fold(
+            built = n.Fold(
                 n.Op.ALL, self.evaluate_for_errors(s.body, inner, s), (rounds,), BOOL, span=at
             )
         value = self.block_to_expression(rest, {**meaning, **unpack_accumulator(after)}, result)
-        return n.Bind(after, made, value, value.sort, span=at)
+        return n.Bind(after, built, value, value.sort, span=at)
 
 
-def _reassigned_locals(body: Block, meaning: Meaning) -> dict[str, Sort]:
+def _reassigned_locals(body: Block, meaning: Substitution) -> dict[str, Sort]:
     """Return the locals that a block reassigns, each with the common sort of its values."""
     found: dict[str, Sort] = {}
     for x in walk.statements_in(body):
@@ -344,7 +360,7 @@ def _reassigned_locals(body: Block, meaning: Meaning) -> dict[str, Sort]:
     return found
 
 
-def _locals_defined_after(s: n.Branch, meaning: Meaning) -> dict[str, Sort]:
+def _locals_defined_after(s: n.Branch, meaning: Substitution) -> dict[str, Sort]:
     """Return the locals that a branch assigns and that are defined after it, with their sorts."""
     then = [x for x in walk.statements_in(s.then) if isinstance(x, n.Let)]
     orelse = [x for x in walk.statements_in(s.orelse) if isinstance(x, n.Let)]

@@ -58,17 +58,17 @@ class _EffectInliner:
 
     def inline_block(self, body: Block, renaming: Renaming) -> Block:
         """Inline the statements of a block, up to its first return."""
-        made: list[n.Stmt] = []
+        result: list[n.Stmt] = []
         for i, s in enumerate(body):
             match s:
                 case n.Return():
-                    return tuple(made)
+                    return tuple(result)
                 case n.Branch() if _may_return(s):
-                    made.append(self.eliminate_early_return(s, body[i + 1 :], renaming))
-                    return tuple(made)
+                    result.append(self.eliminate_early_return(s, body[i + 1 :], renaming))
+                    return tuple(result)
                 case _:
-                    made += self.inline_statement(s, renaming)
-        return tuple(made)
+                    result += self.inline_statement(s, renaming)
+        return tuple(result)
 
     def eliminate_early_return(self, s: n.Branch, rest: Block, renaming: Renaming) -> n.Stmt:
         """Move the ``rest`` of a block into those paths of a branch that do not return."""

@@ -42,8 +42,8 @@ def lift_fields(spec: n.Spec) -> n.Spec:
         body = tuple(walk.map_statement(_replace_fields_by_parameters, s) for s in f.body)
         return replace(f, parameters=(*f.parameters, *more), body=body, reads=())
 
-    made = walk.map_spec(add_field_arguments, spec)
-    return replace(made, functions=tuple(map(add_field_parameters, made.functions)))
+    result = walk.map_spec(add_field_arguments, spec)
+    return replace(result, functions=tuple(map(add_field_parameters, result.functions)))
 
 
 def _parameter_name(e: n.Field | n.After) -> str:

@@ -20,14 +20,14 @@ F = TypeVar("F", bound=Callable[..., Any])
 def memoise_per_spec(make: F) -> F:
     """Cache each result for the lifetime of its specification. The key is its identity, because
     equal specifications may have different spans."""
-    made: dict[object, Any] = {}
+    result: dict[object, Any] = {}
 
     @wraps(make)
     def memoised(spec: n.Spec, **options: bool) -> Any:
         key = id(spec), *options.items()
-        if key not in made:
-            made[key] = make(spec, **options)
-            finalize(spec, made.pop, key, None)
-        return made[key]
+        if key not in result:
+            result[key] = make(spec, **options)
+            finalize(spec, result.pop, key, None)
+        return result[key]
 
     return cast("F", memoised)

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.execute import Execution, Snapshot, natural_domain
+from ...spec.lang.execute import Execution, Snapshot, enumerate_type
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span, hints_of, member_span, span_of
@@ -90,7 +90,7 @@ class _CountingExecution(Execution):
     ) -> Iterator[tuple[Any, ...]]:
         if method not in self._domains:
             hints, names = hints_of(method), list(inspect.signature(method).parameters)[1:]
-            self._domains[method] = [natural_domain(hints.get(name)) for name in names]
+            self._domains[method] = [enumerate_type(hints.get(name)) for name in names]
         domains = self._domains[method]
         every = super().choices(method, state)
         if not self.may_sample:

@@ -50,8 +50,8 @@ def _process_class(
     finally:
         for base in thawed:
             base.frozen = True
-    said = cls.__dataclass_params__
-    said.init, said.repr, said.eq, said.frozen = init, True, eq, frozen
+    parameters = cls.__dataclass_params__
+    parameters.init, parameters.repr, parameters.eq, parameters.frozen = init, True, eq, frozen
 
     methods: dict[str, object] = {"__repr__": _dataclass_repr}
     if init:
@@ -136,13 +136,13 @@ def _generate_init(cls: Any) -> FunctionType:
     placed = {f"_{i}": f.name for i, f in enumerate(every) if f.init and not f.kw_only}
     named = {f"_{i}": f.name for i, f in enumerate(every) if f.init and f.kw_only}
     head = ", ".join(["self", *placed, *"*" * bool(named), *named])
-    made = _instantiate_template(
+    result = _instantiate_template(
         f"def __init__({head}): {'; '.join(lines)}", [f.name for f in every], known
     )
-    made.__defaults__ = tuple(defaults[x] for x in placed.values() if x in defaults)
-    made.__kwdefaults__ = {x: defaults[x] for x in named.values() if x in defaults}
-    made.__annotations__ = {f.name: f.type for f in every if f.init} | {"return": None}
-    return made
+    result.__defaults__ = tuple(defaults[x] for x in placed.values() if x in defaults)
+    result.__kwdefaults__ = {x: defaults[x] for x in named.values() if x in defaults}
+    result.__annotations__ = {f.name: f.type for f in every if f.init} | {"return": None}
+    return result
 
 
 def _field_tuple_source(of: str, names: Sequence[str]) -> str:

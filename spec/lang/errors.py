@@ -13,8 +13,8 @@ from .classes import dataclass
 __all__ = [
     "BallotproofError",
     "CheckpointError",
+    "ErrorCollector",
     "InternalError",
-    "Mistakes",
     "Span",
     "SpecError",
     "SpecErrors",
@@ -132,10 +132,10 @@ class SpecError(BallotproofError):
 class SpecErrors(SpecError):
     """Several independent errors. The code, message, advice and span are those of the first."""
 
-    def __init__(self, mistakes: Sequence[SpecError]) -> None:
-        first = mistakes[0]
+    def __init__(self, errors: Sequence[SpecError]) -> None:
+        first = errors[0]
         super().__init__(first.code, first.message, first.advice, first.span)
-        self._mistakes = tuple(mistakes)
+        self._mistakes = tuple(errors)
 
     @property
     def each(self) -> tuple[SpecError, ...]:
@@ -145,7 +145,7 @@ class SpecErrors(SpecError):
         return "\n\n".join(map(str, self._mistakes))
 
 
-class Mistakes:
+class ErrorCollector:
     """Collects the errors of a specification, so that one run reports them all.
 
     The same error in several places is reported once, with all its places.
@@ -164,20 +164,20 @@ class Mistakes:
                 if span is not None and span not in (known.span, *known.again):
                     known.again += (span,)
 
-    def into(self, others: Mistakes) -> None:
+    def merge_into(self, others: ErrorCollector) -> None:
         """Add these errors to another collection."""
         for error in self._found.values():
             others.add(error)
 
     @contextmanager
-    def noted(self) -> Iterator[None]:
+    def catching(self) -> Iterator[None]:
         """Catch and record a SpecError that the block raises."""
         try:
             yield
         except SpecError as error:
             self.add(error)
 
-    def report(self) -> None:
+    def raise_if_any(self) -> None:
         """Raise a SpecError with all recorded errors in source order, if there are any."""
         files = list(dict.fromkeys(e.span.file for e in self._found.values() if e.span is not None))
 

@@ -16,16 +16,16 @@ from functools import partial
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
 
-from .absent import misplaced_none
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, SpecError
-from .indices import count_from_start, counting, known_to
+from .instrumentation import instrument_class, instrument_statements, instrumented_globals
 from .mistakes import explained, innermost_span, none_used
 from .model import Model
 from .network import BagNetwork, FifoNetwork, Network
+from .none_check import make_none_check
 from .protocol import Disabled, Protocol, fields_of, methods_of, persistence, require
-from .resolution import closure_of, denoted
+from .resolution import closure_of, resolve_expression
 from .source import class_span, hints_of, member_span, method_ast, show_type, span_in, span_of
 from .values import Bag, Map, Set, Sort, elements
 
@@ -60,7 +60,7 @@ def freeze(value: Any) -> Any:
             return value
 
 
-def mapped_keys(annotation: Any) -> list[Any]:
+def map_keys(annotation: Any) -> list[Any]:
     """Return the keys of a map with this type, in the order of a snapshot."""
     key = get_args(annotation)[0]
     if get_origin(key) is tuple:
@@ -112,17 +112,17 @@ class Execution:
     def __init__(self, model: Model) -> None:
         self.model = model
         self.protocol = model.protocol
-        count_from_start(self.protocol)
+        instrument_class(self.protocol)
         self.universe = model.universe()
         self.fields = {n: persistence(t) for n, t in fields_of(self.protocol).items()}
         self.actions = methods_of(self.protocol, "action")
         self._kinds = [(name, get_origin(t)) for name, (t, _) in self.fields.items()]
-        self._misplaced = {name: misplaced_none(t) for name, (t, _) in self.fields.items()}
+        self._misplaced = {name: make_none_check(t) for name, (t, _) in self.fields.items()}
         self._orders: dict[Callable[..., Any], tuple[list[str], list[str]]] = {}
         self.counts_restarts = model.restarts > 0
         with self.universe:
             self._keys = {
-                name: mapped_keys(t) for name, (t, _) in self.fields.items() if get_origin(t) is Map
+                name: map_keys(t) for name, (t, _) in self.fields.items() if get_origin(t) is Map
             }
 
     # ------------------------------------------------------------------------------ states
@@ -297,7 +297,7 @@ class Execution:
         with self.universe:
             domains = []
             for parameter in list(inspect.signature(method).parameters)[1:]:
-                domain = natural_domain(hints[parameter])
+                domain = enumerate_type(hints[parameter])
                 if domain is None:
                     raise Diagnostic.LIVENESS_PARAMETER.error(
                         span_of(method),
@@ -381,7 +381,7 @@ class Execution:
             self._orders[method] = self._parameter_orders(method)
         names, order = self._orders[method]
         hints = hints_of(method)
-        natural = {name: natural_domain(hints[name]) for name in names}
+        natural = {name: enumerate_type(hints[name]) for name in names}
 
         def choose(chosen: dict[str, Any], left: list[str]) -> Iterator[tuple[Any, ...]]:
             if not left:
@@ -404,7 +404,7 @@ class Execution:
         for name in names:
             if name not in hints:
                 raise Diagnostic.PARAMETER_WITHOUT_TYPE.error(span_of(method), name=name)
-        drawn = [name for name in names if natural_domain(hints[name]) is None]
+        drawn = [name for name in names if enumerate_type(hints[name]) is None]
         drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
         return names, [name for name in names if name not in drawn] + drawn
 
@@ -526,7 +526,7 @@ class DomainSource:
         """Return the other action that gives the domain."""
         assert self.parent is not None
         if not self.on_self:
-            return inherited(protocol, method, self.parent)
+            return find_super_method(protocol, method, self.parent)
         found = getattr(protocol, self.parent, None)
         if not inspect.isfunction(found) or found is method:
             raise Diagnostic.RECURSIVE_HELPER.error(span_of(method), name=self.parent)
@@ -544,7 +544,7 @@ class DomainSource:
         closed = closure_of(method)
         self_name = next(iter(inspect.signature(method).parameters))
         text: list[ast.stmt] = [*self.prefix, ast.Return(self._evaluable_domain(method, chosen))]
-        body = counting(text, method)
+        body = instrument_statements(text, method)
         inner = ast.FunctionDef(
             "domain", _make_parameter_list([self_name, *chosen]), body, [], None, None
         )
@@ -555,7 +555,7 @@ class DomainSource:
         module = ast.fix_missing_locations(ast.Module([outer], []))
         namespace: dict[str, Any] = {}
         code = compile(module, method.__code__.co_filename, "exec")
-        exec(code, known_to(method), namespace)  # runs the specification's own code
+        exec(code, instrumented_globals(method), namespace)  # runs the specification's own code
         function: Callable[..., Any] = namespace["made"](*closed.values())
         return function
 
@@ -598,12 +598,12 @@ def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> Domai
         before = tuple(body[:i])
         match call.func, call.args:
             case func, [ast.Compare(ast.Name(name), [ast.In()], [domain])] if (
-                name == parameter and denoted(method, func) is require
+                name == parameter and resolve_expression(method, func) is require
             ):
                 return DomainSource(before, domain)
             case ast.Attribute(value=of, attr=callee), _ if (
                 on_self := isinstance(of, ast.Name) and of.id == self_name
-            ) or (isinstance(of, ast.Call) and denoted(method, of.func) is super):
+            ) or (isinstance(of, ast.Call) and resolve_expression(method, of.func) is super):
                 given: dict[int | str, ast.expr] = dict(enumerate(call.args))
                 given.update((k.arg, k.value) for k in call.keywords if k.arg is not None)
                 for place, argument in given.items():
@@ -620,7 +620,7 @@ def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> Domai
     return None
 
 
-def inherited(protocol: type[Protocol], method: Callable[..., Any], name: str) -> Any:
+def find_super_method(protocol: type[Protocol], method: Callable[..., Any], name: str) -> Any:
     """Return the function that ``super().name`` refers to inside ``method``."""
     mro, owner = protocol.__mro__, _defining_class(method)
     if owner is None or owner not in mro:
@@ -639,14 +639,14 @@ def _defining_class(method: Callable[..., Any]) -> type[Any] | None:
     return closure_of(method).get("__class__")
 
 
-def natural_domain(annotation: Any) -> list[Any] | None:
+def enumerate_type(annotation: Any) -> list[Any] | None:
     """Return all values of an enumerable type, or None if a parameter of it needs a domain."""
     if annotation is bool:
         return [False, True]
     if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
         return list(elements(annotation))
     if get_origin(annotation) in (Union, UnionType):
-        parts = [natural_domain(a) for a in get_args(annotation) if a is not type(None)]
+        parts = [enumerate_type(a) for a in get_args(annotation) if a is not type(None)]
         if type(None) in get_args(annotation) and len(parts) == 1 and parts[0] is not None:
             return [None, *parts[0]]
     return None

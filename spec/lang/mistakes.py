@@ -13,7 +13,7 @@ from typing import Any
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
-from .indices import NegativeBound
+from .instrumentation import NegativeBound
 from .source import innermost_frame, node_at, span_in, text_of, tree_of
 
 __all__ = [
@@ -91,11 +91,11 @@ def explained(error: Exception) -> SpecError:
     """
     found = innermost_frame(error)
     if found is not None:
-        made = _diagnose_exception(error, *found)
-        if made is not None:
-            return made
-    said = f"{type(error).__name__}: {error}"
-    return Diagnostic.PYTHON_ERROR.error(found[1] if found else None, error=said)
+        result = _diagnose_exception(error, *found)
+        if result is not None:
+            return result
+    message = f"{type(error).__name__}: {error}"
+    return Diagnostic.PYTHON_ERROR.error(found[1] if found else None, error=message)
 
 
 def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecError | None:

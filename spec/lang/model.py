@@ -12,7 +12,7 @@ from typing import Any, TypeGuard, TypeVar, Union, get_args, get_origin
 from .arguments import check_arguments
 from .classes import dataclass
 from .diagnostics import Diagnostic
-from .errors import BallotproofError, Mistakes, Span, SpecError
+from .errors import BallotproofError, ErrorCollector, Span, SpecError
 from .fairness import Fairness
 from .mistakes import explained
 from .network import NetworkModel
@@ -22,11 +22,11 @@ from .source import (
     called_from,
     hints_of,
     member_span,
+    methods_in_class_body,
     part_of_call,
     repeated_keys,
     show_type,
-    sound_hints,
-    written_methods,
+    valid_hints_and_errors,
 )
 from .values import Const, QuorumOf, Sort, SubsetOf, Universe
 
@@ -139,31 +139,31 @@ class Model:
 
     def universe(self) -> Universe:
         """Create the elements of every sort and bind the constants. **Errors** BP6xx."""
-        mistakes = Mistakes()
-        self._check_names(mistakes)
-        sorts = sorts_of(self.protocol, mistakes)
+        errors = ErrorCollector()
+        self._check_names(errors)
+        sorts = sorts_of(self.protocol, errors)
         sizes = [sort for sort in self.sizes if is_class(sort, Sort)]
         quorums = [sort for sort in self.quorums if is_class(sort, SubsetOf)]
         misnamed = len(sizes) < len(self.sizes)  # an invalid key may be the size that is missing
         found: dict[type[Any], tuple[Any, ...]] = {}
         for sort in dict.fromkeys([*sorts, *sizes, *(q.base() for q in quorums)]):
             if not issubclass(sort, SubsetOf) and not (misnamed and sort not in self.sizes):
-                with mistakes.noted():
+                with errors.catching():
                     sort.tell_from(found)
                     found[sort] = tuple(sort.element(i) for i in range(self._sort_size(sort)))
         for sort in dict.fromkeys([*sorts, *quorums]):
             if issubclass(sort, SubsetOf) and sort.base() in found:
                 base = found[sort.base()]
-                with mistakes.noted():
+                with errors.catching():
                     found[sort] = tuple(
                         sort.subset(i, frozenset(base[j] for j in q))
                         for i, q in enumerate(self._quorum_sets(sort, len(base)))
                     )
         universe = Universe(found, network=self.network)
         declared = constants_of(self.protocol)
-        if not mistakes:  # otherwise a constant may name an element of a sort that failed
+        if not errors:  # otherwise a constant may name an element of a sort that failed
             for name, const in declared.items():
-                with mistakes.noted():
+                with errors.catching():
                     if name not in self.constants:
                         raise Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name)
                     universe.constants[name] = _bind_constant(
@@ -171,8 +171,8 @@ class Model:
                     )
         elif set(self.constants) <= set(declared):
             for name in declared.keys() - self.constants.keys():
-                mistakes.add(Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name))
-        mistakes.report()
+                errors.add(Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name))
+        errors.raise_if_any()
         return universe
 
     def _sort_size(self, sort: type[Sort]) -> int:
@@ -186,7 +186,7 @@ class Model:
             )
         return size
 
-    def _check_names(self, mistakes: Mistakes) -> None:
+    def _check_names(self, errors: ErrorCollector) -> None:
         """Check that every name in the model exists and occurs once. **Errors** BP102, BP621."""
         protocol = self.protocol
         if not is_class(protocol, Protocol):
@@ -208,9 +208,9 @@ class Model:
                     )
                     if kind is Sort and getattr(sort, "__bases__", ()) == (object,):
                         error.advised(f"write `class {shown}(Sort):`")
-                    mistakes.add(error)
+                    errors.add(error)
         for argument, key, at in repeated_keys(self.span):
-            mistakes.add(
+            errors.add(
                 Diagnostic.ENTRY_TWICE.error(at, argument=argument, model=self.name, key=key)
             )
         declared = constants_of(protocol)
@@ -222,12 +222,12 @@ class Model:
                     protocol=protocol.__name__,
                     known=", ".join(declared) or "none",
                 )
-                mistakes.add(error)
+                errors.add(error)
         expect: object = self.expect
         if not isinstance(expect, Expectation | None):
             shown = getattr(expect, "__name__", repr(expect))
-            mistakes.add(Diagnostic.NOT_AN_EXPECTATION.error(self.at("expect"), given=shown))
-        claims = [name for kind in CLAIMS for name in methods_of(protocol, kind)]
+            errors.add(Diagnostic.NOT_AN_EXPECTATION.error(self.at("expect"), given=shown))
+        claims = [name for kind in PROPERTY_KINDS for name in methods_of(protocol, kind)]
         expected = [self.expect.property] if isinstance(self.expect, Violated) else []
         for argument, names in (("properties", self.properties or ()), ("expect", expected)):
             for name in names:
@@ -238,11 +238,11 @@ class Model:
                         protocol=protocol.__name__,
                         known=", ".join(claims) or "none",
                     )
-                    mistakes.add(error)
+                    errors.add(error)
 
         assumed: object = self.fairness
         for condition in assumed if isinstance(assumed, tuple) else (assumed,):
-            with mistakes.noted():
+            with errors.catching():
                 if not isinstance(condition, Fairness):
                     shown = getattr(condition, "__name__", repr(condition))
                     raise Diagnostic.NOT_FAIRNESS.error(self.at("fairness"), given=shown)
@@ -257,8 +257,8 @@ class Model:
         except SpecError:
             raise
         except Exception as error:  # from a user-defined quorum system
-            said = f"{type(error).__name__}: {error}"
-            raise Diagnostic.QUORUM_SYSTEM_FAILS.error(at, n=nodes, error=said) from error
+            message = f"{type(error).__name__}: {error}"
+            raise Diagnostic.QUORUM_SYSTEM_FAILS.error(at, n=nodes, error=message) from error
         if not sets:
             raise Diagnostic.EMPTY_QUORUM_SYSTEM.error(at, sort=sort.__name__)
         if outside:
@@ -266,7 +266,7 @@ class Model:
         return tuple(dict.fromkeys(sets))  # quorums with equal members are one element
 
 
-CLAIMS = (
+PROPERTY_KINDS = (
     "invariant", "step_invariant", "reachable", "eventually", "leads_to", "always_eventually",
     "eventually_always", "assumption", "constraint", "terminal", "refines",
 )  # fmt: skip
@@ -290,15 +290,15 @@ def constants_of(protocol: type[Protocol]) -> dict[str, Const[Any]]:
     return found
 
 
-def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list[type[Sort]]:
+def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> list[type[Sort]]:
     """Return all sorts that occur in the fields, constants, parameters or methods of a protocol.
 
     They are in order of first occurrence, and a subset sort brings its base sort with it.
 
-    **Errors** BP302 or BP105 for each invalid annotation; with ``mistakes``, they are recorded
+    **Errors** BP302 or BP105 for each invalid annotation; with ``errors``, they are recorded
     there instead.
     """
-    wrong = Mistakes() if mistakes is None else mistakes
+    wrong = ErrorCollector() if errors is None else errors
     found: dict[type[Sort], None] = {}
     opened: list[type[Any]] = []
     done: dict[int, Any] = {}  # by identity: an invalid annotation may be unhashable
@@ -330,27 +330,27 @@ def sorts_of(protocol: type[Protocol], mistakes: Mistakes | None = None) -> list
             opened.pop()
 
     def visit_annotations(annotated: Any, names: Iterable[str] | None = None) -> None:
-        hints, unsound = sound_hints(annotated)
-        unsound.into(wrong)
+        hints, unsound = valid_hints_and_errors(annotated)
+        unsound.merge_into(wrong)
         for name in hints if names is None else names:
             if name in hints:
-                with wrong.noted():
+                with wrong.catching():
                     visit(hints[name])
 
     visit_annotations(protocol, field_names(protocol))
     for const in constants_of(protocol).values():
-        with wrong.noted():
+        with wrong.catching():
             visit(const.annotation())
     for cls in protocol.__mro__:
-        for method in written_methods(cls).values():
+        for method in methods_in_class_body(cls).values():
             if cls not in (Protocol, object):
                 abstract = getattr(method, "__abstract__", None)
                 if is_class(abstract, Protocol):
                     found.update(dict.fromkeys(sorts_of(abstract)))
                 visit_annotations(method)
                 _visit_code(method.__code__, method.__globals__, visit)
-    if mistakes is None:
-        wrong.report()
+    if errors is None:
+        wrong.raise_if_any()
     return list(found)
 
 
@@ -382,11 +382,11 @@ def _bind_constant(value: Any, const: Const[Any], universe: Universe, at: Span |
             at, name=const.name, value=value, expected=show_type(declared)
         )
 
-    made = _convert_constant(value, declared, universe, invalid_value_error)
-    if made is UNBINDABLE:
+    result = _convert_constant(value, declared, universe, invalid_value_error)
+    if result is UNBINDABLE:
         span = member_span(const.owner, const.name)
         raise Diagnostic.CONSTANT_TYPE.error(span, name=const.name, type=show_type(declared))
-    return made
+    return result
 
 
 UNBINDABLE = object()
@@ -435,7 +435,7 @@ def _convert_constant(
     return UNBINDABLE
 
 
-def laws_of(protocol: type[Protocol], universe: Universe) -> dict[str, bool]:
+def evaluate_assumptions(protocol: type[Protocol], universe: Universe) -> dict[str, bool]:
     """Evaluate every assumption in this instance: quorum intersection, then the declared ones."""
     found: dict[str, bool] = {}
     with universe:

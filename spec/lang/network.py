@@ -46,9 +46,9 @@ class BagNetwork:
     duplicates: bool = False
 
     def __str__(self) -> str:
-        said = [f"at most {self.capacity} in flight"] if self.capacity is not None else []
-        said += ["lossy"] * self.loses + ["duplicating"] * self.duplicates + ["reordering"]
-        return f"bag ({', '.join(said)})"
+        traits = [f"at most {self.capacity} in flight"] if self.capacity is not None else []
+        traits += ["lossy"] * self.loses + ["duplicating"] * self.duplicates + ["reordering"]
+        return f"bag ({', '.join(traits)})"
 
 
 @dataclass(frozen=True)
@@ -63,9 +63,9 @@ class FifoNetwork:
     loses: bool = False
 
     def __str__(self) -> str:
-        said = [f"at most {self.capacity} per channel"] if self.capacity is not None else []
-        said += ["lossy"] * self.loses
-        return f"FIFO per channel ({', '.join(said) or 'reliable'})"
+        traits = [f"at most {self.capacity} per channel"] if self.capacity is not None else []
+        traits += ["lossy"] * self.loses
+        return f"FIFO per channel ({', '.join(traits) or 'reliable'})"
 
 
 NetworkModel = SetNetwork | BagNetwork | FifoNetwork

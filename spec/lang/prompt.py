@@ -16,7 +16,7 @@ from contextlib import suppress
 from types import CodeType
 from typing import Any
 
-__all__ = ["recall", "typed"]
+__all__ = ["find_class_inputs", "recover_method_source"]
 
 CLASS = re.compile(r"^(?:@.*\n)*class\b.*\n(?:[\s#)].*\n)*", re.MULTILINE)
 """Matches a class statement in text without empty lines."""
@@ -24,7 +24,7 @@ CLASS = re.compile(r"^(?:@.*\n)*class\b.*\n(?:[\s#)].*\n)*", re.MULTILINE)
 _names: dict[str, str] = {}
 
 
-def typed(name: str) -> Iterator[str]:
+def find_class_inputs(name: str) -> Iterator[str]:
     """Yield the inputs that define a class of this name, latest first, as ``linecache`` files."""
     for text in reversed(_prompt_history()):
         if re.search(rf"\bclass\s+{re.escape(name)}\b", text):
@@ -33,13 +33,13 @@ def typed(name: str) -> Iterator[str]:
             yield file
 
 
-def recall(method: Callable[..., Any]) -> None:
+def recover_method_source(method: Callable[..., Any]) -> None:
     """Set a method's file name to the input in which it was typed, if that can be found."""
     import __future__  # noqa: PLC0415  # imported as an ordinary module
 
     old = method.__code__
     flags = old.co_flags & __future__.annotations.compiler_flag
-    for file in typed(old.co_qualname.partition(".")[0]):
+    for file in find_class_inputs(old.co_qualname.partition(".")[0]):
         with suppress(SyntaxError), warnings.catch_warnings(action="ignore"):
             codes = [compile("".join(linecache.getlines(file)), file, "exec", flags, True)]
             for code in codes:  # the list grows during iteration

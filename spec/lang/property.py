@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from .marks import marked
+from .method_roles import with_role
 
 __all__ = [
     "always_eventually",
@@ -36,22 +36,22 @@ P = TypeVar("P")
 
 def invariant(f: F) -> F:
     """Declare an invariant: it is true in every reachable state."""
-    return marked("invariant", f)
+    return with_role("invariant", f)
 
 
 def step_invariant(f: F) -> F:
     """Declare a property of every step from the state ``self`` to the state ``after``."""
-    return marked("step_invariant", f)
+    return with_role("step_invariant", f)
 
 
 def reachable(f: F) -> F:
     """Declare that some reachable state satisfies this, which guards against a vacuous model."""
-    return marked("reachable", f)
+    return with_role("reachable", f)
 
 
 def eventually(f: F) -> F:
     """Declare that this is true at some point in every fair behaviour: ``◇P``."""
-    return marked("eventually", f)
+    return with_role("eventually", f)
 
 
 def leads_to(f: F) -> F:
@@ -60,33 +60,33 @@ def leads_to(f: F) -> F:
     In every fair behaviour, whenever the premise is true, the conclusion is true then or later.
     Both are evaluated in every state.
     """
-    return marked("leads_to", f)
+    return with_role("leads_to", f)
 
 
 def always_eventually(f: F) -> F:
     """Declare that this is true infinitely often in every fair behaviour: ``□◇P``."""
-    return marked("always_eventually", f)
+    return with_role("always_eventually", f)
 
 
 def eventually_always(f: F) -> F:
     """Declare that this is true from some point on in every fair behaviour: ``◇□P``."""
-    return marked("eventually_always", f)
+    return with_role("eventually_always", f)
 
 
 def assumption(f: F) -> F:
     """Declare an assumption on constants and quorums; it reads no state. Exit code 10 if false."""
-    return marked("assumption", f)
+    return with_role("assumption", f)
 
 
 def constraint(f: F) -> F:
     """Declare a state constraint, which bounds the search and is not a guard. States that violate
     it are checked, but not counted or expanded."""
-    return marked("constraint", f)
+    return with_role("constraint", f)
 
 
 def terminal(f: F) -> F:
     """Declare the states in which the protocol may stop: they are not deadlocks."""
-    return marked("terminal", f)
+    return with_role("terminal", f)
 
 
 def refines(abstract: type[A]) -> Callable[[Callable[[P], A]], Callable[[P], A]]:
@@ -97,8 +97,8 @@ def refines(abstract: type[A]) -> Callable[[Callable[[P], A]], Callable[[P], A]]
     """
 
     def mark(f: Callable[[P], A]) -> Callable[[P], A]:
-        made = marked("refines", f)
-        made.__abstract__ = abstract  # type: ignore[attr-defined]  # read by the front end
-        return made
+        result = with_role("refines", f)
+        result.__abstract__ = abstract  # type: ignore[attr-defined]  # read by the front end
+        return result
 
     return mark

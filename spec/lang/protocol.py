@@ -19,7 +19,7 @@ from typing import (
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
-from .marks import marked
+from .method_roles import with_role
 from .source import annotated_names, called_from, class_span, hints_of
 
 __all__ = ["Disabled", "Durable", "Protocol", "Volatile", "action", "implies", "require"]
@@ -55,7 +55,7 @@ def action(f: F) -> F:
     A parameter ranges over the elements of its sort, its enumeration, or bool. A parameter that is
     a record, an int or another value needs a ``require(m in ...)`` that gives its domain.
     """
-    return marked("action", f)
+    return with_role("action", f)
 
 
 @dataclass_transform(kw_only_default=True)

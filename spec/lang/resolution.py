@@ -15,14 +15,14 @@ from typing import Any
 
 from .source import method_ast
 
-__all__ = ["Missing", "closure_of", "denoted", "local_names", "lookup"]
+__all__ = ["Missing", "closure_of", "local_names", "resolve_expression", "resolve_name"]
 
 
 class Missing:
     """The result of looking up a name that is not defined."""
 
 
-def lookup(method: Callable[..., Any], name: str) -> Any:
+def resolve_name(method: Callable[..., Any], name: str) -> Any:
     """Resolve a name in a method: to a closure cell, a module global or a builtin, in that order.
 
     The result is ``Missing`` for a local, for an undefined name, and for a private name such as
@@ -37,12 +37,14 @@ def lookup(method: Callable[..., Any], name: str) -> Any:
     return getattr(method, "__builtins__", {}).get(name, Missing)
 
 
-def denoted(method: Callable[..., Any], node: ast.expr) -> Any:
+def resolve_expression(method: Callable[..., Any], node: ast.expr) -> Any:
     """Resolve ``name`` or ``module.name`` in a method. Other expressions give ``Missing``."""
     match node:
         case ast.Name(id=name):
-            return lookup(method, name)
-        case ast.Attribute(value=of, attr=name) if inspect.ismodule(module := denoted(method, of)):
+            return resolve_name(method, name)
+        case ast.Attribute(value=of, attr=name) if inspect.ismodule(
+            module := resolve_expression(method, of)
+        ):
             return getattr(module, name, Missing)
         case _:
             return Missing

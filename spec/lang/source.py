@@ -20,7 +20,7 @@ from typing import Any
 from .bytecode import compiled_functions, same_code
 from .classes import dataclass
 from .diagnostics import Diagnostic
-from .errors import Mistakes, Span, SpecError
+from .errors import ErrorCollector, Span, SpecError
 
 __all__ = [
     "annotated_names",
@@ -28,25 +28,25 @@ __all__ = [
     "class_ast",
     "class_span",
     "hints_of",
-    "import_of",
     "innermost_frame",
     "member_span",
     "method_ast",
+    "methods_in_class_body",
     "module_text",
     "name_span",
-    "nearest",
     "node_at",
     "part_of_annotation",
     "part_of_call",
     "repeated_keys",
     "show_type",
-    "sound_hints",
     "span_in",
     "span_of",
     "statements_in",
+    "suggest_close_name",
+    "suggest_import",
     "text_of",
     "tree_of",
-    "written_methods",
+    "valid_hints_and_errors",
 ]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
@@ -148,7 +148,7 @@ _methods: dict[Any, tuple[Function, str]] = {}
 _classes: dict[type[Any], tuple[str, ast.ClassDef]] = {}
 
 
-def written_methods(cls: type[Any]) -> dict[str, FunctionType]:
+def methods_in_class_body(cls: type[Any]) -> dict[str, FunctionType]:
     """Return the methods in a class body, without the annotation function that Python 3.14 adds."""
     members = vars(cls).items()
     return {n: x for n, x in members if inspect.isfunction(x) and not n.startswith("__annotate")}
@@ -202,9 +202,9 @@ def _is_compiled_from(method: Callable[..., Any], tree: ast.Module) -> bool:
 
 def _source_file_of(method: Callable[..., Any]) -> str:
     if method.__module__ == "__main__" and not linecache.getlines(method.__code__.co_filename):
-        from .prompt import recall  # noqa: PLC0415  # rarely needed
+        from .prompt import recover_method_source  # noqa: PLC0415  # rarely needed
 
-        recall(method)
+        recover_method_source(method)
     return method.__code__.co_filename
 
 
@@ -240,10 +240,10 @@ def _candidate_source_files(cls: type[Any]) -> Iterator[str]:
     if module is not None and getattr(module, "__file__", None):
         yield module.__file__ or ""
     if cls.__module__ == "__main__":
-        from .prompt import typed  # noqa: PLC0415  # rarely needed
+        from .prompt import find_class_inputs  # noqa: PLC0415  # rarely needed
 
-        yield from [_source_file_of(m) for m in written_methods(cls).values()]
-        yield from typed(cls.__name__)
+        yield from [_source_file_of(m) for m in methods_in_class_body(cls).values()]
+        yield from find_class_inputs(cls.__name__)
         yield from reversed([name for name in linecache.cache if not Path(name).is_file()])
 
 
@@ -295,25 +295,25 @@ def hints_of(annotated: Any) -> dict[str, Any]:
     """
     if annotated in _hints:
         return _hints[annotated]
-    hints, wrong = sound_hints(annotated)
-    wrong.report()
+    hints, wrong = valid_hints_and_errors(annotated)
+    wrong.raise_if_any()
     return hints
 
 
-def sound_hints(annotated: Any) -> tuple[dict[str, Any], Mistakes]:
+def valid_hints_and_errors(annotated: Any) -> tuple[dict[str, Any], ErrorCollector]:
     """Return the valid annotations, and the errors of the invalid ones."""
-    wrong = Mistakes()
+    wrong = ErrorCollector()
     if annotated not in _hints:
         try:
             _hints[annotated] = typing.get_type_hints(annotated, include_extras=True)
         except Exception as error:
             hints: dict[str, Any] = {}
             for name, part, file in _annotations_of(annotated):
-                with wrong.noted():
+                with wrong.catching():
                     hints[name] = _evaluate_annotation(annotated, name, part, file)
             if not wrong:
-                said = f"{type(error).__name__}: {error}"
-                wrong.add(Diagnostic.PYTHON_ERROR.error(error=said))
+                message = f"{type(error).__name__}: {error}"
+                wrong.add(Diagnostic.PYTHON_ERROR.error(error=message))
             return hints, wrong
     return _hints[annotated], wrong
 
@@ -379,8 +379,8 @@ def _evaluate_annotation(annotated: Any, name: str, part: ast.expr, file: str) -
         )
         unknown = Diagnostic.UNKNOWN_NAME.error(span_in(file, at), name=error.name)
         text = f"write `{{}}`, or define {error.name}"
-        near = nearest(str(error.name), namespace, text)
-        raise unknown.advised(import_of(str(error.name)) or near) from None
+        near = suggest_close_name(str(error.name), namespace, text)
+        raise unknown.advised(suggest_import(str(error.name)) or near) from None
     except Exception:
         written = ast.unparse(part)
         advice = (
@@ -392,13 +392,13 @@ def _evaluate_annotation(annotated: Any, name: str, part: ast.expr, file: str) -
         raise wrong.advised(advice) from None
 
 
-def nearest(word: str, known: Iterable[str], text: str) -> str | None:
+def suggest_close_name(word: str, known: Iterable[str], text: str) -> str | None:
     """Format ``text`` with the known name closest to ``word``, or return None if none is close."""
     near = get_close_matches(word, list(known), n=1)
     return text.format(near[0]) if near else None
 
 
-def import_of(name: str) -> str | None:
+def suggest_import(name: str) -> str | None:
     """Suggest the import for a name of the language that is used but was not imported."""
     language = sys.modules[__name__.rpartition(".")[0]]
     known = name in getattr(language, "__all__", ())

@@ -138,9 +138,9 @@ class Sort(metaclass=_SortMeta):
     def element(cls, index: int) -> Self:
         """Return the element with this index; equal indices give the identical object."""
         if index not in cls._pool:
-            made = cls.__new__(cls)
-            made.index = index
-            cls._pool[index] = made
+            result = cls.__new__(cls)
+            result.index = index
+            cls._pool[index] = result
         return cast("Self", cls._pool[index])
 
     def __repr__(self) -> str:
@@ -204,10 +204,10 @@ class SubsetOf(Sort, Generic[T]):
     def subset(cls, index: int, members: frozenset[T]) -> Self:
         """Create the element ``index`` with these ``members``. It is not shared between
         instances."""
-        made = cls.__new__(cls)
-        made.index = index
-        made.members = members
-        return made
+        result = cls.__new__(cls)
+        result.index = index
+        result.members = members
+        return result
 
     def __iter__(self) -> Iterator[T]:
         return iter(sorted(self.members, key=lambda x: cast("Sort", x).index))
@@ -243,17 +243,17 @@ class QuorumOf(SubsetOf[T]):
 def record(cls: type[T]) -> type[T]:
     """Declare an immutable record, such as a message or a log entry, compared field by field."""
     written = dict(vars(cls))
-    made = dataclass(frozen=True, repr=False)(cls)
-    generated = {name: x for name, x in vars(made).items() if x is not written.get(name)}
+    result = dataclass(frozen=True, repr=False)(cls)
+    generated = {name: x for name, x in vars(result).items() if x is not written.get(name)}
 
     def __repr__(self: Any) -> str:
         inside = ", ".join(repr(getattr(self, f.name)) for f in fields(self))
         return f"{type(self).__name__}({inside})"
 
-    made.__repr__ = __repr__  # type: ignore[method-assign]  # repr=False above
-    made.__record__ = True  # type: ignore[attr-defined]  # marks it for the front end
-    made.__generated__ = generated  # type: ignore[attr-defined]  # to tell them from overrides
-    return made
+    result.__repr__ = __repr__  # type: ignore[method-assign]  # repr=False above
+    result.__record__ = True  # type: ignore[attr-defined]  # marks it for the front end
+    result.__generated__ = generated  # type: ignore[attr-defined]  # to tell them from overrides
+    return result
 
 
 # ------------------------------------------------------------------------------------- state
@@ -417,8 +417,8 @@ class Const(Generic[T]):
 
     def annotation(self) -> Any:
         """Return the type between the brackets. **Errors** BP118 when it was left out."""
-        made = getattr(self, "__orig_class__", None)
-        if made is None:
+        result = getattr(self, "__orig_class__", None)
+        if result is None:
             span = member_span(self.owner, self.name)
             raise Diagnostic.CONST_WITHOUT_TYPE.error(span, name=self.name)
-        return get_args(made)[0]
+        return get_args(result)[0]

@@ -91,13 +91,13 @@ class Specification(pytest.File):
     """A file with models, proofs or both."""
 
     def collect(self) -> Iterator[pytest.Item]:
-        from .model_check.frontend.contents import contents  # noqa: PLC0415  # see above
+        from .model_check.frontend.contents import list_models_and_proofs  # noqa: PLC0415  # see above
         from .model_check.frontend.discover import Found  # noqa: PLC0415  # likewise
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
         taken: Counter[str] = Counter()
         try:
-            for found in contents(self.path):
+            for found in list_models_and_proofs(self.path):
                 kind = ModelItem if isinstance(found, Found) else ProofItem
                 protocol = found.module.partition("::")[2]  # if the file has several
                 words = ["prove" * (kind is ProofItem), protocol, found.identity.rpartition("/")[2]]

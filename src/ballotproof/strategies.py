@@ -17,7 +17,7 @@ from .model_check.engine import Engine, system_of, universe_of
 from .model_check.explore.search import Path
 from .model_check.explore.system import Transition
 from .spec.lang.errors import UsageError
-from .spec.lang.model import Model, laws_of
+from .spec.lang.model import Model, evaluate_assumptions
 
 __all__ = ["Behaviour", "Step", "behaviours", "states"]
 
@@ -35,7 +35,7 @@ def behaviours(
         raise UsageError("this takes an instance: Model(name=..., protocol=..., sizes={...})")
     if not 0 <= min_steps <= max_steps:
         raise UsageError(f"no behaviour has from {min_steps} to {max_steps} steps")
-    for law, true in laws_of(model.protocol, universe_of(model)).items():
+    for law, true in evaluate_assumptions(model.protocol, universe_of(model)).items():
         if model.assume and not true:
             raise UsageError(f"the assumption {law} is false of {model.name}")
     system = system_of(model, Engine.INTERPRET)

@@ -30,7 +30,7 @@ from ballotproof.model_check.prove import prove
 from ballotproof.spec import lang
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError, Unsupported
-from ballotproof.spec.lang.model import laws_of
+from ballotproof.spec.lang.model import evaluate_assumptions
 
 from ..diagnostics.mutants import mutant, specifications
 from .random_python import written
@@ -140,7 +140,7 @@ def _proved(model: Model, chance: Random) -> Iterator[str]:
 def _search(model: Model, chance: Random) -> None:
     """Expand states in random order, which goes deeper than breadth first, and check all their
     successors. **Errors** Disagreement for a violation, SpecError for a run-time error."""
-    assert all(laws_of(model.protocol, model.universe()).values())
+    assert all(evaluate_assumptions(model.protocol, model.universe()).values())
     python = PlainPythonSystem(model)
     waiting = list(python.initial())
     seen = set(waiting)

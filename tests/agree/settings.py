@@ -47,7 +47,7 @@ def quickly(seed: int) -> Iterator[None]:
     with ExitStack() as stack:
         stack.enter_context(patch.object(code_writer, "WRITTEN_OUT", LINES[seed % len(LINES)]))
         stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
-        stack.enter_context(patch.object(successor_cache, "BEGINNING", 3))
+        stack.enter_context(patch.object(successor_cache, "WARM_UP_STATES", 3))
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))

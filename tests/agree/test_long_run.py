@@ -24,7 +24,7 @@ from ballotproof.model_check.explore import growth
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError
-from ballotproof.spec.lang.execute import natural_domain
+from ballotproof.spec.lang.execute import enumerate_type
 from ballotproof.spec.lang.fairness import Fairness, Strength
 from ballotproof.spec.lang.protocol import methods_of
 from ballotproof.spec.lang.source import hints_of
@@ -58,7 +58,7 @@ def with_fairness(model: Model, chance: random.Random) -> Model:
         hints = hints_of(method)
         parameters = list(inspect.signature(method).parameters)[1:]
         with model.universe():
-            natural = [p for p in parameters if natural_domain(hints[p]) is not None]
+            natural = [p for p in parameters if enumerate_type(hints[p]) is not None]
         each = tuple(p for p in natural if chance.random() < 0.5)
         if chance.random() < 0.8:
             assumed.append(Fairness(chance.choice(list(Strength)), (name,), each))

@@ -5,7 +5,7 @@ import itertools
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check.backends.z3.circuit import GATES_A_LOOK, Circuit, at_most_one
+from ballotproof.model_check.backends.z3.circuit import GATES_PER_LIMIT_CHECK, Circuit, at_most_one
 from ballotproof.model_check.backends.z3.solver import Z3Solver
 from ballotproof.model_check.commands.group import main
 
@@ -25,7 +25,10 @@ def test_the_verdict_names_the_steps_that_were_judged(solver, monkeypatch):
 def test_a_formula_stops_growing():
     circuit = Circuit(lambda: 0)
     with pytest.raises(MemoryError):
-        [circuit.and_(circuit.new_input(), circuit.new_input()) for _ in range(GATES_A_LOOK)]
+        [
+            circuit.and_(circuit.new_input(), circuit.new_input())
+            for _ in range(GATES_PER_LIMIT_CHECK)
+        ]
 
 
 def test_z3_stops_within_a_question():

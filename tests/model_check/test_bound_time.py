@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.backends.z3 import circuit as circuits
-from ballotproof.model_check.backends.z3.circuit import GATES_A_LOOK, Circuit, at_most_one
+from ballotproof.model_check.backends.z3.circuit import GATES_PER_LIMIT_CHECK, Circuit, at_most_one
 from ballotproof.model_check.backends.z3.solver import SolverName, create_solver
 from ballotproof.model_check.backends.z3.unroll import Unrolling
 from ballotproof.model_check.commands.group import main
@@ -30,7 +30,7 @@ def test_a_step_that_is_being_encoded_is_abandoned(solver, monkeypatch):
 
     monkeypatch.setattr(time, "monotonic", lambda: clock() + 7200 * (3 in begun))
     monkeypatch.setattr(Unrolling, "unroll_step", step)
-    monkeypatch.setattr(circuits, "GATES_A_LOOK", 16)
+    monkeypatch.setattr(circuits, "GATES_PER_LIMIT_CHECK", 16)
     arguments = ["bound", MODEL, "--depth", "5", "--time", "1h", "--solver", solver]
     result = CliRunner().invoke(main, arguments)
     output = " ".join(result.output.split())
@@ -53,13 +53,18 @@ def test_a_formula_stops_growing():
     circuit = Circuit()
     circuit.deadline_s = time.monotonic()
     with pytest.raises(TimeoutError):
-        [circuit.and_(circuit.new_input(), circuit.new_input()) for _ in range(GATES_A_LOOK)]
+        [
+            circuit.and_(circuit.new_input(), circuit.new_input())
+            for _ in range(GATES_PER_LIMIT_CHECK)
+        ]
 
 
 @pytest.mark.parametrize("name", SolverName)
 def test_the_solver_stops_within_a_query(name, monkeypatch):
     """Thirty pigeons in twenty-nine holes take far longer than any test may."""
-    monkeypatch.setattr("ballotproof.model_check.backends.z3.solver.CONFLICTS_A_LOOK", 1_000)
+    monkeypatch.setattr(
+        "ballotproof.model_check.backends.z3.solver.CONFLICTS_PER_LIMIT_CHECK", 1_000
+    )
     solver = create_solver(circuit := Circuit(), name)
     pigeons = [[circuit.new_input() for _ in range(29)] for _ in range(30)]
     solver.add_clauses(pigeons)

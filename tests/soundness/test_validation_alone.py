@@ -319,8 +319,8 @@ ENCODING = {
         lambda: rewritten(
             Signature,
             "_declare_order",
-            "forall_tagged((x,), holds(x, x))",
-            "forall_tagged((x,), t.negate(holds(x, x)))",
+            "forall_tagged((x,), is_at_most(x, x))",
+            "forall_tagged((x,), t.negate(is_at_most(x, x)))",
         ),
     ),
 }

@@ -15,7 +15,7 @@ from .values import ElementFamily, nest_families, values_equal
 
 __all__ = ["encode_cardinality_comparison"]
 
-LARGEST = 3
+MAX_COUNT = 3
 """The largest number that a count may be compared with; each element needs its own variables."""
 
 
@@ -26,7 +26,7 @@ def encode_cardinality_comparison(
     ``elements`` returns the families of a set, with fresh variables on each call."""
     count, number = (e.right, e.left) if isinstance(e.left, n.Literal) else (e.left, e.right)
     k, of = number.value if isinstance(number, n.Literal) else None, _counted_set(count)
-    if of is None or k is None or not 0 <= k <= LARGEST:
+    if of is None or k is None or not 0 <= k <= MAX_COUNT:
         return None
     first = elements(of)  # even for 0, to collect definedness obligations
 

@@ -136,9 +136,9 @@ class NamedFormulas:
         ]
         for chosen in sorted(names, key=lambda x: -len(x.args)):
             pattern = (_mention_atom(chosen),)
-            made = forall_with_triggers(binders, guards, body, self.lookups, pattern)
-            if made is not None:
-                return made
+            result = forall_with_triggers(binders, guards, body, self.lookups, pattern)
+            if result is not None:
+                return result
         return self.unfold(f)
 
 

@@ -34,7 +34,7 @@ from .definitions import NamedFormulas
 from .signature import Signature, UnsupportedEncoding
 from .terms import Term
 from .values import (
-    NOTHING,
+    EMPTY_SET,
     BaseSet,
     ElementFamily,
     MapValue,
@@ -100,13 +100,13 @@ class SymbolicEvaluator:
 
     def symbolic_state(self) -> dict[str, Value]:
         """Return a state of unconstrained symbols. **Errors** Unsupported."""
-        made = {}
+        result = {}
         for f in self.spec.fields:
             try:
-                made[f.name] = self.signature.uninterpreted_value(f"${f.name}", f.sort)
+                result[f.name] = self.signature.uninterpreted_value(f"${f.name}", f.sort)
             except UnsupportedEncoding as error:
                 self.raise_unsupported(f, str(error))
-        return made
+        return result
 
     # --------------------------------------------------------------------------- expressions
     def evaluate_formula(self, e: n.Expr, env: SymbolicEnvironment) -> Term:
@@ -227,16 +227,16 @@ class SymbolicEvaluator:
                 return t.int_literal(e.value)
 
     def _evaluate_attribute(self, e: n.Attr, env: SymbolicEnvironment) -> Value:
-        made: Value | None = None
+        result: Value | None = None
         for when, rec in reversed(record_cases(self.evaluate(e.of, env))):
             names = [name for name, _ in rec.sort.fields]
             i = names.index(e.name)
             part = rec.parts[i]
             if str(e.sort) != str(rec.sort.fields[i][1]) and not isinstance(part, OptionValue):
                 part = _as_option(part, e.sort)
-            made = part if made is None else ite_value(when, part, made)
-        assert made is not None
-        return made
+            result = part if result is None else ite_value(when, part, result)
+        assert result is not None
+        return result
 
     def _narrow_union(self, v: Value, sort: Sort) -> Value:
         """Narrow a union value that is known to be one of these records."""
@@ -246,9 +246,9 @@ class SymbolicEvaluator:
         return merge_record_cases(cases)
 
     def _evaluate_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
-        made = self.evaluate(e, env)
-        assert isinstance(made, OptionValue)
-        return made
+        result = self.evaluate(e, env)
+        assert isinstance(result, OptionValue)
+        return result
 
     def _evaluate_unwrap(self, e: n.Unwrap, env: SymbolicEnvironment) -> Value:
         given = self._evaluate_option(e.of, env)
@@ -266,13 +266,13 @@ class SymbolicEvaluator:
         return self.signature.uninterpreted_value(name, sort)
 
     def _evaluate_short_circuit(self, e: n.And | n.Or, env: SymbolicEnvironment) -> Term:
-        made: list[Term] = []
+        result: list[Term] = []
         with self.path_condition(t.TRUE):
             for p in e.parts:
                 part = self.evaluate_formula(p, env)
-                made.append(part)
+                result.append(part)
                 self.context.append(((), part if isinstance(e, n.And) else t.negate(part), ()))
-        return t.conjunction(made) if isinstance(e, n.And) else t.disjunction(made)
+        return t.conjunction(result) if isinstance(e, n.And) else t.disjunction(result)
 
     def _evaluate_conditional(self, e: n.If, env: SymbolicEnvironment) -> Value:
         test = self.evaluate_formula(e.test, env)
@@ -315,18 +315,18 @@ class SymbolicEvaluator:
         parts = getattr(sort.key, "items", None)
         if parts is None:
             return self.signature.families_of_sort(sort.key, "k")
-        made = [ElementFamily((), t.TRUE, TupleValue(()))]
+        result = [ElementFamily((), t.TRUE, TupleValue(()))]
         for part in parts:
-            made = [
+            result = [
                 ElementFamily(
                     (*f.binders, *g.binders),
                     t.conjunction((f.guard, g.guard)),
                     _append_key_component(f.value, g),
                 )
-                for f in made
+                for f in result
                 for g in self.signature.families_of_sort(part, "k")
             ]
-        return made
+        return result
 
     def _evaluate_arithmetic(self, e: n.Add | n.Sub | n.Mul, env: SymbolicEnvironment) -> Term:
         left, right = as_term(self.evaluate(e.left, env)), as_term(self.evaluate(e.right, env))
@@ -368,12 +368,12 @@ class SymbolicEvaluator:
                 assert_never(e)
 
     def _evaluate_map(self, e: n.Expr, env: SymbolicEnvironment) -> MapValue:
-        made = self.evaluate(e, env)
-        assert isinstance(made, MapValue)
-        return made
+        result = self.evaluate(e, env)
+        assert isinstance(result, MapValue)
+        return result
 
     def _evaluate_map_comprehension(self, e: n.MapOf, env: SymbolicEnvironment) -> Value:
-        def at(key: Value) -> Value:
+        def entry_at(key: Value) -> Value:
             parts = key.parts if isinstance(key, TupleValue) and len(e.names) > 1 else (key,)
             names = dict(zip(e.names, parts, strict=True))
             return self.evaluate(e.value, replace(env, names={**env.names, **names}))
@@ -382,15 +382,15 @@ class SymbolicEvaluator:
         if self.collecting:
             for key in self._key_families(e.sort):
                 with self.path_condition(key.guard, key.binders, key.patterns):
-                    at(key.value)
-        return MapValue(self.without_obligations(at))
+                    entry_at(key.value)
+        return MapValue(self.without_obligations(entry_at))
 
     # ---------------------------------------------------------------------------------- sets
     def evaluate_set(self, e: n.Expr, env: SymbolicEnvironment) -> SetValue:
-        made = self.evaluate(e, env)
-        if not isinstance(made, SetValue):
+        result = self.evaluate(e, env)
+        if not isinstance(result, SetValue):
             self.raise_unsupported(e, f"{e.sort} as a set")
-        return made
+        return result
 
     def _evaluate_set_operation(
         self,
@@ -407,7 +407,7 @@ class SymbolicEvaluator:
                     self.evaluate_set(e.collection, env), self.evaluate(e.element, env)
                 )
             case n.SetOf():
-                return SetValue(NOTHING, tuple((t.TRUE, self.evaluate(x, env)) for x in e.items))
+                return SetValue(EMPTY_SET, tuple((t.TRUE, self.evaluate(x, env)) for x in e.items))
             case n.UnionOf():
                 return set_union(self.evaluate_set(e.left, env), self.evaluate_set(e.right, env))
             case n.Intersect():
@@ -441,11 +441,12 @@ class SymbolicEvaluator:
     def _quorum_members(self, quorum: Term, sort: Sort) -> BaseSet:
         assert isinstance(sort, SubsetSort)
 
-        def inside(x: Term) -> Term:
+        def is_in_quorum(x: Term) -> Term:
             return self.signature.quorum_membership(sort, x, quorum)
 
         return BaseSet(
-            lambda v: inside(as_term(v)), lambda: [self.signature.make_family("a", sort.of, inside)]
+            lambda v: is_in_quorum(as_term(v)),
+            lambda: [self.signature.make_family("a", sort.of, is_in_quorum)],
         )
 
     def _remove_element(self, s: SetValue, x: Value) -> SetValue:
@@ -481,15 +482,15 @@ class SymbolicEvaluator:
             low, high = self._range_bounds(e, env)
             found = [self._index_family(low, high)]
         else:
-            made = self.evaluate(e, env)
-            if isinstance(made, SeqValue):
-                index = self._index_family(t.int_literal(0), made.length)
-                element = made.at(as_term(index.value))
+            result = self.evaluate(e, env)
+            if isinstance(result, SeqValue):
+                index = self._index_family(t.int_literal(0), result.length)
+                element = result.at(as_term(index.value))
                 found = [replace(index, value=element)]
-            elif isinstance(made, SetValue):
-                found = element_families(made)
+            elif isinstance(result, SetValue):
+                found = element_families(result)
             elif isinstance(e.sort, SubsetSort):
-                found = self._quorum_members(as_term(made), e.sort).families()
+                found = self._quorum_members(as_term(result), e.sort).families()
             else:
                 self.raise_unsupported(e, f"iteration over {e.sort}")
         if isinstance(sort, RecordSort | UnionSort):
@@ -513,9 +514,9 @@ class SymbolicEvaluator:
 
     # ----------------------------------------------------------------------------- sequences
     def evaluate_sequence(self, e: n.Expr, env: SymbolicEnvironment) -> SeqValue:
-        made = self.evaluate(e, env)
-        assert isinstance(made, SeqValue)
-        return made
+        result = self.evaluate(e, env)
+        assert isinstance(result, SeqValue)
+        return result
 
     def _evaluate_sequence_operation(
         self, e: n.At | n.Slice | n.Concat | n.Seq | n.Range, env: SymbolicEnvironment
@@ -554,15 +555,15 @@ class SymbolicEvaluator:
     def _literal_sequence_lookup(
         self, items: tuple[Value, ...], sort: Sort
     ) -> Callable[[Term], Value]:
-        def at(i: Term) -> Value:
+        def element_at(i: Term) -> Value:
             if not items:
                 return self._undefined_value(sort)
-            made = items[-1]
+            result = items[-1]
             for k in range(len(items) - 2, -1, -1):
-                made = ite_value(t.equal(i, t.int_literal(k)), items[k], made)
-            return made
+                result = ite_value(t.equal(i, t.int_literal(k)), items[k], result)
+            return result
 
-        return at
+        return element_at
 
     def _evaluate_slice(self, e: n.Slice, env: SymbolicEnvironment) -> Value:
         of = self.evaluate_sequence(e.of, env)
@@ -606,7 +607,7 @@ class SymbolicEvaluator:
         if not generators:
             return self.evaluate_formula(e.body, env)
         g, rest = generators[0], generators[1:]
-        made = []
+        result = []
         quantifier = t.forall if e.op is n.Op.ALL else t.exists
         for f in self.element_families(g.domain, env, g.sort):
             inner = env.with_binding(g.name, f.value)
@@ -614,8 +615,8 @@ class SymbolicEvaluator:
                 where = t.TRUE if g.where is None else self.evaluate_formula(g.where, inner)
                 with self.path_condition(where):
                     body = self.encode_quantifier(e, rest, inner)
-            made.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
-        return t.conjunction(made) if e.op is n.Op.ALL else t.disjunction(made)
+            result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
+        return t.conjunction(result) if e.op is n.Op.ALL else t.disjunction(result)
 
     def _name_existential(self, e: n.Fold, found: Term, env: SymbolicEnvironment) -> Term:
         """Replace the formula of an ``any`` by its name, if formulas are being named."""
@@ -692,14 +693,14 @@ class SymbolicEvaluator:
     def without_obligations(self, f: Callable[..., R]) -> Callable[..., R]:
         """Wrap ``f`` for lazy evaluation; its obligations have already been collected."""
 
-        def call(*args: Value) -> R:
+        def call_without_collecting(*args: Value) -> R:
             before, self.collecting = self.collecting, False
             try:
                 return f(*args)
             finally:
                 self.collecting = before
 
-        return call
+        return call_without_collecting
 
     # ------------------------------------------------------------------------------- errors
     def raise_unsupported(self, node: n.Node, what: str) -> NoReturn:

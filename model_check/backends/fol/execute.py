@@ -100,10 +100,10 @@ def _fresh_parameter(
         some = evaluator.signature.fresh_constant(f"{name}.some", t.BOOL)
         constants.append(some)
         return OptionValue(some, _fresh_parameter(evaluator, name, sort.of, facts, constants))
-    made = evaluator.signature.fresh_constant(name, evaluator.signature.sort_name(sort))
-    constants.append(made)
-    facts += evaluator.signature.tag_facts([(made, sort)])
-    return made
+    result = evaluator.signature.fresh_constant(name, evaluator.signature.sort_name(sort))
+    constants.append(result)
+    facts += evaluator.signature.tag_facts([(result, sort)])
+    return result
 
 
 @dataclass(frozen=True, slots=True)
@@ -340,13 +340,13 @@ class _SymbolicExecutor:
         """Collect the assignments to locals in a branch."""
 
         def locals_of(block: Sequence[n.Stmt]) -> tuple[_LocalAssignment | _BranchAssignments, ...]:
-            made: list[_LocalAssignment | _BranchAssignments] = []
+            result: list[_LocalAssignment | _BranchAssignments] = []
             for x in block:
                 if isinstance(x, n.Let):
-                    made.append(self.local_assignment(x, steps, env))
+                    result.append(self.local_assignment(x, steps, env))
                 elif isinstance(x, n.Branch):
-                    made.append(self.branch_assignments(x, steps, env))
-            return tuple(made)
+                    result.append(self.branch_assignments(x, steps, env))
+            return tuple(result)
 
         return _BranchAssignments(s.test, locals_of(s.then), locals_of(s.orelse))
 
@@ -404,12 +404,12 @@ class _SymbolicExecutor:
     def holds_in_every_iteration(
         self, steps: Sequence[_Step], condition: n.Expr, env: SymbolicEnvironment
     ) -> Term:
-        made = []
+        result = []
         for f, inner in self.symbolic_iterations(steps, env):
-            made.append(
+            result.append(
                 t.forall(f.binders, f.guard, self.ev.evaluate_formula(condition, inner), f.patterns)
             )
-        return t.conjunction(made)
+        return t.conjunction(result)
 
     def field_after_loop(
         self, steps: tuple[_Step, ...], s: n.Assign, old: Value, env: SymbolicEnvironment
@@ -463,16 +463,16 @@ class _SymbolicExecutor:
                 self.ev.evaluate(e.key, inner)
                 self.ev.evaluate(e.value, inner)
 
-        def at(key: Value) -> Value:
+        def entry_at(key: Value) -> Value:
             given = key.parts if isinstance(key, TupleValue) and len(parts) > 1 else (key,)
             inner = env
             conditions: list[Term] = []
-            told: set[int] = set()
+            loop_positions: set[int] = set()
             for s in steps:
                 match s:
                     case n.Loop():
                         value = given[place[s.name]]
-                        told.add(place[s.name])
+                        loop_positions.add(place[s.name])
                         conditions.append(self.in_domain_formula(s, value, inner))
                         inner = inner.with_binding(s.name, value)
                     case _BranchTest():
@@ -483,13 +483,13 @@ class _SymbolicExecutor:
                     case _:
                         assert_never(s)
             for i, p in enumerate(parts):
-                if i not in told:
+                if i not in loop_positions:
                     conditions.append(values_equal(self.ev.evaluate(p, inner), given[i]))
             return ite_value(
                 t.conjunction(conditions), self.ev.evaluate(e.value, inner), old.at(key)
             )
 
-        return MapValue(self.ev.without_obligations(at))
+        return MapValue(self.ev.without_obligations(entry_at))
 
     def in_domain_formula(self, s: n.Loop, value: Value, env: SymbolicEnvironment) -> Term:
         """Build the formula that a value is in the loop's domain."""
@@ -550,12 +550,12 @@ def _substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
                     )
                 )
             case _:
-                made = []
+                result = []
                 for when, r in record_cases(v):
                     rec = substitute_value(r)
                     assert isinstance(rec, RecordValue)
-                    made.append((substitute_term(when), rec))
-                return merge_record_cases(made)
+                    result.append((substitute_term(when), rec))
+                return merge_record_cases(result)
 
     def substitute_families(v: SetValue) -> list[ElementFamily]:
         return [

@@ -40,7 +40,7 @@ def abstract_shared_subformulas(
     def is_candidate(part: Term) -> bool:
         return sorts is None or any(x.sort in sorts for x in part.binders)
 
-    said: dict[Term, set[str]] = {}
+    occurrences: dict[Term, set[str]] = {}
     for name, f in formulas:
         for part in t.subterms(f):
             if (
@@ -49,8 +49,8 @@ def abstract_shared_subformulas(
                 and is_candidate(part)
                 and _subformula_arguments(part)
             ):
-                said.setdefault(_subformula_key(part), set()).add(name)
-    shared = [k for k, names in said.items() if len(names) > 1]
+                occurrences.setdefault(_subformula_key(part), set()).add(name)
+    shared = [k for k, names in occurrences.items() if len(names) > 1]
     if not shared:
         return None
     relations = {k: f"closed.{i}" for i, k in enumerate(shared)}

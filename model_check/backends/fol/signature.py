@@ -237,16 +237,16 @@ class Signature:
 
     def tag_facts(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
         """Return the facts that these terms are tagged."""
-        made = []
+        result = []
         for x, s in tagged:
             if isinstance(s, BoolSort | EnumSort) or not self.style.tags:
                 continue
             if s == INT and self.style.integers == "untagged":
                 continue
-            made.append(
+            result.append(
                 t.apply_function(Function(f"tag.{_prefixed_sort_name(s)}", (x.sort,), t.BOOL), (x,))
             )
-        return made
+        return result
 
     # --------------------------------------------------------------------------- quantifiers
     def families_of_sort(self, sort: Sort, name: str = "x") -> list[ElementFamily]:
@@ -307,7 +307,7 @@ class Signature:
             self._ordered.add(name)
             x, y, z = (t.variable(f"{v}", name) for v in "xyz")
 
-            def holds(a: Term, b: Term) -> Term:
+            def is_at_most(a: Term, b: Term) -> Term:
                 return t.apply_function(le, (a, b))
 
             def forall_tagged(
@@ -319,17 +319,19 @@ class Signature:
                 return t.forall(variables, t.TRUE, body, [pattern or tuple(tags)])
 
             self.laws[le] = [
-                forall_tagged((x,), holds(x, x)),
-                forall_tagged((x, y), t.disjunction((holds(x, y), holds(y, x)))),
+                forall_tagged((x,), is_at_most(x, x)),
+                forall_tagged((x, y), t.disjunction((is_at_most(x, y), is_at_most(y, x)))),
                 forall_tagged(
                     (x, y),
-                    t.implies(t.conjunction((holds(x, y), holds(y, x))), t.equal(x, y)),
-                    (holds(x, y), holds(y, x)),
+                    t.implies(t.conjunction((is_at_most(x, y), is_at_most(y, x))), t.equal(x, y)),
+                    (is_at_most(x, y), is_at_most(y, x)),
                 ),
                 forall_tagged(
                     (x, y, z),
-                    t.implies(t.conjunction((holds(x, y), holds(y, z))), holds(x, z)),
-                    (holds(x, y), holds(y, z)),
+                    t.implies(
+                        t.conjunction((is_at_most(x, y), is_at_most(y, z))), is_at_most(x, z)
+                    ),
+                    (is_at_most(x, y), is_at_most(y, z)),
                 ),
             ]
         return le
@@ -337,13 +339,13 @@ class Signature:
     def least_element(self, sort: ElementSort) -> Term:
         """Return the least element of a total order."""
         f = Function(f"{_prefixed_sort_name(sort)}.first", (), self.sort_name(sort))
-        made = t.apply_function(f)
+        result = t.apply_function(f)
         if f not in self.axioms:
             family = self.make_family("x", sort, lambda _: t.TRUE)
-            least = self.less_or_equal(sort, made, as_term(family.value))
+            least = self.less_or_equal(sort, result, as_term(family.value))
             law = t.forall(family.binders, family.guard, least, family.patterns)
-            self.axioms[f] = [law, *self.tag_facts([(made, sort)])]
-        return made
+            self.axioms[f] = [law, *self.tag_facts([(result, sort)])]
+        return result
 
     # ------------------------------------------------------------------------------- quorums
     def quorum_membership(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
@@ -534,7 +536,7 @@ class Signature:
             make = self._set_as_relations if flat else self._set_of_objects
             roots.append((record, make(own, record, keys)))
 
-        def contained(v: Value) -> Term:
+        def membership_formula(v: Value) -> Term:
             if not named:
                 return roots[0][1].contains(v)
             by_sort = dict(roots)
@@ -550,7 +552,7 @@ class Signature:
             for _, root in roots:
                 yield from root.families()
 
-        return BaseSet(contained, all_families, dict(roots))
+        return BaseSet(membership_formula, all_families, dict(roots))
 
     def _set_as_relations(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
@@ -560,7 +562,7 @@ class Signature:
         def relation(s: FlatShape) -> Function:
             return self.declare_function(name + s.suffix, [*domain, *s.sorts], BOOL, total=False)
 
-        def contained(v: Value) -> Term:
+        def membership_formula(v: Value) -> Term:
             found = []
             for s in self.flat_shapes(element):
                 matched = s.match(v)
@@ -575,7 +577,7 @@ class Signature:
                 applied = t.apply_function(relation(s), (*args, *xs))
                 yield ElementFamily(xs, applied, s.build(xs), ((applied,),) if xs else ())
 
-        return BaseSet(contained, all_families)
+        return BaseSet(membership_formula, all_families)
 
     def _set_of_objects(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
@@ -585,14 +587,14 @@ class Signature:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
         there = self.declare_function(name, [*domain, own], BOOL, total=False)
 
-        def objects() -> Iterator[ElementFamily]:
+        def object_families() -> Iterator[ElementFamily]:
             x = self.fresh_variable("o", self.sort_name(own))
             applied = t.apply_function(there, (*args, x))
             yield ElementFamily(
                 (x,), applied, self._object_contents(name, element, x, own), ((applied,),)
             )
 
-        return set_from_families(objects).root
+        return set_from_families(object_families).root
 
     def _object_contents(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
         """Return the contents of an object, as functions of it."""
@@ -602,7 +604,7 @@ class Signature:
     def relevant_axioms(self, formulas: Iterable[Term]) -> list[Term]:
         """Return the axioms about the functions that the formulas mention, transitively."""
         seen: set[Function] = set()
-        made: dict[Term, None] = {}
+        result: dict[Term, None] = {}
         work = list(formulas)
         while work:
             for f in t.functions_in(work.pop()):
@@ -610,10 +612,10 @@ class Signature:
                     continue
                 seen.add(f)
                 for law in (*self.axioms.get(f, ()), *self.laws.get(f, ())):
-                    if law not in made:
-                        made[law] = None
+                    if law not in result:
+                        result[law] = None
                         work.append(law)
-        return list(made)
+        return list(result)
 
     def smtlib_declarations(
         self, formulas: Iterable[Term], renamed: Callable[[str], str]
@@ -640,10 +642,10 @@ class Signature:
         for name, f in formulas:
             text = renumber_fresh_names(format_with_sharing(f), numbers)
             lines.append(f"(assert (! {text} :named {quote_symbol(name)}))")
-        made = self.smtlib_declarations(
+        result = self.smtlib_declarations(
             (f for _, f in formulas), lambda x: renumber_fresh_names(x, numbers)
         )
-        return "\n".join([*made, *lines]) + "\n"
+        return "\n".join([*result, *lines]) + "\n"
 
 
 # -------------------------------------------------------------------------------------- names
@@ -687,11 +689,11 @@ def _some_matcher(shape: FlatShape) -> Callable[[Value], tuple[Term, tuple[Term,
 
 def _product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | None) -> FlatShape:
     def build(xs: Sequence[Term]) -> Value:
-        made, at = [], 0
+        result, at = [], 0
         for s in parts:
-            made.append(s.build(xs[at : at + len(s.sorts)]))
+            result.append(s.build(xs[at : at + len(s.sorts)]))
             at += len(s.sorts)
-        return TupleValue(tuple(made)) if sort is None else RecordValue(sort, tuple(made))
+        return TupleValue(tuple(result)) if sort is None else RecordValue(sort, tuple(result))
 
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
         if sort is not None:

@@ -22,7 +22,7 @@ SIMPLE = re.compile(r"[A-Za-z~!@$%^&*_+=<>.?/-][A-Za-z0-9~!@$%^&*_+=<>.?/-]*\Z")
 NUMBERED = re.compile(r"(?<![^\s()|])([^\s()|]*)([!?])(\d+)\b")
 """Matches a fresh name: a variable has ``?`` before its number, any other symbol ``!``. No name in
 a specification contains either."""
-KEPT = 1 << 11
+CACHE_SIZE = 1 << 11
 """The number of formulas whose text is cached: lemmas and axioms occur in many queries."""
 
 
@@ -74,7 +74,7 @@ def format_term(t: Term, names: Mapping[Term, str] | None = None) -> str:
     return format_memoised(t)
 
 
-@lru_cache(KEPT)
+@lru_cache(CACHE_SIZE)
 def format_with_sharing(t: Term) -> str:
     """Format a formula, binding its large, repeated, closed subterms with ``let``."""
     counts: Counter[Term] = Counter()
@@ -117,7 +117,7 @@ def renumber_fresh_names(text: str, numbers: dict[str, int]) -> str:
     return form.format(*[numbers.setdefault(name, len(numbers)) for name in names])
 
 
-@lru_cache(KEPT)
+@lru_cache(CACHE_SIZE)
 def _renumbering_template(text: str) -> tuple[str, tuple[str, ...]]:
     """Return the text with a placeholder for the number of each fresh symbol, and those symbols."""
     names: dict[str, int] = {}
@@ -132,7 +132,7 @@ def _renumbering_template(text: str) -> tuple[str, tuple[str, ...]]:
     return NUMBERED.sub(replace_number, text.replace("{", "{{").replace("}", "}}")), tuple(names)
 
 
-@lru_cache(KEPT)
+@lru_cache(CACHE_SIZE)
 def sorts_in(t: Term) -> frozenset[str]:
     return frozenset(y.sort for x in subterms(t) for y in (x, *x.binders))
 

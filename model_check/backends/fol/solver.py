@@ -63,7 +63,7 @@ def solve_with_z3(
         return reply
     reply = _run_z3(text, problem, resources, seed, models)
     if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # not interrupted
-        if len(_answered) >= MOST_ANSWERS:
+        if len(_answered) >= MAX_CACHED_ANSWERS:
             _answered.clear()
         _answered[key] = resources, reply
     return reply
@@ -72,7 +72,7 @@ def solve_with_z3(
 BY_RELEVANCE = {"auto_config": False, "case_split": 5}
 """Cases are split by the structure of the relevant formulas, not by activity."""
 
-MOST_ANSWERS = 10_000
+MAX_CACHED_ANSWERS = 10_000
 NO_INSTANCE = "no contradiction found, and no further instance to try: a lemma may be missing"
 
 _answered: dict[tuple[bytes, int, bool], tuple[int, SolverResult]] = {}

@@ -412,10 +412,10 @@ def alpha_normalise(t: Term) -> Term:
     def normalise_node(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
         if not t.binders:
             return map_subterms(t, lambda x: normalise_memoised(x, names, depth))
-        made = tuple(variable(f"bound!{depth + i}", x.sort) for i, x in enumerate(t.binders))
-        inner = {**names, **dict(zip(t.binders, made, strict=True))}
-        body = normalise_memoised(t.args[0], inner, depth + len(made))
-        return _intern_term(t.op, (body,), BOOL, binders=made)
+        result = tuple(variable(f"bound!{depth + i}", x.sort) for i, x in enumerate(t.binders))
+        inner = {**names, **dict(zip(t.binders, result, strict=True))}
+        body = normalise_memoised(t.args[0], inner, depth + len(result))
+        return _intern_term(t.op, (body,), BOOL, binders=result)
 
     return normalise_memoised(t, {}, 0)
 

@@ -46,7 +46,7 @@ def _has_universal_quantifier(f: Term) -> bool:
 
 def mark_goal_lookups(goal: Term, lookups: Lookups) -> Term:
     """Mark the sequence lookups of a goal as looked up, whichever part of it is false."""
-    made = []
+    result = []
     for part in t.conjuncts(goal):
         binders, guards, body = split_quantifier_prefix(part, _has_universal_quantifier)
         whole = t.conjunction((*guards, t.negate(body)))
@@ -55,8 +55,8 @@ def mark_goal_lookups(goal: Term, lookups: Lookups) -> Term:
             for x in t.subterms(whole)
             if x.function is not None and x.function in lookups and x.free <= set(binders)
         }
-        made.append(t.forall(binders, t.conjunction((*guards, *seen)), body))
-    return t.conjunction(made)
+        result.append(t.forall(binders, t.conjunction((*guards, *seen)), body))
+    return t.conjunction(result)
 
 
 def forall_with_triggers(
@@ -79,18 +79,18 @@ def forall_with_triggers(
                 patterns = [[*p, y] for p in patterns for y in found]
                 covered |= frozenset().union(*(y.free for y in found[:1]))
     tags = {g.args[0]: g for g in t.conjuncts(premise) if is_tag(g)}
-    made: list[Pattern] = []
-    for p in patterns[:MOST]:
+    result: list[Pattern] = []
+    for p in patterns[:MAX_PATTERNS]:
         known = frozenset().union(*(y.free for y in p)) if p else frozenset()
         left = [x for x in binders if x not in known]
         if any(x not in tags for x in left):
             return None
-        made.append((*dict.fromkeys(p), *(tags[x] for x in left)))
-    whole = t.forall(binders, premise, body, made)
+        result.append((*dict.fromkeys(p), *(tags[x] for x in left)))
+    whole = t.forall(binders, premise, body, result)
     return None if whole.op == "forall" and not whole.patterns else whole
 
 
-MOST = 4
+MAX_PATTERNS = 4
 """The maximum number of alternative patterns for one formula."""
 
 

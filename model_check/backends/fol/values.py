@@ -122,7 +122,7 @@ class SetValue:
 
 Value = Term | OptionValue | RecordValue | UnionValue | TupleValue | SeqValue | SetValue | MapValue
 
-NOTHING = BaseSet(lambda _: t.FALSE, lambda: ())
+EMPTY_SET = BaseSet(lambda _: t.FALSE, lambda: ())
 
 
 def as_term(v: Value) -> Term:
@@ -294,26 +294,26 @@ def nest_families(outer: ElementFamily, inner: ElementFamily) -> ElementFamily:
 
 
 def concatenation_lookup(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
-    def at(i: Term) -> Value:
+    def element_at(i: Term) -> Value:
         second = right.at(t.add(i, left.length, -1))
         return ite_value(t.compare("<", i, left.length), left.at(i), second)
 
-    return at
+    return element_at
 
 
 def set_from_families(found: Callable[[], Iterable[ElementFamily]]) -> SetValue:
     """Build the set of the values of some families."""
 
-    def contained(v: Value) -> Term:
+    def membership_formula(v: Value) -> Term:
         return t.disjunction(
             t.exists(f.binders, f.guard, values_equal(v, f.value), f.patterns) for f in found()
         )
 
-    return SetValue(BaseSet(contained, found))
+    return SetValue(BaseSet(membership_formula, found))
 
 
 def set_union(a: SetValue, b: SetValue) -> SetValue:
-    if b.root is NOTHING:
+    if b.root is EMPTY_SET:
         return SetValue(a.root, (*a.added, *b.added))
     return SetValue(
         BaseSet(

@@ -117,8 +117,8 @@ def emit_add_or_remove(e: n.With | n.Without, text: str, x: str, f: FunctionBuil
 def _(e: n.SetOf, f: FunctionBuilder) -> str:
     if not e.items:
         return "frozenset()"
-    made = "bag_of" if isinstance(e.sort, BagSort) else "frozenset"
-    return f"{made}({format_tuple([emit_expression(x, f) for x in e.items])})"
+    result = "bag_of" if isinstance(e.sort, BagSort) else "frozenset"
+    return f"{result}({format_tuple([emit_expression(x, f) for x in e.items])})"
 
 
 @emit_expression.register
@@ -301,18 +301,18 @@ def hoist_filters(generators: Sequence[n.Generator]) -> list[n.Generator]:
     Only leading conjuncts move, and only out of a loop over a whole sort. A sort is not empty, so
     the conjunct would have been evaluated anyway.
     """
-    made = list(generators)
-    for i in range(len(made) - 1, 0, -1):
-        parts = conjuncts(made[i].where)
+    result = list(generators)
+    for i in range(len(result) - 1, 0, -1):
+        parts = conjuncts(result[i].where)
         moved = []
         while (
             parts
-            and isinstance(made[i].domain, n.All)
-            and made[i].name not in walk.variable_names(parts[0])
+            and isinstance(result[i].domain, n.All)
+            and result[i].name not in walk.variable_names(parts[0])
         ):
             moved.append(parts.pop(0))
         if moved:
-            before = _conjunction([*conjuncts(made[i - 1].where), *moved])
-            made[i] = replace(made[i], where=_conjunction(parts))
-            made[i - 1] = replace(made[i - 1], where=before)
-    return made
+            before = _conjunction([*conjuncts(result[i - 1].where), *moved])
+            result[i] = replace(result[i], where=_conjunction(parts))
+            result[i - 1] = replace(result[i - 1], where=before)
+    return result

@@ -170,15 +170,15 @@ class FunctionBuilder:
     # ------------------------------------------------------------------------------ names
     def fresh_name(self, wanted: str) -> str:
         """Return a Python name that the function does not use yet."""
-        made = unique_name(to_identifier(wanted), self.names)
-        self.names.add(made)
-        return made
+        result = unique_name(to_identifier(wanted), self.names)
+        self.names.add(result)
+        return result
 
     def bind_local(self, name: str) -> str:
         """Allocate the Python name of an immutable local: a parameter or a loop variable."""
-        made = self.fresh_name(name)
-        self.locals[name] = VariableVersion(made, NEVER)
-        return made
+        result = self.fresh_name(name)
+        self.locals[name] = VariableVersion(result, NEVER)
+        return result
 
     @contextlib.contextmanager
     def scope(self) -> Iterator[None]:

@@ -97,89 +97,91 @@ class ModuleBuilder(ModuleTables):
         """Return the generated function of a helper, emitting it on first use."""
         if name not in self.helpers:
             function = self.spec.function(name)
-            made = FunctionBuilder(self, unguarded=self.unguarded)
-            parameters = [made.bind_local(x) for x, _ in function.parameters]
-            made.comment_declaration(function)
+            builder = FunctionBuilder(self, unguarded=self.unguarded)
+            parameters = [builder.bind_local(x) for x, _ in function.parameters]
+            builder.comment_declaration(function)
             for s in function.body:
-                emit_statement(s, made)
-            self.helpers[name] = self.finish_function(made, self.functions[name], parameters)
+                emit_statement(s, builder)
+            self.helpers[name] = self.finish_function(builder, self.functions[name], parameters)
         return self.helpers[name]
 
     def emit_property(self, p: n.Property) -> GeneratedFunction:
-        made = FunctionBuilder(self)
-        made.comment_declaration(p)
-        parameters = [made.bind_local(x.name) for x in p.parameters]
+        builder = FunctionBuilder(self)
+        builder.comment_declaration(p)
+        parameters = [builder.bind_local(x.name) for x in p.parameters]
         for s in p.body:
-            emit_statement(s, made)
-        return self.finish_function(made, self.properties[p.name], parameters)
+            emit_statement(s, builder)
+        return self.finish_function(builder, self.properties[p.name], parameters)
 
     def emit_premise(self, name: str, e: n.Expr) -> GeneratedFunction:
-        made = FunctionBuilder(self)
-        made.write_line(f"# whether {name} says anything of the state")
-        emit_statement(n.Return(e, span=e.span), made)
-        return self.finish_function(made, self.fresh_global_name(f"{name}_premise"), [])
+        builder = FunctionBuilder(self)
+        builder.write_line(f"# whether {name} says anything of the state")
+        emit_statement(n.Return(e, span=e.span), builder)
+        return self.finish_function(builder, self.fresh_global_name(f"{name}_premise"), [])
 
     def finish_function(
-        self, made: FunctionBuilder, name: str, parameters: Sequence[str]
+        self, builder: FunctionBuilder, name: str, parameters: Sequence[str]
     ) -> GeneratedFunction:
         """Emit a function's signature, now that its body has determined which cells it reads."""
-        before = [c for c in self.cells.all_cells if c.number in made.read]
-        after = [c for c in self.cells.all_cells if c.number in made.read_after]
-        arguments = [*parameters, *(made.before[c.number].name for c in before)]
-        arguments += [made.after[c.number] for c in after]
-        self.blocks.append([f"def {name}({', '.join(arguments)}):", *made.lines])
+        before = [c for c in self.cells.all_cells if c.number in builder.read]
+        after = [c for c in self.cells.all_cells if c.number in builder.read_after]
+        arguments = [*parameters, *(builder.before[c.number].name for c in before)]
+        arguments += [builder.after[c.number] for c in after]
+        self.blocks.append([f"def {name}({', '.join(arguments)}):", *builder.lines])
         return GeneratedFunction(
             name, tuple(c.number for c in before), tuple(c.number for c in after)
         )
 
     def emit_initial(self) -> GeneratedFunction:
-        made = FunctionBuilder(self, blank=True, fail=GuardFailure(("return out",), leaves=True))
-        made.comment_declaration(self.spec.init)
-        made.write_line("out = []")
+        builder = FunctionBuilder(self, blank=True, fail=GuardFailure(("return out",), leaves=True))
+        builder.comment_declaration(self.spec.init)
+        builder.write_line("out = []")
         emit_action_body(
-            self.spec.init, made, lambda: made.write_line(f"out.append({made.emit_state_tuple()})")
+            self.spec.init,
+            builder,
+            lambda: builder.write_line(f"out.append({builder.emit_state_tuple()})"),
         )
-        made.write_line("return out")
-        self.blocks.append(["def initial():", *made.lines])
+        builder.write_line("return out")
+        self.blocks.append(["def initial():", *builder.lines])
         return GeneratedFunction("initial")
 
     def emit_action(self, a: n.Action) -> GeneratedFunction:
         name = self.actions[a.name]
-        made = FunctionBuilder(self)
-        made.comment_declaration(a)
-        made.write_line(
-            f"({', '.join(made.before[c.number].name for c in self.cells.all_cells)},) = state"
+        builder = FunctionBuilder(self)
+        builder.comment_declaration(a)
+        builder.write_line(
+            f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
         )
-        chosen = {p.name: made.bind_local(p.name) for p in a.parameters}
+        chosen = {p.name: builder.bind_local(p.name) for p in a.parameters}
 
         written: set[int] = set()
 
         def emit_successor() -> None:
             arguments = "".join(f"{chosen[p.name]}, " for p in a.parameters)
-            written.update(c for c, slot in made.now.items() if slot != made.before[c])
-            target = made.emit_state_tuple() if walk.fields_written(a.body) else "state"
-            made.write_line(f"out.append(({a.name!r}, ({arguments}), {target}))")
+            written.update(c for c, slot in builder.now.items() if slot != builder.before[c])
+            target = builder.emit_state_tuple() if walk.fields_written(a.body) else "state"
+            builder.write_line(f"out.append(({a.name!r}, ({arguments}), {target}))")
 
-        emit_action_body(a, made, emit_successor)
-        self.blocks.append([f"def {name}(state, out):", *made.lines])
+        emit_action_body(a, builder, emit_successor)
+        self.blocks.append([f"def {name}(state, out):", *builder.lines])
         # `read` also has cells that are only passed on unchanged, so search the source instead.
         apart = ("#", "out.append((")
-        _, *lines = (x for x in made.lines if not x.lstrip().startswith(apart))
+        _, *lines = (x for x in builder.lines if not x.lstrip().startswith(apart))
         text = " ".join(lines)
-        read = {c for c in made.read if _mentions_name(text, made.before[c].name)}
+        read = {c for c in builder.read if _mentions_name(text, builder.before[c].name)}
         return GeneratedFunction(name, tuple(sorted(written | read)))
 
     def emit_guard_counter(self, a: n.Action) -> GeneratedFunction:
         """Emit a copy of an action that counts how often each guard is evaluated and holds."""
         name = self.fresh_global_name(f"count_{a.name}")
-        made = FunctionBuilder(self, counting=True)
-        made.write_line(
-            f"({', '.join(made.before[c.number].name for c in self.cells.all_cells)},) = state"
+        builder = FunctionBuilder(self, counting=True)
+        builder.write_line(
+            f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
         )
         for p in a.parameters:
-            made.bind_local(p.name)
-        emit_action_body(a, made, lambda: made.write_line("pass"))
-        self.blocks.append([f"def {name}(state, asked, held):", *made.lines])
+            builder.bind_local(p.name)
+        emit_action_body(a, builder, lambda: builder.write_line("pass"))
+        self.blocks.append([f"def {name}(state, asked, held):", *builder.lines])
         return GeneratedFunction(name)
 
     def emit_successors(self, steps: list[GeneratedFunction]) -> GeneratedFunction:
@@ -190,18 +192,18 @@ class ModuleBuilder(ModuleTables):
 
     def emit_refinement_mapping(self, r: n.Refinement, abstract: StateLayout) -> GeneratedFunction:
         """Emit the refinement mapping from a state to the cells of the abstract state."""
-        made = FunctionBuilder(self)
-        made.comment_declaration(r)
+        builder = FunctionBuilder(self)
+        builder.comment_declaration(r)
         for let in r.bindings:
-            emit_statement(let, made)
+            emit_statement(let, builder)
         values: list[str] = []
         mapping = dict(r.mapping)
         for f in r.abstract.fields:
-            value = made.assign_temporary(emit_expression(mapping[f.name], made), "value")
+            value = builder.assign_temporary(emit_expression(mapping[f.name], builder), "value")
             for cell in abstract.of_field[f.name]:
                 bag = isinstance(f.sort, BagSort)
                 values.append(
-                    value if cell.record is None else made.emit_class_filter(value, cell, bag)
+                    value if cell.record is None else builder.emit_class_filter(value, cell, bag)
                 )
-        made.write_line(f"return ({', '.join(values)},)")
-        return self.finish_function(made, self.images[r.name], [])
+        builder.write_line(f"return ({', '.join(values)},)")
+        return self.finish_function(builder, self.images[r.name], [])

@@ -30,9 +30,11 @@ class StatelessCompiler:
     def compile_expression(self, e: n.Expr, variables: Sequence[str]) -> Callable[..., Value]:
         """Compile an expression. Where it is undefined, the function raises LookupError, ValueError
         or ZeroDivisionError."""
-        made = FunctionBuilder(self._module, unguarded=True)
+        builder = FunctionBuilder(self._module, unguarded=True)
         tables, helpers = len(self._module.tables), len(self._module.helpers)
-        text = f"lambda {', '.join(map(made.bind_local, variables))}: {emit_expression(e, made)}"
+        text = (
+            f"lambda {', '.join(map(builder.bind_local, variables))}: {emit_expression(e, builder)}"
+        )
         while self._module.blocks:
             exec(_compile_cached("\n".join(self._module.blocks.pop()), "exec"), self._globals)
         for helper in list(self._module.helpers.values())[helpers:]:

@@ -85,9 +85,9 @@ class ModuleTables(ABC):
 
     def fresh_global_name(self, wanted: str) -> str:
         """Allocate a fresh module-level name."""
-        made = unique_name(to_identifier(wanted), self.names | self.in_text)
-        self.names.add(made)
-        return made
+        result = unique_name(to_identifier(wanted), self.names | self.in_text)
+        self.names.add(result)
+        return result
 
     def define_table(self, key: object, wanted: str, value: str) -> str:
         """Return the name of a module-level constant, defining it on first use."""

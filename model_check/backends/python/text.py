@@ -26,11 +26,11 @@ def to_identifier(text: str) -> str:
 
 def unique_name(name: str, used: set[str]) -> str:
     """Return the name, with a number appended if it is taken."""
-    made, count = name, 1
-    while made in used:
+    result, count = name, 1
+    while result in used:
         count += 1
-        made = f"{name}_{count}"
-    return made
+        result = f"{name}_{count}"
+    return result
 
 
 def is_atom(text: str) -> bool:
@@ -95,5 +95,5 @@ def tidy_line(line: str) -> str:
         return f"{indent}el{tidy_line(text[2:])}"
     block = text.endswith(":")
     tree = _NegationSimplifier().visit(ast.parse(f"{text} pass" if block else text))
-    made = ast.unparse(tree)
-    return indent + (made.split("\n")[0] if block else made)
+    result = ast.unparse(tree)
+    return indent + (result.split("\n")[0] if block else result)

@@ -16,7 +16,7 @@ Literal = int
 FALSE: Literal = 0
 TRUE: Literal = 1
 
-GATES_A_LOOK = 4096
+GATES_PER_LIMIT_CHECK = 4096
 
 
 class Circuit:
@@ -71,7 +71,7 @@ class Circuit:
         if found is None:
             found = self._shared[parts] = 2 * len(self._gates)
             self._gates.append(parts)
-            if not len(self._shared) % GATES_A_LOOK:
+            if not len(self._shared) % GATES_PER_LIMIT_CHECK:
                 self.remaining_bytes()
         return found
 
@@ -122,19 +122,19 @@ class Circuit:
         return self.ite(a, b, b ^ 1)
 
     def tseitin_clauses(
-        self, mentioned: Iterable[Literal], told: set[int]
+        self, mentioned: Iterable[Literal], encoded: set[int]
     ) -> Iterator[tuple[Literal, ...]]:
         """Yield the Tseitin clauses of the gates below some literals.
 
-        ``told`` holds the numbers of the gates already encoded, and is extended with the new ones.
+        ``encoded`` holds the numbers of the gates already encoded; the new ones are added.
         """
         work = [x >> 1 for x in mentioned]
         found = []
         while work:
             number = work.pop()
-            if number in told:
+            if number in encoded:
                 continue
-            told.add(number)
+            encoded.add(number)
             parts = self._gates[number]
             if parts is not None:
                 found.append(number)

@@ -48,10 +48,10 @@ class InputAnalysis(dict[int, ExpressionInputs]):
             after += [x for x in inner.after if x not in after]
             form.append((inner.form, *map(names.index, inner.names)))
         number = self._forms.setdefault(tuple(form), len(self._forms))
-        made = self[id(e)] = ExpressionInputs(
+        result = self[id(e)] = ExpressionInputs(
             e, number, (*names[len(bound) :],), (*fields,), (*after,)
         )
-        return made
+        return result
 
 
 def _bound_names(e: n.Expr) -> Sequence[str]:

@@ -25,7 +25,7 @@ from ..codec import Value
 from .circuit import FALSE, TRUE, Literal
 from .expressions import ExpressionEncoder, Names, State
 from .guarded_values import Guarded
-from .orbits import NOT_ALIKE, Stabiliser
+from .orbits import NO_SYMMETRY, Stabiliser
 
 __all__ = ["ActionEncoder", "ActionOutcome", "State"]
 
@@ -50,9 +50,9 @@ class ActionEncoder(ExpressionEncoder):
     def take_error_literal(self) -> Literal:
         """Return the literal that something evaluated since the last call raises a run-time
         error."""
-        made = self.circuit.or_all(self.mistakes)
+        result = self.circuit.or_all(self.mistakes)
         self.mistakes.clear()
-        return made
+        return result
 
     def select_next_state(
         self, options: Sequence[tuple[Literal, ActionOutcome]], before: State | None
@@ -80,7 +80,7 @@ class ActionEncoder(ExpressionEncoder):
                 return {}
 
     def action_outcomes(
-        self, action: n.Action, state: State, alike: Stabiliser = NOT_ALIKE
+        self, action: n.Action, state: State, alike: Stabiliser = NO_SYMMETRY
     ) -> Iterator[ActionOutcome]:
         """Yield the outcome for each choice of parameters that may be enabled; only one for each
         orbit under ``alike``."""

@@ -79,8 +79,8 @@ class ExpressionEncoder:
         """Encode a property of a state or of a step. Its errors count only under ``where``."""
         self.path = where
         self._after = after
-        made: Literal = self.encode(e, {}, state)
-        return made
+        result: Literal = self.encode(e, {}, state)
+        return result
 
     _after: State | None = None
 
@@ -96,9 +96,9 @@ class ExpressionEncoder:
         """Evaluate with ``condition`` added to the path condition."""
         before = self.path
         self.path = self.circuit.and_(before, condition)
-        made = default if self.path == FALSE else run()
+        result = default if self.path == FALSE else run()
         self.path = before
-        return made
+        return result
 
     def encode_as_cases(self, e: n.Expr, names: Names, state: State) -> Cases:
         return self.values.to_cases(e.sort, self.encode(e, names, state))
@@ -122,11 +122,11 @@ class ExpressionEncoder:
         if known is None:
             before, mistakes = self.path, self.mistakes
             self.path, self.mistakes = TRUE, []
-            made = self._encode_node(e, names, state)
-            if type(made) is dict and len(made) == 1:
-                made = self.values.intern_single_case(made)
+            result = self._encode_node(e, names, state)
+            if type(result) is dict and len(result) == 1:
+                result = self.values.intern_single_case(result)
             wrong = self.circuit.or_all(self.mistakes) if self.mistakes else FALSE
-            known = self._memo[key] = (made, wrong, parts)
+            known = self._memo[key] = (result, wrong, parts)
             self.path, self.mistakes = before, mistakes
         if known[1] != FALSE:
             self.record_error(known[1])
@@ -303,10 +303,10 @@ class ExpressionEncoder:
 
     def _encode_as_sort(self, e: n.Expr, sort: Sort, names: Names, state: State) -> Guarded:
         """Evaluate ``e`` in the representation of ``sort``, a supersort of its own."""
-        made = self.encode(e, names, state)
+        result = self.encode(e, names, state)
         if e.sort == sort or type(e.sort) is type(sort):
-            return made
-        return self.values.from_cases(sort, self.values.to_cases(e.sort, made))
+            return result
+        return self.values.from_cases(sort, self.values.to_cases(e.sort, result))
 
     def _encode_attribute(self, e: n.Attr, names: Names, state: State) -> Guarded:
         """Encode a record's field. An earlier test has excluded the classes that lack it."""
@@ -320,12 +320,12 @@ class ExpressionEncoder:
     def _encode_tuple(
         self, head: tuple[Value, ...], parts: tuple[n.Expr, ...], names: Names, state: State
     ) -> Cases:
-        made: Cases = {head: TRUE}
+        result: Cases = {head: TRUE}
         for part in parts:
-            made = self.values.map_case_pairs(
-                made, self.encode_as_cases(part, names, state), lambda v, w: (*v, w)
+            result = self.values.map_case_pairs(
+                result, self.encode_as_cases(part, names, state), lambda v, w: (*v, w)
             )
-        return made
+        return result
 
     def _encode_and(self, parts: tuple[n.Expr, ...], names: Names, state: State) -> Literal:
         before, so_far = self.path, TRUE
@@ -434,8 +434,8 @@ class ExpressionEncoder:
         held = self.encode(e.bag, names, state)
         x = self.encode_as_cases(e.element, names, state)
         zero: Cases = {0: TRUE}
-        made: Cases = self.values.mux([(c, held.get(v, zero)) for v, c in x.items()], INT)
-        return made
+        result: Cases = self.values.mux([(c, held.get(v, zero)) for v, c in x.items()], INT)
+        return result
 
     def _encode_set_literal(self, e: n.SetOf, names: Names, state: State) -> Guarded:
         if isinstance(e.sort, BagSort):
@@ -481,16 +481,16 @@ class ExpressionEncoder:
         return self.values.from_cases(e.sort, {v: self.circuit.or_all(c) for v, c in parts.items()})
 
     def _encode_slice(self, e: n.Slice, names: Names, state: State) -> Cases:
-        made = self.encode_as_cases(e.of, names, state)
+        result = self.encode_as_cases(e.of, names, state)
         if e.high is not None:
             high = self.encode_as_cases(e.high, names, state)
             self._record_error_if_negative(high)
-            made = self.values.map_case_pairs(made, high, lambda v, k: v[: max(k, 0)])
+            result = self.values.map_case_pairs(result, high, lambda v, k: v[: max(k, 0)])
         if e.low is not None:
             low = self.encode_as_cases(e.low, names, state)
             self._record_error_if_negative(low)
-            made = self.values.map_case_pairs(made, low, lambda v, k: v[max(k, 0) :])
-        return made
+            result = self.values.map_case_pairs(result, low, lambda v, k: v[max(k, 0) :])
+        return result
 
     def _record_error_if_negative(self, x: Cases) -> None:
         for v, c in x.items():
@@ -562,14 +562,14 @@ class ExpressionEncoder:
                     total = self.values.map_case_pairs(total, part, add)
                 return total
             case n.Op.SEQ:
-                made: Cases = {(): TRUE}
+                result: Cases = {(): TRUE}
                 for bound, c in self.guarded_bindings(e.generators, names, state):
                     value = self.values.map_cases(
                         self.encode_as_cases(e.body, bound, state), lambda v: (v,)
                     )
                     part = self.values.ite(c, value, {(): TRUE}, SeqSort(INT))
-                    made = self.values.map_case_pairs(made, part, add)
-                return made
+                    result = self.values.map_case_pairs(result, part, add)
+                return result
             case n.Op.MIN | n.Op.MAX:
                 return self._encode_min_max(e, names, state)
             case _:
@@ -614,16 +614,16 @@ class ExpressionEncoder:
         """Encode the minimum or maximum, or the default for an empty domain."""
         circuit = self.circuit
         present = self._encode_body_values(e, names, state)
-        made: Cases = {}
+        result: Cases = {}
         none_better = TRUE
         for v in sorted(present, reverse=e.op is n.Op.MAX):
-            made[v] = circuit.and_(none_better, present[v])
+            result[v] = circuit.and_(none_better, present[v])
             none_better = circuit.and_(none_better, circuit.negate(present[v]))
         if e.default is None:
             self.record_error(none_better)
-            return made
+            return result
         fallback = self.encode_as_cases(e.default, names, state)
-        return self.values.ite(circuit.negate(none_better), made, fallback, INT)
+        return self.values.ite(circuit.negate(none_better), result, fallback, INT)
 
 
 def _is_collection_size(e: n.Expr) -> TypeGuard[n.Size]:

@@ -39,12 +39,12 @@ from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
 from .evaluate import State
 from .guarded_values import Cases, Guarded
 
-__all__ = ["COPIES", "FreeStateFactory", "ValueEnumerator", "decode_value"]
+__all__ = ["MAX_BAG_COPIES", "FreeStateFactory", "ValueEnumerator", "decode_value"]
 
-COPIES = 2
+MAX_BAG_COPIES = 2
 """The maximum number of copies of an element in a bag of a free state."""
 
-MOST = 200_000
+MAX_VALUES = 200_000
 """The maximum number of values of a sort that can be encoded."""
 
 
@@ -66,10 +66,10 @@ class ValueEnumerator:
         found = self._known.get(sort)
         if found is None:
             size = self.count_values(sort)
-            if size > MOST:
+            if size > MAX_VALUES:
                 raise Unsupported(
-                    f"free states need {size:,} values of the sort {sort}; at most {MOST:,} can be "
-                    "encoded: give smaller sizes"
+                    f"free states need {size:,} values of the sort {sort}; "
+                    f"at most {MAX_VALUES:,} can be encoded: give smaller sizes"
                 )
             found = self._known[sort] = tuple(self._enumerate_values(sort))
         return found
@@ -101,7 +101,7 @@ class ValueEnumerator:
                 return [frozenset(x) for k in sizes for x in itertools.combinations(of, k)]
             case BagSort():
                 of = self.all_values(sort.of)
-                copies = itertools.product(range(COPIES + 1), repeat=len(of))
+                copies = itertools.product(range(MAX_BAG_COPIES + 1), repeat=len(of))
                 return [
                     frozenset((v, k) for v, k in zip(of, counts, strict=True) if k)
                     for counts in copies
@@ -135,7 +135,7 @@ class ValueEnumerator:
             case SetSort():
                 return 1 << self.count_values(sort.of)
             case BagSort():
-                return int((COPIES + 1) ** self.count_values(sort.of))
+                return int((MAX_BAG_COPIES + 1) ** self.count_values(sort.of))
             case MapSort():
                 return int(self.count_values(sort.value) ** self._codec.sort_size(sort.key))
             case _:
@@ -190,8 +190,10 @@ class FreeStateFactory:
             case SetSort():
                 return {v: self.circuit.new_input() for v in self.typable.all_values(sort.of)}
             case BagSort():
-                self.typable.own_limits.add(f"at most {COPIES} copies of an element in a bag")
-                copies = range(COPIES + 1)
+                self.typable.own_limits.add(
+                    f"at most {MAX_BAG_COPIES} copies of an element in a bag"
+                )
+                copies = range(MAX_BAG_COPIES + 1)
                 return {v: self._one_hot(copies) for v in self.typable.all_values(sort.of)}
             case MapSort():
                 return tuple(

@@ -69,28 +69,28 @@ class GuardedValueAlgebra:
             case BoolSort():
                 return {v: c for v, c in ((False, no(x)), (True, x)) if c != FALSE}
             case SetSort():
-                made: Cases = {frozenset(): TRUE}
+                result: Cases = {frozenset(): TRUE}
                 for element, c in x.items():
                     grown: Cases = {}
-                    for s, d in made.items():
+                    for s, d in result.items():
                         _add_case(grown, s | {element}, both(c, d))
                         _add_case(grown, s, both(no(c), d))
-                    made = grown
-                return made
+                    result = grown
+                return result
             case BagSort():
-                made = {frozenset(): TRUE}
+                result = {frozenset(): TRUE}
                 for element, counts in x.items():
-                    pairs = self.case_pairs(made, counts)
-                    made = {(s | {(element, n)} if n else s): c for s, n, c in pairs}
-                return made
+                    pairs = self.case_pairs(result, counts)
+                    result = {(s | {(element, n)} if n else s): c for s, n, c in pairs}
+                return result
             case _:
                 assert isinstance(sort, MapSort)
-                made = {(): TRUE}
+                result = {(): TRUE}
                 for entry in x:
-                    made = self.map_case_pairs(
-                        made, self.to_cases(sort.value, entry), lambda s, v: (*s, v)
+                    result = self.map_case_pairs(
+                        result, self.to_cases(sort.value, entry), lambda s, v: (*s, v)
                     )
-                return made
+                return result
 
     def from_cases(self, sort: Sort, cases: Cases) -> Guarded:
         """Convert cases to the representation of a sort; the inverse of :meth:`to_cases`."""
@@ -187,8 +187,8 @@ class GuardedValueAlgebra:
             case _:
                 kept = no(self.circuit.or_all(s for s, _ in changed))
                 options = [(kept, old), *changed]
-                made = self.merge_cases((v, both(s, c)) for s, x in options for v, c in x.items())
-                return {v: c for v, c in made.items() if c != FALSE}
+                result = self.merge_cases((v, both(s, c)) for s, x in options for v, c in x.items())
+                return {v: c for v, c in result.items() if c != FALSE}
 
     def _select_updated_bit(self, options: list[tuple[Literal, Literal]], old: Literal) -> Literal:
         both = self.circuit.and_
@@ -259,14 +259,14 @@ def _changes_by_element(
     options: list[tuple[Literal, Guarded]], old: Guarded, absent: Guarded
 ) -> dict[Value, list[tuple[Literal, Guarded]]]:
     """Return the elements whose membership some option changes, with the new value under each."""
-    made: dict[Value, list[tuple[Literal, Guarded]]] = {}
+    result: dict[Value, list[tuple[Literal, Guarded]]] = {}
     for s, x in options:
         for e, c in x.items():
             before = old.get(e, absent)
             if c is not before and c != before:
-                made.setdefault(e, []).append((s, c))
+                result.setdefault(e, []).append((s, c))
         if len(x) < len(old) or not old.keys() <= x.keys():
             for e in old.keys() - x.keys():
                 if old[e] != absent:
-                    made.setdefault(e, []).append((s, absent))
-    return made
+                    result.setdefault(e, []).append((s, absent))
+    return result

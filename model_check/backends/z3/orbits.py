@@ -17,7 +17,7 @@ from ..codec import Codec, Value
 from ..state_layout import StateLayout
 from ..symmetry import Permutation, SymmetryGroup
 
-__all__ = ["NOT_ALIKE", "Stabiliser", "instance_symmetries"]
+__all__ = ["NO_SYMMETRY", "Stabiliser", "instance_symmetries"]
 
 
 @dataclass(frozen=True)
@@ -53,10 +53,10 @@ class Stabiliser:
             yield v, Stabiliser(tuple(still), self.symmetry)
 
 
-NOT_ALIKE = Stabiliser((), None)
+NO_SYMMETRY = Stabiliser((), None)
 """The trivial group: every choice is its own orbit."""
 
-MOST = 1_000
+MAX_GROUP_ORDER = 1_000
 """Larger groups are reduced to the permutations of sorts with up to four elements."""
 
 
@@ -64,7 +64,7 @@ def instance_symmetries(spec: n.Spec, codec: Codec) -> Stabiliser:
     """Return the symmetry of an instance: the permutations of unordered sorts that preserve its
     quorum systems and its constants."""
     free = [s for s in spec.sorts if isinstance(s, ElementSort) and not s.ordered]
-    if math.prod(math.factorial(codec.sort_size(s)) for s in free) > MOST:
+    if math.prod(math.factorial(codec.sort_size(s)) for s in free) > MAX_GROUP_ORDER:
         free = [s for s in free if codec.sort_size(s) <= 4]
     symmetry = SymmetryGroup(spec, codec, StateLayout(spec, codec))
     return Stabiliser(tuple(symmetry.permutations(free))[1:], symmetry)

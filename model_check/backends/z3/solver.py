@@ -24,8 +24,8 @@ from .circuit import TRUE, Circuit, Literal
 
 __all__ = ["CadicalSolver", "SatAnswer", "SatSolver", "SolverName", "Z3Solver", "create_solver"]
 
-CLAUSES_AT_ONCE = 50_000
-CONFLICTS_A_LOOK = 100_000
+CLAUSES_PER_BATCH = 50_000
+CONFLICTS_PER_LIMIT_CHECK = 100_000
 
 
 class SatAnswer(Enum):
@@ -52,7 +52,7 @@ class SatSolver(ABC):
     def __init__(self, circuit: Circuit) -> None:
         self.circuit = circuit
         self.reason = ""
-        self._told: set[int] = set()
+        self._encoded: set[int] = set()
 
     @property
     def gate_count(self) -> int:
@@ -67,10 +67,10 @@ class SatSolver(ABC):
     def _encode_gates(
         self, mentioned: Iterable[Literal], given: Sequence[Sequence[Literal]] = ()
     ) -> None:
-        lines: list[Sequence[Literal]] = [] if self._told else [(TRUE,)]
-        self._told.add(TRUE >> 1)
-        every = chain(lines, self.circuit.tseitin_clauses(mentioned, self._told), given)
-        while some := list(islice(every, CLAUSES_AT_ONCE)):
+        lines: list[Sequence[Literal]] = [] if self._encoded else [(TRUE,)]
+        self._encoded.add(TRUE >> 1)
+        every = chain(lines, self.circuit.tseitin_clauses(mentioned, self._encoded), given)
+        while some := list(islice(every, CLAUSES_PER_BATCH)):
             self.circuit.remaining_bytes()
             self._add_raw_clauses(some)
 
@@ -169,11 +169,11 @@ class Z3Solver(SatSolver):
 
     def _z3_literal(self, literal: Literal) -> Any:
         """Return the Z3 expression of a literal, cached."""
-        made = self._symbols.get(literal)
-        if made is None:
+        result = self._symbols.get(literal)
+        if result is None:
             variable = _z3_variable(literal)
-            made = self._symbols[literal] = z3.Not(variable) if literal & 1 else variable
-        return made
+            result = self._symbols[literal] = z3.Not(variable) if literal & 1 else variable
+        return result
 
 
 class CadicalSolver(SatSolver):
@@ -197,7 +197,7 @@ class CadicalSolver(SatSolver):
         found = self._solver.solve(given) if unlimited else None
         while found is None:  # run in slices, to check the limits; learnt clauses are kept
             self.circuit.remaining_bytes()
-            self._solver.conf_budget(CONFLICTS_A_LOOK)
+            self._solver.conf_budget(CONFLICTS_PER_LIMIT_CHECK)
             found = self._solver.solve_limited(given)
         self._model = self._solver.get_model() if found else []
         return SatAnswer.SATISFIABLE if found else SatAnswer.UNSATISFIABLE

@@ -153,10 +153,10 @@ class Unrolling:
     def selected_choices(self) -> list[StepChoice]:
         """Return the choices of the solver's last model: the initial one, if any, then the
         steps."""
-        made = []
+        result = []
         for layer in self.layers:
-            made += [c for c in layer.choices if self.solver.is_true(c.selector)]
-        return made
+            result += [c for c in layer.choices if self.solver.is_true(c.selector)]
+        return result
 
     def violation_literal(self, p: n.Property) -> Literal:
         """Return the literal that an invariant fails in the last state, or a step invariant on the

@@ -16,7 +16,7 @@ import msgspec
 from ....spec.lang.errors import BallotproofError, shown_path
 from ...answers.reports import Entry, Place
 from ...engine import universe_of
-from ...frontend.contents import contents, line_of
+from ...frontend.contents import line_of, list_models_and_proofs
 from ...frontend.discover import Found, FoundProof
 from ...frontend.read import read
 from ...frontend.specifications import has_models
@@ -29,7 +29,9 @@ NO_PROTOCOL = "BP102"
 def answer(file: Path, number: str | None = None, seconds: str = "60") -> list[Entry]:
     top = Place(Path(shown_path(str(file))).as_posix())
     try:
-        placed = [(found, Place(top.file, line_of(found, file))) for found in contents(file)]
+        placed = [
+            (found, Place(top.file, line_of(found, file))) for found in list_models_and_proofs(file)
+        ]
     except BallotproofError as error:
         return [e for e in mistaken(top.file, top, error) if e.rule != NO_PROTOCOL]
     if number is not None:

@@ -50,7 +50,7 @@ def translate_annotated_assignment(
         raise m.make_error(Diagnostic.ASSIGN_TARGET, node.target)
     name = node.target.id
     declare_local(m, name, m.evaluate_annotation(node.annotation), scope, node.target)
-    scope.maybe.add(name)  # it has a type but no value yet
+    scope.maybe_unassigned.add(name)  # it has a type but no value yet
     return []
 
 
@@ -175,7 +175,7 @@ def _record_set_kind_mismatch(
     sort = m.declared.fields[name]
     if isinstance(sort, ir.SetSort) and name not in m.declared.network_of:
         kinds = [f"frozenset[{sort.of}]", f"Set[{sort.of}]"]
-        declared = name in m.declared.changing
+        declared = name in m.declared.mutable_fields
         if any(_is_set_constructor(m, x, scope) != declared for x in conditional_branches(value)):
             found = kinds[not declared]
             error = m.make_error(Diagnostic.EXPECTED, value, expected=kinds[declared], found=found)
@@ -196,8 +196,8 @@ def _refuse_field_alias(m: MethodContext, value: ast.expr, scope: Scope, name: s
             ("Map", True): f"Map({{k: {field}[k] for k in ...}})",
             ("Set", False): f"frozenset({field})",
         }
-        made = copies.get((m.declared.changing[value.attr], name.startswith("self.")))
-        advice = f", or copy it: `{made}`" if made is not None else ""
+        result = copies.get((m.declared.mutable_fields[value.attr], name.startswith("self.")))
+        advice = f", or copy it: `{result}`" if result is not None else ""
         raise m.make_error(Diagnostic.ALIAS, value, name=name, field=value.attr, copy=advice)
 
 
@@ -238,24 +238,26 @@ def _assign_local(
         expect = declared
     if m.pure is None and m.result is None:
         _refuse_field_alias(m, value, scope, name)
-    told = isinstance(value, ast.IfExp) and isinstance(expect, ir.SeqSort)  # `(0, 1)` is a sequence
-    e = translate_operand(m, value, scope, expect if told else None)
+    expects_sequence = isinstance(value, ast.IfExp) and isinstance(
+        expect, ir.SeqSort
+    )  # `(0, 1)` is a sequence
+    e = translate_operand(m, value, scope, expect if expects_sequence else None)
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
     if is_mutable_set(value, scope):
         scope.names.sets.add(name)
-    made = try_coerce(e, expect) if expect is not None else e
-    if made is None and annotation is not None:
+    result = try_coerce(e, expect) if expect is not None else e
+    if result is None and annotation is not None:
         raise m.make_error(Diagnostic.EXPECTED, value, expected=expect, found=e.sort)
-    if made is None:
+    if result is None:
         raise m.type_change_error(target, name, expect or e.sort, e.sort)
-    if has_unknown_element_sort(made.sort):
-        example = f"{name}: {_example_annotation(made.sort)} = {ast.unparse(value)}"
+    if has_unknown_element_sort(result.sort):
+        example = f"{name}: {_example_annotation(result.sort)} = {ast.unparse(value)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
-    var = declare_local(m, name, made.sort, scope, target)
+    var = declare_local(m, name, result.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
-    _narrow_after_assignment(name, made, var.sort, scope)
-    return n.Let(var.name, made, span=m.span(target))
+    _narrow_after_assignment(name, result, var.sort, scope)
+    return n.Let(var.name, result, span=m.span(target))
 
 
 def _track_alias_and_truthiness(
@@ -301,13 +303,13 @@ def _unpack_tuple(
     if not isinstance(e.sort, ir.TupleSort) or len(e.sort.items) != len(names):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
     whole = n.Var(scope.names.fresh("_".join(x.id for x in names)), e.sort, span=m.span(value))
-    made: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
+    result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
     for i, x in enumerate(names):
         item = n.Item(whole, i, e.sort.items[i], span=m.span(x))
         local = declare_local(m, x.id, item.sort, scope, x)
         m.require_immutable(local, x)
-        made.append(n.Let(local.name, item, span=m.span(x)))
-    return made
+        result.append(n.Let(local.name, item, span=m.span(x)))
+    return result
 
 
 def _example_annotation(sort: ir.Sort) -> str:

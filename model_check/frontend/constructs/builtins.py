@@ -65,12 +65,12 @@ def translate_min_max(
             e = fold_elements(FOLDS[name], collection, element_sort_of(collection), scope, span)
         case [_, _, *_] if not node.keywords:
             parts = [unwrap_optional(translate_expression(m, a, scope)) for a in node.args]
-            made = parts[0]
-            if any(p.sort != made.sort for p in parts) or not is_ordered(made.sort):
+            result = parts[0]
+            if any(p.sort != result.sort for p in parts) or not is_ordered(result.sort):
                 raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
             for part in parts[1:]:
-                made = (n.Min if name == "min" else n.Max)(made, part, made.sort, span=span)
-            return made
+                result = (n.Min if name == "min" else n.Max)(result, part, result.sort, span=span)
+            return result
         case _:
             raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     body = unwrap_optional(e.body, passed_on=True)
@@ -168,10 +168,10 @@ def translate_tuple_call(
     """Translate ``tuple(... for x in ...)``, which needs ordered domains."""
     (argument,) = m.expect_arguments(node, 1, "tuple")
     if isinstance(argument, ast.GeneratorExp):
-        made = translate_comprehension(m, n.Op.SEQ, argument, scope, node)
+        result = translate_comprehension(m, n.Op.SEQ, argument, scope, node)
         places = [g.iter for g in argument.generators]
-        domains = [(g.domain, at) for g, at in zip(made.generators, places, strict=True)]
-        e: n.Expr = made
+        domains = [(g.domain, at) for g, at in zip(result.generators, places, strict=True)]
+        e: n.Expr = result
     else:
         e = translate_iterable(m, argument, scope)
         domains = [(e, argument)]

@@ -80,9 +80,9 @@ def _translate_global_call(
         problem = "it is not a value by itself"
         raise m.make_error(Diagnostic.SUPER_CALL, node, method=m.name, problem=problem)
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
-        made = _translate_field_constructor(m, value.__name__, node, scope, expect)
+        result = _translate_field_constructor(m, value.__name__, node, scope, expect)
         _check_assigned_to_field(m, value.__name__, node)
-        return made
+        return result
     if is_record_class(value):
         return _translate_record_constructor(m, value, node, scope)
     for function, reader in READERS:
@@ -266,13 +266,13 @@ def _check_fill_keys(m: MethodContext, keys: ast.expr, sort: ir.MapSort, scope: 
 def _translate_map_comprehension(
     m: MethodContext, comp: ast.DictComp, sort: ir.MapSort, scope: Scope, node: ast.AST
 ) -> n.Expr:
-    made, inner = translate_generators(m, comp.generators, scope)
+    result, inner = translate_generators(m, comp.generators, scope)
     wanted = _key_components(sort.key)
     key = translate_expression(m, comp.key, inner)
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     names = tuple(p.name for p in parts if isinstance(p, n.Var))
-    over = {g.name: g.sort for g in made if isinstance(g.domain, n.All) and g.where is None}
-    each_once = len(set(names)) == len(parts) == len(made) and key.sort == sort.key
+    over = {g.name: g.sort for g in result if isinstance(g.domain, n.All) and g.where is None}
+    each_once = len(set(names)) == len(parts) == len(result) and key.sort == sort.key
     if not each_once or tuple(over.get(x) for x in names) != wanted:
         letters = "abcdefgh"[: len(wanted)]
         shown = " ".join(f"for {x} in {s}" for x, s in zip(letters, wanted, strict=False))

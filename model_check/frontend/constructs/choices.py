@@ -90,11 +90,13 @@ def translate_the(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
 def translate_subsets(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     e, of = _translate_set_argument(m, m.expect_arguments(node, 1, "subsets")[0], scope)
     values, x, part = n.Var("values", e.sort), n.Var("x", of), n.Var("part", e.sort)
-    made = n.Var("made", ir.SetSort(e.sort))
-    larger = n.Fold(n.Op.SET, n.With(part, x, e.sort), (_make_generator(part, made),), made.sort)
-    first = n.SetOf((n.SetOf((), e.sort),), made.sort)
-    loop = _make_generator(x, values), n.UnionOf(made, larger, made.sort)
-    return _generate_loop_helper(m, node, {values: e}, first, loop, made)
+    result = n.Var("made", ir.SetSort(e.sort))
+    larger = n.Fold(
+        n.Op.SET, n.With(part, x, e.sort), (_make_generator(part, result),), result.sort
+    )
+    first = n.SetOf((n.SetOf((), e.sort),), result.sort)
+    loop = _make_generator(x, values), n.UnionOf(result, larger, result.sort)
+    return _generate_loop_helper(m, node, {values: e}, first, loop, result)
 
 
 def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
@@ -102,7 +104,7 @@ def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
     e, of = _translate_set_argument(m, left, scope)
     values, length, x = n.Var("values", e.sort), n.Var("length", ir.INT), n.Var("x", of)
     part = n.Var("part", ir.SeqSort(of))
-    made = n.Var("made", ir.SetSort(part.sort))
+    result = n.Var("made", ir.SetSort(part.sort))
     longer = n.Concat(part, n.Seq((x,), part.sort), part.sort)
     places = _make_generator(
         n.Var("i", ir.INT), n.Range(n.Literal(0, ir.INT), length, ir.SeqSort(ir.INT))
@@ -110,12 +112,15 @@ def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
     loop = (
         places,
         n.Fold(
-            n.Op.SET, longer, (_make_generator(part, made), _make_generator(x, values)), made.sort
+            n.Op.SET,
+            longer,
+            (_make_generator(part, result), _make_generator(x, values)),
+            result.sort,
         ),
     )
     given = {values: e, length: translate_expression(m, right, scope, ir.INT)}
     return _generate_loop_helper(
-        m, node, given, n.SetOf((n.Seq((), part.sort),), made.sort), loop, made
+        m, node, given, n.SetOf((n.Seq((), part.sort),), result.sort), loop, result
     )
 
 
@@ -127,14 +132,14 @@ def translate_functions(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
     key, x = n.Var("key", key_sort), n.Var("x", of)
     pair = n.Tuple((key, x), ir.TupleSort((key_sort, of)))
     part = n.Var("part", ir.SetSort(pair.sort))
-    made = n.Var("made", ir.SetSort(part.sort))
-    choice = _make_generator(part, made), _make_generator(x, values)
+    result = n.Var("made", ir.SetSort(part.sort))
+    choice = _make_generator(part, result), _make_generator(x, values)
     loop = (
         _make_generator(key, keys),
-        n.Fold(n.Op.SET, n.With(part, pair, part.sort), choice, made.sort),
+        n.Fold(n.Op.SET, n.With(part, pair, part.sort), choice, result.sort),
     )
-    first = n.SetOf((n.SetOf((), part.sort),), made.sort)
-    return _generate_loop_helper(m, node, {keys: a, values: b}, first, loop, made)
+    first = n.SetOf((n.SetOf((), part.sort),), result.sort)
+    return _generate_loop_helper(m, node, {keys: a, values: b}, first, loop, result)
 
 
 def translate_replace(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:

@@ -68,7 +68,7 @@ def _translate_starred_tuple(
     m: MethodContext, node: ast.Tuple, scope: Scope, inner: ir.Sort | None
 ) -> n.Expr:
     """Translate a tuple literal with starred items, such as ``(*log, entry)``."""
-    made: n.Expr | None = None
+    result: n.Expr | None = None
     for x in node.elts:
         if isinstance(x, ast.Starred):
             part = translate_expression(m, x.value, scope)
@@ -77,15 +77,15 @@ def _translate_starred_tuple(
         else:
             item = translate_immutable_value(m, x, scope, inner)
             part = n.Seq((item,), ir.SeqSort(item.sort), span=m.span(x))
-        if made is not None:
-            sort = join_sorts(made.sort, part.sort)
+        if result is not None:
+            sort = join_sorts(result.sort, part.sort)
             if sort is None:
-                raise m.make_error(Diagnostic.EXPECTED, x, expected=made.sort, found=part.sort)
-            made, part = m.coerce(made, sort, x), m.coerce(part, sort, x)
-            part = n.Concat(made, part, sort, span=m.span(node))
-        made = part
-    assert made is not None
-    return made
+                raise m.make_error(Diagnostic.EXPECTED, x, expected=result.sort, found=part.sort)
+            result, part = m.coerce(result, sort, x), m.coerce(part, sort, x)
+            part = n.Concat(result, part, sort, span=m.span(node))
+        result = part
+    assert result is not None
+    return result
 
 
 @expression(ast.Set)
@@ -158,10 +158,10 @@ def translate_subscript(
 def translate_map_key(m: MethodContext, node: ast.expr, sort: ir.MapSort, scope: Scope) -> n.Expr:
     """Translate the key of a map lookup."""
     key = translate_expression(m, node, scope)
-    made = try_coerce(key, sort.key)
-    if made is None:
+    result = try_coerce(key, sort.key)
+    if result is None:
         raise m.key_type_error(node, sort.key, show_sort(key.sort))
-    return made
+    return result
 
 
 def _translate_slice_bound(m: MethodContext, node: ast.expr | None, scope: Scope) -> n.Expr | None:
@@ -243,10 +243,10 @@ def translate_comprehension(
     inner: ir.Sort | None = None,
 ) -> n.Fold:
     """Translate a comprehension that ``op`` reduces. ``inner`` is the expected element sort."""
-    made, scope = translate_generators(m, comprehension.generators, scope)
+    result, scope = translate_generators(m, comprehension.generators, scope)
     span, body = m.span(node), comprehension.elt
     if op in (n.Op.ALL, n.Op.ANY):
-        return n.Fold(op, translate_condition(m, body, scope), made, ir.BOOL, span=span)
+        return n.Fold(op, translate_condition(m, body, scope), result, ir.BOOL, span=span)
     if op is n.Op.SUM:
         e = translate_expression(m, body, scope)
         if e.sort == ir.BOOL:
@@ -254,21 +254,21 @@ def translate_comprehension(
             e = n.If(e, one, zero, ir.INT, span=span)
         if e.sort != ir.INT:
             raise m.make_error(Diagnostic.SUM_OF, body, type=e.sort)
-        return n.Fold(op, e, made, ir.INT, span=span)
+        return n.Fold(op, e, result, ir.INT, span=span)
     e = translate_immutable_value(m, body, scope, inner)
     sort = e.sort
     if op is n.Op.SET:
         sort = ir.SetSort(inner or e.sort)
     elif op is n.Op.SEQ:
         sort = ir.SeqSort(e.sort)
-    return n.Fold(op, e, made, sort, span=span)
+    return n.Fold(op, e, result, sort, span=span)
 
 
 def translate_generators(
     m: MethodContext, written: list[ast.comprehension], scope: Scope
 ) -> tuple[tuple[n.Generator, ...], Scope]:
     """Translate the generators of a comprehension, and return them with the scope of its body."""
-    made = []
+    result = []
     for i, g in enumerate(written):
         if g.is_async:
             raise m.make_error(Diagnostic.COMPREHENSION_TARGET, g.target)
@@ -286,8 +286,8 @@ def translate_generators(
         condition = where[0] if len(where) == 1 else None
         if len(where) > 1:
             condition = n.And(tuple(where), span=m.span(g.ifs[0]))
-        made.append(n.Generator(name, element, domain, condition, span=m.span(g.target)))
-    return tuple(made), scope
+        result.append(n.Generator(name, element, domain, condition, span=m.span(g.target)))
+    return tuple(result), scope
 
 
 def _comprehension_scope(outer: Scope, names: list[str]) -> Scope:
@@ -296,7 +296,7 @@ def _comprehension_scope(outer: Scope, names: list[str]) -> Scope:
     scope.comprehension = True
     for name in names:
         scope.rebind(name, LocalBinding(n.Literal(False, ir.BOOL)))
-    scope.maybe.update(names)
+    scope.maybe_unassigned.update(names)
     return scope
 
 

@@ -7,7 +7,7 @@ import linecache
 from collections.abc import Iterable
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import Mistakes
+from ....spec.lang.errors import ErrorCollector
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.wellformed import always_returns
@@ -59,9 +59,9 @@ def translate_if(m: MethodContext, node: ast.If, scope: Scope) -> list[n.Stmt]:
         inner = scope.with_narrowed(facts)
         blocks.append(translate_block(m, body, inner))
         branches.append((blocks[-1], inner))
-    sure = scope.locals.keys() - scope.maybe
+    sure = scope.locals.keys() - scope.maybe_unassigned
     merge_branch_scopes(m, scope, branches, node)
-    gives = scope.locals.keys() - scope.maybe != sure
+    gives = scope.locals.keys() - scope.maybe_unassigned != sure
     if len(branches) == 1 and (gives or always_returns(branches[0][0])):
         name = scope.names.fresh("test")  # its result is known, but it may still raise an error
         return [n.Let(name, test, span=m.span(node.test)), *branches[0][0]]
@@ -84,17 +84,17 @@ def merge_branch_scopes(
             if any(k != kinds[0] for k in kinds):
                 raise m.type_change_error(node, name, kinds[0], kinds[-1])
         scope.locals[name] = local
-        if len(having) < len(open_) or any(name in s.maybe for s in having):
-            scope.maybe.add(name)
+        if len(having) < len(open_) or any(name in s.maybe_unassigned for s in having):
+            scope.maybe_unassigned.add(name)
     for name in list(scope.locals):
-        if any(name in s.maybe for s in open_):
-            scope.maybe.add(name)
+        if any(name in s.maybe_unassigned for s in open_):
+            scope.maybe_unassigned.add(name)
         elif (
             open_
-            and name in scope.maybe
-            and all(name in s.locals and name not in s.maybe for s in open_)
+            and name in scope.maybe_unassigned
+            and all(name in s.locals and name not in s.maybe_unassigned for s in open_)
         ):
-            scope.maybe.discard(name)
+            scope.maybe_unassigned.discard(name)
     if open_:
         scope.narrowed = merge_narrowings([s.narrowed for s in open_])
 
@@ -117,11 +117,11 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     outer = [x.expr for x in scope.locals.values() if x.variable]
     kept = {e.name for e in outer if isinstance(e, n.Var)}
     changed = {*_assigned_names(node.body), *_assigned_fields(m, node.body, scope)}
-    gaps = m.gaps
+    gaps = m.skipped_statements
     record_set_locals(node, scope)
-    scope.maybe |= _names_captured_under_guard(node.body) & scope.locals.keys()
+    scope.maybe_unassigned |= _names_captured_under_guard(node.body) & scope.locals.keys()
     name, body, inner_scope = _translate_loop_body(m, node, element, changed, scope)
-    if not is_ordered_domain(domain) and m.gaps == gaps:
+    if not is_ordered_domain(domain) and m.skipped_statements == gaps:
         reason = find_order_dependence(name, body, kept, m.declared.functions.__getitem__)
         if reason is not None:
             shown = ast.unparse(node.iter)
@@ -131,7 +131,7 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     for known, local in inner_scope.locals.items():
         if known not in scope.locals and local.variable:
             scope.locals[known] = local
-            scope.maybe.add(known)
+            scope.maybe_unassigned.add(known)
     for path in changed:
         if scope.narrowings_under(path) != inner_scope.narrowings_under(path):
             scope.forget_narrowing(path)
@@ -156,15 +156,15 @@ def _translate_loop_body(
     about = {x: sort for path in changed for x, sort in scope.narrowings_under(path).items()}
     if not about:
         return translate_body(known=False)
-    before, gaps, unclear = scope.names.copy(), m.gaps, set(m.unclear)
-    mistakes, m.mistakes = m.mistakes, Mistakes()
-    made = translate_body(known=True)
-    wrong = m.gaps > gaps
-    m.mistakes, m.gaps, m.unclear = mistakes, gaps, unclear
-    if wrong or any(made[2].narrowed.get(x) != sort for x, sort in about.items()):
+    before, gaps, unclear = scope.names.copy(), m.skipped_statements, set(m.unknown_names)
+    errors, m.errors = m.errors, ErrorCollector()
+    result = translate_body(known=True)
+    wrong = m.skipped_statements > gaps
+    m.errors, m.skipped_statements, m.unknown_names = errors, gaps, unclear
+    if wrong or any(result[2].narrowed.get(x) != sort for x, sort in about.items()):
         scope.names.restore(before)
-        made = translate_body(known=False)
-    return made
+        result = translate_body(known=False)
+    return result
 
 
 def _assigned_names(body: list[ast.stmt]) -> set[str]:
@@ -217,7 +217,7 @@ def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n
         if m.result is not None:
             raise m.make_error(Diagnostic.MISSING_RETURN, node, name=m.name)
         for name, local in scope.locals.items():
-            if local.undecided:
+            if local.needs_domain:
                 raise m.missing_domain_error(name, local.expr.sort, span)
         return [n.Return(None, span=span)]
     if m.result is None:
@@ -230,11 +230,11 @@ def _translate_return_value(
 ) -> n.Expr:
     """Translate a returned value. For a bool only the truth counts, so ``xs and ok`` is allowed."""
     if sort == ir.BOOL:
-        parts = [made := translate_operand(m, node, scope, sort)]
+        parts = [result := translate_operand(m, node, scope, sort)]
     elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:
         parts = [translate_operand(m, x, scope, ir.BOOL) for x in node.elts]
-        made = n.Tuple(tuple(parts), sort, span=m.span(node))
+        result = n.Tuple(tuple(parts), sort, span=m.span(node))
     else:
         return translate_expression(m, node, scope, sort)
     m.returns_truth_only |= any(map(m.is_truth_only, parts))
-    return made
+    return result

@@ -61,7 +61,7 @@ def _translate_require(m: MethodContext, call: ast.Call, scope: Scope) -> list[n
     match condition:
         case ast.Compare(left=ast.Name(id=name), ops=[ast.In()], comparators=[right]) if (
             local := scope.locals.get(name)
-        ) is not None and local.undecided:
+        ) is not None and local.needs_domain:
             return [
                 _choose_parameter(
                     m, name, local, translate_iterable(m, right, scope), scope, right, m.span(call)
@@ -69,9 +69,9 @@ def _translate_require(m: MethodContext, call: ast.Call, scope: Scope) -> list[n
             ]
         case _:
             pass
-    made = n.Require(translate_condition(m, condition, scope), span=m.span(call))
+    result = n.Require(translate_condition(m, condition, scope), span=m.span(call))
     scope.narrowed.update(narrow_if_true(m, condition, scope))
-    return [made]
+    return [result]
 
 
 def _choose_parameter(
@@ -142,10 +142,10 @@ def _translate_element(
 ) -> n.Expr:
     """Translate an element that is added to or removed from a collection."""
     e = translate_immutable_value(m, node, scope)
-    made = try_coerce(e, sort)
-    if made is None:
+    result = try_coerce(e, sort)
+    if result is None:
         raise m.make_error(Diagnostic.ELEMENT_TYPE, node, found=e.sort, collection=shown)
-    return made
+    return result
 
 
 def _translate_receive(
@@ -153,7 +153,7 @@ def _translate_receive(
 ) -> list[n.Stmt]:
     span = m.span(call)
     local = scope.locals.get(node.id) if isinstance(node, ast.Name) else None
-    if isinstance(node, ast.Name) and local is not None and local.undecided:
+    if isinstance(node, ast.Name) and local is not None and local.needs_domain:
         domain = networks.deliverable_messages(m, network, node)
         here = _choose_parameter(m, node.id, local, domain, scope, node, span)
         message = translate_expression(m, node, scope)

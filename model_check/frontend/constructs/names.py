@@ -11,7 +11,7 @@ from typing import Any
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ....spec.lang.protocol import Protocol
-from ....spec.lang.source import nearest, text_of, written_methods
+from ....spec.lang.source import methods_in_class_body, suggest_close_name, text_of
 from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
@@ -68,9 +68,9 @@ def translate_name(
     span = m.span(node)
     local = scope.locals.get(node.id)
     if local is not None:
-        if node.id in scope.maybe:
+        if node.id in scope.maybe_unassigned:
             raise m.make_error(Diagnostic.UNDEFINED_LOCAL, node, name=node.id)
-        if local.undecided:
+        if local.needs_domain:
             raise m.missing_domain_error(node.id, local.expr.sort, span)
         if isinstance(local.expr, n.Var):
             return n.Var(local.expr.name, local.expr.sort, span=span)
@@ -195,7 +195,9 @@ def resolve_method(m: MethodContext, name: str, node: ast.AST) -> Callable[..., 
         return method
     if name in m.declared.fields:
         raise m.make_error(Diagnostic.FIELD_CALLED, node, name=name)
-    written = {x for base in cls.__mro__ if base is not Protocol for x in written_methods(base)}
+    written = {
+        x for base in cls.__mro__ if base is not Protocol for x in methods_in_class_body(base)
+    }
     methods = ", ".join(sorted(written))
     error = m.make_error(
         Diagnostic.UNKNOWN_METHOD, node, name=name, protocol=cls.__name__, methods=methods or "none"
@@ -205,4 +207,6 @@ def resolve_method(m: MethodContext, name: str, node: ast.AST) -> Callable[..., 
             "private names are outside the specification language; "
             f"rename the method and its calls to `_{name.lstrip('_')}`"
         )
-    raise error.advised(nearest(name, dir(cls), f"write `self.{{}}(...)`, or define {name}()"))
+    raise error.advised(
+        suggest_close_name(name, dir(cls), f"write `self.{{}}(...)`, or define {name}()")
+    )

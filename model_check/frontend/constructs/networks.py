@@ -98,13 +98,13 @@ def translate_send(
     field = m.read_field(network, node)
     model = m.declared.model.network
     capacity = model.capacity if isinstance(model, BagNetwork | FifoNetwork) else None
-    made: list[n.Stmt] = []
+    result: list[n.Stmt] = []
     value: n.Expr
     # Python evaluates the message first, so its errors occur even if the network is full.
     first = capacity is not None and may_fail(message)
     if first or (isinstance(field.sort, ir.MapSort) and not isinstance(message, n.Var)):
         name = scope.names.fresh("message")
-        made.append(n.Let(name, message, span=span))
+        result.append(n.Let(name, message, span=span))
         message = n.Var(name, message.sort, span=span)
     if isinstance(field.sort, ir.MapSort):  # queues, one for each pair of source and destination
         queue = _channel_queue(m, field, message, node, span)
@@ -115,8 +115,8 @@ def translate_send(
         room = n.Size(field, span=span)
         value = n.With(field, message, field.sort, span=span)
     if capacity is not None:
-        made.append(n.Require(n.Lt(room, int_literal(capacity, value), span=span), span=span))
-    return [*made, m.write_field(network, value, span)]
+        result.append(n.Require(n.Lt(room, int_literal(capacity, value), span=span), span=span))
+    return [*result, m.write_field(network, value, span)]
 
 
 def remove_message(m: MethodContext, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt]:

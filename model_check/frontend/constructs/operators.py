@@ -1,6 +1,6 @@
 """Translate boolean operators, comparisons, arithmetic and conditional expressions.
 
-:data:`ON_VALUES` maps a binary operator and the sort of its operands to the IR node.
+:data:`BINARY_OPERATORS` maps a binary operator and the sort of its operands to the IR node.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ SIGNS: dict[type[ast.AST], str] = {
     ast.RShift: ">>", ast.MatMult: "@",
 }  # fmt: skip
 
-ON_VALUES: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n.Expr]] = {
+BINARY_OPERATORS: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n.Expr]] = {
     (ast.Add, ir.IntSort): n.Add,
     (ast.Sub, ir.IntSort): n.Sub,
     (ast.Mult, ir.IntSort): n.Mul,
@@ -78,14 +78,14 @@ def translate_and_or(
         if facts is None:
             break  # the remaining operands are never evaluated; mypy skips them too
         scope = scope.with_narrowed(facts)
-    made = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
+    result = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
     *first, last = operands
     if last.sort == ir.BOOL and not m.is_truth_only(last):
-        m.ends_in_bool[id(made)] = made
+        m.ends_in_bool[id(result)] = result
     # `(xs and b) or c` gives its first operand only if that is true, and then it is the bool `b`.
     dual = n.Or if conjunction else n.And
     first = [x for x in first if not (isinstance(x, dual) and id(x) in m.ends_in_bool)]
-    return m.mark_truth_only(made, [*first, last])
+    return m.mark_truth_only(result, [*first, last])
 
 
 @expression(ast.UnaryOp)
@@ -128,8 +128,8 @@ def translate_conditional(
     if sort is None:
         raise m.make_error(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
-    made = n.If(test, then, orelse, sort, span=m.span(node))
-    return m.mark_truth_only(made, filter(m.is_truth_only, parts))
+    result = n.If(test, then, orelse, sort, span=m.span(node))
+    return m.mark_truth_only(result, filter(m.is_truth_only, parts))
 
 
 def _common_sequence_sort(*branches: n.Expr) -> ir.Sort | None:
@@ -341,7 +341,7 @@ def translate_binary_operator(
         if common is None:
             raise m.make_error(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
         a, b = m.coerce(a, common, node.left), m.coerce(b, common, node.right)
-    make = ON_VALUES.get((type(node.op), type(a.sort)))
+    make = BINARY_OPERATORS.get((type(node.op), type(a.sort)))
     if make is not None and type(a.sort) is type(b.sort):
         if a.sort == ir.INT:
             return make(a, b, span=m.span(node))

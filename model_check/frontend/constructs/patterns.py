@@ -39,7 +39,7 @@ Captured = list[tuple[ast.pattern, str, n.Expr]]
 @statement(ast.Match)
 def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     """Translate ``match`` to a chain of branches. If it is exhaustive, the last needs no test."""
-    made: list[n.Stmt] = []
+    result: list[n.Stmt] = []
     text = dotted_path(node.subject)
     subject = translate_expression(m, node.subject, scope)
     _check_subject_aliasing(m, node, subject, scope)
@@ -50,7 +50,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
         name = scope.names.fresh("subject")
         if m.mutable_field_kind(subject) is not None:
             m.aliases[name] = m.field_name(subject) or ""
-        made.append(n.Let(name, subject, span=m.span(node.subject)))
+        result.append(n.Let(name, subject, span=m.span(node.subject)))
         subject = n.Var(name, subject.sort, span=m.span(node.subject))
     branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...]]] = []
     open_: list[tuple[tuple[n.Stmt, ...], Scope]] = []
@@ -73,7 +73,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             lets.append(n.Let(var.name, e, span=m.span(pattern)))
         facts = narrow_by_test(m, case.guard, inner, True) if case.guard is not None else {}
         if case.guard is not None:
-            rest.maybe.update(name for _, name, _ in captured if name in rest.locals)
+            rest.maybe_unassigned.update(name for _, name, _ in captured if name in rest.locals)
         elif left is not None:
             left = [x for x in left if x not in _covered_alternatives(m, chosen, left)]
         body: tuple[n.Stmt, ...] = ()
@@ -104,7 +104,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             chain = body
         else:
             chain = (n.Branch(condition, body, chain, span=condition.span),)
-    return [*made, *chain]
+    return [*result, *chain]
 
 
 def _check_subject_aliasing(
@@ -127,8 +127,8 @@ def _prune_pattern(
         case ast.MatchAs(pattern=ast.pattern() as inner):
             return None if _prune_pattern(m, inner, ruled_out) is None else pattern
         case ast.MatchOr(patterns=patterns):
-            made = [_prune_pattern(m, p, ruled_out) for p in patterns]
-            kept = [p for p in made if p is not None]
+            result = [_prune_pattern(m, p, ruled_out) for p in patterns]
+            kept = [p for p in result if p is not None]
             if len(kept) < 2:
                 return kept[0] if kept else None
             return ast.copy_location(ast.MatchOr(kept), pattern)

@@ -19,7 +19,7 @@ import msgspec
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, SpecError, Unsupported
-from ....spec.lang.model import Model, laws_of
+from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
 from ...answers.counterexample import Claim, Counterexample, behaviour_of
@@ -119,7 +119,7 @@ def search_instances(proof: Proof, *, slow: bool = False) -> list[Model]:
     found = {universe_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
-    return [m for m in every if all(laws_of(m.protocol, m.universe()).values())]
+    return [m for m in every if all(evaluate_assumptions(m.protocol, m.universe()).values())]
 
 
 def shrink_instance(model: Model, most: int = 2) -> Model | None:
@@ -131,7 +131,7 @@ def shrink_instance(model: Model, most: int = 2) -> Model | None:
     name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items())
     made = replace(model, name=name, sizes=sizes)
     try:
-        laws = laws_of(made.protocol, made.universe())
+        laws = evaluate_assumptions(made.protocol, made.universe())
     except SpecError:  # quorums or constants refer to elements that were removed
         return None
     return made if all(laws.values()) else None
@@ -157,7 +157,7 @@ def relax_instance(model: Model, mutant: Mutant) -> Model | None:
     quorums = {**model.quorums, **dict.fromkeys(mutant.loose, any_set)}
     name = f"{model.name}, any {' and '.join(s.__name__ for s in mutant.loose)}"
     made = replace(model, name=name, quorums=quorums, assume=False)
-    laws = laws_of(made.protocol, made.universe())
+    laws = evaluate_assumptions(made.protocol, made.universe())
     false = {name for name, true in laws.items() if not true}
     return made if false == {mutant.place} else None
 

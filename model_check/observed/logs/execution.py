@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, get_args
 
-from ....spec.lang.execute import DomainSource, Execution, Snapshot, has_type, natural_domain
+from ....spec.lang.execute import DomainSource, Execution, Snapshot, enumerate_type, has_type
 from ....spec.lang.model import Model
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import Disabled, Protocol
@@ -289,7 +289,7 @@ class IncrementalExecution(Execution):
         if method not in self._plans:
             names = list(inspect.signature(method).parameters)[1:]
             hints = hints_of(method)
-            natural = {name: natural_domain(hints[name]) for name in names}
+            natural = {name: enumerate_type(hints[name]) for name in names}
             drawn = [name for name in names if natural[name] is None]
             drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
             order = [name for name in names if natural[name] is not None] + drawn

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ....spec import lang
 from ....spec.lang.errors import Span
-from ....spec.lang.recursion import DEEPEST
+from ....spec.lang.recursion import MAX_DEPTH
 from ...check import check
 from ...explore.search import Limits
 from ...models import TlaModel
@@ -242,7 +242,7 @@ class _ModuleTranslator:
         deep = [
             n
             for n, depth in lessons.depths.items()
-            if rejected.method.startswith(n) and depth < DEEPEST
+            if rejected.method.startswith(n) and depth < MAX_DEPTH
         ]
         users = (
             self.protocol.methods_using(rejected.method)
@@ -252,7 +252,7 @@ class _ModuleTranslator:
         refining = {c for p, c in self.others.items() if p.name == rejected.owner}
         refining |= {marked[n].claim for n in users if n in marked and marked[n].mark == "refines"}
         if rejected.code == "BP518" and deep:
-            lessons.depths |= {n: min(DEEPEST, lessons.depths[n] * 3 // 2) for n in deep}
+            lessons.depths |= {n: min(MAX_DEPTH, lessons.depths[n] * 3 // 2) for n in deep}
         elif rejected.code in ("BP504", "BP509", "BP515") and not lessons.careful:
             lessons.careful = True
         elif rejected.code == "BP516" and not lessons.ambiguous:

@@ -100,18 +100,18 @@ class StateEncoding:
     def _sealed_records(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
         seal = self._lowering.seal
         for record in seal.records:
-            made = seal(n.Record(record, tuple(n.Var(*field) for field in record.fields)))
+            result = seal(n.Record(record, tuple(n.Var(*field) for field in record.fields)))
             choices = itertools.product(
                 *(self._codec.all_values(sort) for _, sort in record.fields)
             )
             values = [(self._tags[record.name], *parts) for parts in choices]
-            self.structure.universe[self._signature.sort_name(made.sort)] = values
+            self.structure.universe[self._signature.sort_name(result.sort)] = values
             for value in values:
                 pairs = zip(record.fields, value[1:], strict=True)
                 env = SymbolicEnvironment(
                     {name: self.to_symbolic(sort, x) for (name, sort), x in pairs}, {}
                 )
-                yield self._lowering.evaluator.evaluate(made, env), made.sort, value
+                yield self._lowering.evaluator.evaluate(result, env), result.sort, value
 
     def _write_value(
         self, symbolic: v.Value, sort: s.Sort, value: Value, given: Assignment

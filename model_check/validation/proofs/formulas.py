@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from functools import cache
 
 from ....spec.lang.errors import Span, SpecError
-from ....spec.lang.model import laws_of
+from ....spec.lang.model import evaluate_assumptions
 from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import ActionCase
@@ -82,7 +82,7 @@ class FormulaValidator:
         """Check that assumptions have Python's values and, if all are true, that the axioms
         hold."""
         reference, value = self.reference, self.structure.evaluate
-        laws = laws_of(reference.model.protocol, reference.codec.universe)
+        laws = evaluate_assumptions(reference.model.protocol, reference.codec.universe)
         for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
             with self._handle_evaluation_errors(p.span):
                 self._require_agreement(p, laws[p.name], value(formula, {}), "")

@@ -221,7 +221,7 @@ def test_generated_source(model: Model) -> None:
 
 # ----------------------------------------------------------------------------- remembering
 def test_remembering_ends_where_it_does_not_pay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(interpret, "TRIAL", 10)
+    monkeypatch.setattr(interpret, "INITIAL_MEMO_ENTRIES", 10)
     routine = GeneratedFunction("f", (0,))
     asked: Counter[int] = Counter()
 

@@ -8,20 +8,20 @@ from functools import update_wrapper
 from types import FunctionType
 from typing import Any, TypeVar, cast
 
-__all__ = ["marked"]
+__all__ = ["with_role"]
 
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-def marked(kind: str, f: F) -> F:
+def with_role(kind: str, f: F) -> F:
     """Return ``f`` tagged with the role ``kind``. A function that already has a role, or that is
     borrowed from elsewhere, is copied: ``bounded = constraint(Base.small)`` must not constrain
     ``Base``."""
-    made: Any = f
-    if isinstance(made, FunctionType) and (hasattr(made, "__kind__") or _is_borrowed(made)):
-        made = _copy_function(made)
-    setattr(made, "__kind__", kind)  # noqa: B010  # read by the front end and by execute
-    return cast("F", made)
+    result: Any = f
+    if isinstance(result, FunctionType) and (hasattr(result, "__kind__") or _is_borrowed(result)):
+        result = _copy_function(result)
+    setattr(result, "__kind__", kind)  # noqa: B010  # read by the front end and by execute
+    return cast("F", result)
 
 
 def _is_borrowed(f: FunctionType) -> bool:
@@ -39,9 +39,9 @@ def _is_borrowed(f: FunctionType) -> bool:
 
 
 def _copy_function(f: FunctionType) -> FunctionType:
-    made = FunctionType(f.__code__, f.__globals__, f.__name__, f.__defaults__, f.__closure__)
-    made.__kwdefaults__ = f.__kwdefaults__
-    update_wrapper(made, f)
-    del vars(made)["__wrapped__"]
-    vars(made).update(vars(f))
-    return made
+    result = FunctionType(f.__code__, f.__globals__, f.__name__, f.__defaults__, f.__closure__)
+    result.__kwdefaults__ = f.__kwdefaults__
+    update_wrapper(result, f)
+    del vars(result)["__wrapped__"]
+    vars(result).update(vars(f))
+    return result

@@ -20,14 +20,14 @@ from weakref import WeakSet
 from .bytecode import compiled_functions
 from .errors import SpecError
 from .protocol import Protocol, implies
-from .recursion import deeper
-from .resolution import lookup
-from .source import module_text, written_methods
+from .recursion import enter_recursive_call
+from .resolution import resolve_name
+from .source import methods_in_class_body, module_text
 
-__all__ = ["NegativeBound", "count_from_start", "counting", "known_to"]
+__all__ = ["NegativeBound", "instrument_class", "instrument_statements", "instrumented_globals"]
 
-ITEM, PART = "__item_from_start__", "__part_from_start__"
-DEEPER = "__one_call_deeper__"
+CHECKED_INDEX, CHECKED_SLICE = "__item_from_start__", "__part_from_start__"
+ENTER_RECURSION = "__one_call_deeper__"
 
 Limit = tuple[int, int, int]
 
@@ -75,7 +75,7 @@ class _Instrumenter(ast.NodeTransformer):
         first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
         if self.limit is not None and self.limit[0] == first:
             given: list[ast.expr] = [ast.Constant(x) for x in (node.name, *self.limit[1:])]
-            call = ast.Call(ast.Name(DEEPER, ast.Load()), given, [])
+            call = ast.Call(ast.Name(ENTER_RECURSION, ast.Load()), given, [])
             mark = node.decorator_list[-1] if node.decorator_list else node
             whole = ast.copy_location(ast.With([ast.withitem(call)], node.body), mark)
             node.body = [ast.fix_missing_locations(whole)]
@@ -89,8 +89,8 @@ class _Instrumenter(ast.NodeTransformer):
             ):
                 # The name is still loaded, so that a closure keeps its cell.
                 refuted = ast.UnaryOp(ast.Not(), ast.BoolOp(ast.And(), [node.func, premise]))
-                made = ast.copy_location(ast.BoolOp(ast.Or(), [refuted, conclusion]), node)
-                return ast.fix_missing_locations(made)
+                result = ast.copy_location(ast.BoolOp(ast.Or(), [refuted, conclusion]), node)
+                return ast.fix_missing_locations(result)
             case _:
                 return node
 
@@ -101,14 +101,14 @@ class _Instrumenter(ast.NodeTransformer):
                 return node
             case ast.Subscript(slice=ast.Slice(step=None) as cut):
                 none = ast.copy_location(ast.Constant(None), node)
-                name, given = PART, [cut.lower or none, cut.upper or none]
+                name, given = CHECKED_SLICE, [cut.lower or none, cut.upper or none]
             case _:
-                name, given = ITEM, [node.slice]
+                name, given = CHECKED_INDEX, [node.slice]
         called = ast.copy_location(ast.Name(name, ast.Load()), node)
         return ast.copy_location(ast.Call(called, [node.value, *given], []), node)
 
 
-def counting(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
+def instrument_statements(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
     """Return an instrumented copy of some statements of a method."""
     return [_Instrumenter(_aliases_of_implies(method)).visit(s) for s in copy.deepcopy(body)]
 
@@ -117,20 +117,26 @@ def _aliases_of_implies(method: Callable[..., Any]) -> frozenset[str]:
     """Return the names that denote ``implies`` in a method."""
     aliases = [name for name, value in method.__globals__.items() if value is implies]
     names = (*aliases, *method.__code__.co_freevars)
-    return frozenset(name for name in names if lookup(method, name) is implies)
+    return frozenset(name for name in names if resolve_name(method, name) is implies)
 
 
-def known_to(method: Callable[..., Any]) -> dict[str, Any]:
+def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
     """Add the run-time support of instrumented code to a method's globals, and return them."""
     names: dict[str, Any] = method.__globals__
-    names.update({ITEM: checked_index, PART: checked_slice, DEEPER: deeper})
+    names.update(
+        {
+            CHECKED_INDEX: checked_index,
+            CHECKED_SLICE: checked_slice,
+            ENTER_RECURSION: enter_recursive_call,
+        }
+    )
     return names
 
 
-def count_from_start(cls: type[Any]) -> None:
+def instrument_class(cls: type[Any]) -> None:
     """Instrument all methods of a class and of its bases, in place."""
     for base in (base for base in cls.__mro__ if base is not Protocol):
-        for method in written_methods(base).values():
+        for method in methods_in_class_body(base).values():
             if method not in _prepared:
                 _prepared.add(method)
                 _instrument_method(method)
@@ -149,7 +155,7 @@ def _instrument_method(method: FunctionType) -> None:
     )
     new = functions.get((old.co_name, old.co_firstlineno))
     if new is not None and new.co_freevars == old.co_freevars:
-        known_to(method)
+        instrumented_globals(method)
         method.__code__ = new
 
 

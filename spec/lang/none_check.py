@@ -12,33 +12,35 @@ from .network import Network
 from .source import hints_of
 from .values import Map
 
-__all__ = ["misplaced_none"]
+__all__ = ["make_none_check"]
 
 Test = Callable[[Any], bool]
 
 
-def misplaced_none(annotation: Any) -> Test:
+def make_none_check(annotation: Any) -> Test:
     """Return a predicate: does a value of this type contain None where that is not optional?
 
-    >>> wrong = misplaced_none(tuple[int | None, frozenset[int]])
+    >>> wrong = make_none_check(tuple[int | None, frozenset[int]])
     >>> wrong((None, frozenset({1}))), wrong((1, frozenset({None})))
     (False, True)
     """
     origin, arguments = get_origin(annotation), get_args(annotation)
     if origin in (Union, UnionType):
-        kinds = {get_origin(a) or a: misplaced_none(a) for a in arguments if a is not NoneType}
+        kinds = {get_origin(a) or a: make_none_check(a) for a in arguments if a is not NoneType}
         if NoneType not in arguments:
             kinds[NoneType] = _is_none
         return lambda x: type(x) in kinds and kinds[type(x)](x)
     if getattr(annotation, "__record__", False):
-        named = [(f.name, misplaced_none(hints_of(annotation)[f.name])) for f in fields(annotation)]
+        named = [
+            (f.name, make_none_check(hints_of(annotation)[f.name])) for f in fields(annotation)
+        ]
         return lambda x: x is None or any(wrong(getattr(x, name)) for name, wrong in named)
     if origin is None or not arguments:
         return _is_none
     if origin is tuple and arguments[-1] is not Ellipsis:
-        parts = list(map(misplaced_none, arguments))
+        parts = list(map(make_none_check, arguments))
         return lambda x: x is None or any(wrong(y) for wrong, y in zip(parts, x, strict=False))
-    each = misplaced_none(arguments[1] if origin is Map else arguments[0])
+    each = make_none_check(arguments[1] if origin is Map else arguments[0])
     if origin is Map:
         return lambda x: x is None or any(each(entry[1]) for entry in x.items())
     if origin is Network:
