@@ -371,6 +371,7 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: Found) -
 
 
 @pytest.mark.parametrize("found", of_kind("safe", quick_safe))
+@pytest.mark.nightly
 def test_finds_nothing_where_breadth_first_finds_nothing(found: Found) -> None:
     """As far as there are states, or so many steps as can be asked about; the quick ones to a few
     steps, beside a search that goes as far."""

@@ -140,5 +140,6 @@ def test_every_construct(found: Found) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
+@pytest.mark.nightly
 def test_many_states(found: Found) -> None:
     compare(found, explore=40_000, count=3_000)

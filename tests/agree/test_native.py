@@ -227,6 +227,7 @@ def test_specifications_on_which_engines_once_disagreed(name: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_random_specifications_agree_by_machine_code() -> None:
     """With all settings as they ship."""
     for seed in range(1_000, 1_150):
@@ -257,6 +258,7 @@ def test_counts_of_tlc() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_counts_beyond_the_reach_of_the_interpreter() -> None:
     """8,220,065 is confirmed by the orbits of a search with symmetry (docs/theory)."""
     found = explored(paxos(4))

@@ -5,7 +5,7 @@ counterexample. Method: specifications drawn from seeds are searched by both. Th
 native engine generates is run by CPython, which tests every index and bound; some are compiled and
 run by the machine instead. Half are searched with their claims, most of which soon break, and half
 without, so that all states are seen. None may be refused. ``make test`` searches those of
-:mod:`.test_random_specs` in this way; these are for ``make test-long``, and ``make soak`` more.
+:mod:`.test_random_specs` in this way; these are for ``make test-nightly``, and ``make soak`` more.
 """
 
 from __future__ import annotations
@@ -32,6 +32,7 @@ FIRST = 20_000
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(FIRST, FIRST + SPECIFICATIONS, CHUNK))
+@pytest.mark.nightly
 def test_random_specifications_agree(first: int) -> None:
     for seed in range(first, first + CHUNK):
         compare(seed)
@@ -39,6 +40,7 @@ def test_random_specifications_agree(first: int) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("module", ["paxos.single_decree", "commit.two_phase", "raft.election"])
+@pytest.mark.nightly
 def test_shipped_models_as_if_they_were_large(module: str) -> None:
     """Random specifications seldom have levels that leave the table, as Paxos does."""
     models = [f.model for f in shipped() if f.module == module and not f.model.slow]

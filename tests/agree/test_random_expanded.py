@@ -24,6 +24,7 @@ def test_each_construct_in_all_engines() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(200, 1000, 100))
+@pytest.mark.nightly
 def test_many(first: int) -> None:
     for seed in range(first, first + 100):
         compare(seed, python=20, formulas=seed % BY_FORMULAS == 0, expanded=True)

@@ -43,7 +43,7 @@ SEED = 2014
 """`make test` draws the same ones each time, so that what it says depends on the commit alone."""
 
 SOAK = 20_000
-"""What `make test-long` draws, other ones each time."""
+"""What `make test-nightly` draws, other ones each time."""
 
 RARE = {n.Bind}
 """Nodes that the front end makes of a few specifications only."""
@@ -190,6 +190,7 @@ def test_all_engines_agree() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_all_engines_agree_for_long() -> None:
     print(agree_on(SOAK, random.randrange(1 << 32), SOAK, states=100))
 

@@ -23,6 +23,7 @@ from ballotproof.model_check.frontend.discover import Found, shipped
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import levels
+from ballotproof.model_check.native.search.memory import process_bytes
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -139,7 +140,9 @@ def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -
 
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2, 4])
+@pytest.mark.nightly
 def test_large_models(threads: int) -> None:
+    held_by_other_tests = max(0, process_bytes() - (100 << 20))  # beyond a fresh process
     found = explored(paxos(4), threads, code=Compiled)
     assert (found.states, found.depth) == (8_220_065, 33)
-    assert found.memory_bytes < 50 * found.states
+    assert found.memory_bytes - held_by_other_tests < 50 * found.states

@@ -65,6 +65,7 @@ def test_the_rate_of_tlc_is_that_between_what_it_tells() -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not (spin.found() and shutil.which("rumur")), reason="needs spin, rumur, gcc")
+@pytest.mark.nightly
 def test_the_filter_lock_is_the_same_for_three_tools() -> None:
     states = others.by_ours("filter", 3).states
     assert others.by_rumur("filter", 3).states == states

@@ -79,6 +79,7 @@ def test_the_edit_is_one_guard_of_one_action() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_an_edit_asks_some_conditions_anew() -> None:
     found = edited()
     assert 0 < found.again < found.conditions

@@ -88,6 +88,7 @@ def test_every_command_and_option_is_there(version: str) -> None:
     assert list(lost(listing, commands())) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("program", [p for p in PROGRAMS if p.startswith("python -m ")])
 def test_every_module_still_runs_as_a_program(program: str) -> None:
     words = [sys.executable, *program.split()[1:], "--help"]

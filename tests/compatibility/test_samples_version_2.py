@@ -110,6 +110,7 @@ def test_the_python_reference_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (names["result"].states, names["result"].counterexample) == (4, None)
 
 
+@pytest.mark.slow
 def test_the_hypothesis_guide_runs() -> None:
     assert "test_votes_as_raft_does" in runpy.run_path("programs/with_hypothesis.py")
 

@@ -245,6 +245,7 @@ each_built_page = pytest.mark.parametrize(
 
 @pytest.mark.slow
 @each_built_page
+@pytest.mark.nightly
 def test_a_built_page_plays_and_fits(tab, name):
     tab.goto((BUILT / name).as_uri())
     tab.locator("ballotproof-run").evaluate_all(
@@ -256,6 +257,7 @@ def test_a_built_page_plays_and_fits(tab, name):
 @pytest.mark.slow
 @with_modules
 @each_built_page
+@pytest.mark.nightly
 def test_a_built_page_passes_axe(tab, name):
     tab.goto((BUILT / name).as_uri())
     found = serious(tab)

@@ -74,12 +74,12 @@ def test_the_source_distribution_has_no_links(forms: dict[str, Path]) -> None:
 @pytest.mark.parametrize(
     ("form", "editable"),
     [
-        ("repository", False),
+        pytest.param("repository", False, marks=pytest.mark.slow),
         ("clone without links", False),
-        ("zip archive", False),
+        pytest.param("zip archive", False, marks=pytest.mark.slow),
         ("source distribution", False),
-        ("repository", True),
-        ("clone without links", True),
+        pytest.param("repository", True, marks=pytest.mark.slow),
+        pytest.param("clone without links", True, marks=pytest.mark.slow),
     ],
 )
 def test_the_installation_is_complete_and_the_first_example_finds_its_bug(

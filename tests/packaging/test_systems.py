@@ -66,7 +66,7 @@ for line in (
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="here the other tests run on the real system")
-@pytest.mark.parametrize("platform", ["win32", "darwin"])
+@pytest.mark.parametrize("platform", ["win32", pytest.param("darwin", marks=pytest.mark.slow)])
 def test_without_the_features_of_linux(platform: str, tmp_path: Path) -> None:
     for file in (Path(__file__).parents[1] / "data/version_2/specifications").glob("Tank.*"):
         (tmp_path / file.name).write_bytes(file.read_bytes())

@@ -265,6 +265,7 @@ def test_raft_where_quorums_do_not_meet() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_raft_where_quorums_do_not_meet_in_all_cells() -> None:
     model = replace(SMALL_RAFT, quorums={election.Quorum: explicit({1}, {2})})
     assert failing(RaftProof, model) == RAFT_MEETING

@@ -39,6 +39,7 @@ def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("found", PROOFS)
+@pytest.mark.nightly
 def test_it_is_what_the_solver_used(found: FoundProof) -> None:
     """Proved anew, from nothing that is remembered."""
     made = prove(found.proof, ProverSettings(), cache=False)

@@ -70,6 +70,7 @@ def test_answers_are_those_that_etcd_gave(way, monkeypatch):
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("etcd"), reason="there is no etcd (3.4) on the PATH")
 @pytest.mark.parametrize(("seed", "count"), [(0, 600), (1, 5000), (2, 5000)])
+@pytest.mark.nightly
 def test_answers_are_those_of_a_running_etcd(tmp_path, seed, count):
     exchanges = list(asked_of_etcd(tmp_path, seed, count))
     text = "".join(json.dumps(x, separators=(",", ":")) + "\n" for x in exchanges)

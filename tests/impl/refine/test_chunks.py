@@ -61,6 +61,7 @@ ALL = (0, 1, 2)
         pytest.param((2, 2, 1, 1), ALL, 300_000, 300_000, False, marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
     size: tuple[int, int, int, int],
     candidates: tuple[NodeId, ...],

@@ -48,6 +48,7 @@ LONG = pytest.mark.slow
     ],
     ids=lambda x: x.model.name if isinstance(x, SingleChangeCluster | JointCluster) else str(x),
 )
+@pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
     cluster: SingleChangeCluster | JointCluster, most: int | None, worlds: int, complete: bool
 ) -> None:

@@ -52,6 +52,7 @@ def test_every_event_is_steps_of_the_specification(
         ({"servers": 3, "slots": 1}, ("fill_gap", "reconfigure")),
     ],
 )
+@pytest.mark.nightly
 def test_the_first_million_worlds_of_larger_clusters(
     bounds: dict[str, Any], never: tuple[str, ...]
 ) -> None:

@@ -21,6 +21,7 @@ from ballotproof.impl.refine.raft.pipelining import PipeliningCluster
         pytest.param(2, 2, 1, 2, 1_000_000, 1_000_000, False, marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
     servers: int,
     terms: int,

@@ -66,6 +66,7 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
         pytest.param(2, 0, 1_000_000, 1_000_003, False, marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.nightly
 def test_three_servers_that_may_crash(
     terms: int, commands: int, most: int | None, worlds: int, complete: bool
 ) -> None:

@@ -31,6 +31,7 @@ Patch = pytest.MonkeyPatch
         pytest.param(3, 1, 0, 1, None, 218_746, True, marks=pytest.mark.slow),
     ],
 )
+@pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
     servers: int,
     terms: int,

@@ -34,6 +34,7 @@ Patch = pytest.MonkeyPatch
     ],
     ids=lambda x: x.model.name if isinstance(x, ReplicationCluster) else str(x),
 )
+@pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
     cluster: ReplicationCluster, most: int | None, worlds: int, complete: bool
 ) -> None:

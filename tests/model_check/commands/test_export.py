@@ -85,6 +85,7 @@ def test_latex_says_what_the_text_says():
 
 
 @pytest.mark.parametrize("target", ["raft.history", pytest.param("", marks=pytest.mark.slow)])
+@pytest.mark.nightly
 def test_pdflatex_sets_it(target):
     models = {f.model.protocol: f.model for f in (find(target) if target else shipped())}
     texts = [latex(replace(read(p, m), doc=ODD)) for p, m in models.items()]

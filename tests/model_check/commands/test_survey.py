@@ -159,6 +159,7 @@ def test_every_shipped_proof_has_a_row() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_all_that_is_shipped_is_as_it_should_be() -> None:
     result = survey("--quiet")
     assert result.exit_code == 0, result.stdout

@@ -187,6 +187,7 @@ def test_a_part_of_a_record_is_not_what_is_said_of_the_field() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("place", PLACES)
+@pytest.mark.nightly
 def test_every_word_of_the_solvers_is_a_name_like_any_other(place: str, tmp_path: Path) -> None:
     for word in dict.fromkeys(WORDS):
         if usable(word) and (place == "sort" or word.istitle()):

@@ -13,7 +13,7 @@ from benchmarks.servers import Ours, eventually
 
 from .clients import Clients
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.nightly]
 
 
 def test_ranges_split_move_and_merge_under_load(tmp_path):

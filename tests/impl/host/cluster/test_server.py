@@ -447,6 +447,7 @@ def test_a_full_store_gets_room_and_clients_that_hold_too_much_are_let_go(tmp_pa
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_real_servers_under_faults():
     try:
         assert faults.main(10) == 0

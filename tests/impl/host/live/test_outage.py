@@ -115,6 +115,7 @@ def test_both_sides_notice_that_the_network_is_gone(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_everything_goes_on_soon_after_an_outage(cluster: Cluster) -> None:
     """An outage of 32 s, after which a connection of before would stand still for 20 s and more:
     TCP doubles the time between its tries, from 0.2 s on."""

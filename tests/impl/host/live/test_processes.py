@@ -163,6 +163,7 @@ def test_one_is_killed_and_comes_back(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_killed_again_and_again(cluster: Cluster) -> None:
     """While a client writes one value after the other, any server is killed at any time, also while
     another one is still coming back; each starts again. The values are all there, in the order in

@@ -218,6 +218,7 @@ def test_whatever_a_power_failure_may_leave_is_drawn() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_a_hundred_thousand_crashes() -> None:
     """Random scripts, and power that fails at any instant: 100,000 different disks."""
     drawn = random.Random(20)

@@ -152,6 +152,7 @@ def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [f.module for f in shipped_proofs()])
+@pytest.mark.nightly
 def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
     code, text = certify(tmp_path, name, "--all", "--json")
     assert code == ExitCode.HOLDS, text

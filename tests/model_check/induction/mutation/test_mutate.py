@@ -578,6 +578,7 @@ def test_where_the_native_engine_stops_for_nothing_nothing_is_found(
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_mutants_of_an_election() -> None:
     """All have a class; what only three servers show is found where the network forgets."""
     made = judged("raft.election")
@@ -587,6 +588,7 @@ def test_mutants_of_an_election() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_mutants_of_paxos() -> None:
     """All have a class; those that break Paxos as its broken relatives do are killed alike."""
     made = rows("paxos.single_decree")

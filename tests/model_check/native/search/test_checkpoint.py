@@ -355,6 +355,7 @@ def test_killed_at_any_moment(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 11))
+@pytest.mark.nightly
 def test_killed_two_hundred_times(seed: int, tmp_path: Path) -> None:
     """Every other seed with states on disk, in more runs or in all."""
     held: tuple[int | None, ...] = ((None,), (20_000, 5_000, None), (10_000,))[seed % 3]

@@ -279,6 +279,7 @@ def nodes() -> Iterator[None]:
 @pytest.mark.slow
 @pytest.mark.filterwarnings("default")
 @pytest.mark.usefixtures("nodes")
+@pytest.mark.nightly
 def test_ray_gives_the_same_figures_on_one_two_and_four_workers() -> None:
     alone = figures(searched(SOUND[0], None))
     for workers in (1, 2, 4):
@@ -291,6 +292,7 @@ def test_ray_gives_the_same_figures_on_one_two_and_four_workers() -> None:
 @pytest.mark.slow
 @pytest.mark.filterwarnings("default")
 @pytest.mark.usefixtures("nodes")
+@pytest.mark.nightly
 def test_a_worker_that_is_killed_is_replaced() -> None:
     """By SIGKILL, in the middle of a level of a model of 185,369 states."""
     ray = importlib.import_module("ray")
@@ -314,6 +316,7 @@ def test_a_worker_that_is_killed_is_replaced() -> None:
 @pytest.mark.slow
 @pytest.mark.filterwarnings("default")
 @pytest.mark.usefixtures("nodes")
+@pytest.mark.nightly
 def test_processors_that_others_use_are_left_to_them() -> None:
     """One of six is free."""
     ray = importlib.import_module("ray")
@@ -335,6 +338,7 @@ class Idle:
 
 @NEEDS_RAY
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_workers_killed_for_memory_are_told_as_that() -> None:
     """Ray takes the machine for full at one hundredth."""
     command = [sys.executable, "-m", "ballotproof", "check", SOUND[0], "--no-cache"]

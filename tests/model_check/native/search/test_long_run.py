@@ -132,6 +132,7 @@ class Drawn(Protocol):
 
 
 @pytest.mark.parametrize("seeds", [8, pytest.param(500, marks=pytest.mark.slow)])
+@pytest.mark.nightly
 def test_random_graphs(seeds, monkeypatch):
     """Every 50th has more concerns than a word has bits, and too little room for labels."""
     monkeypatch.setattr(liveness, "LABELS", 8)
@@ -152,6 +153,7 @@ def test_random_graphs(seeds, monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_random_specifications():
     seen = set()
     for seed in range(400):

@@ -133,6 +133,7 @@ def test_a_counterexample_where_orbits_have_several_representatives(
 
 
 @pytest.mark.parametrize("seeds", [1, pytest.param(200, marks=pytest.mark.slow)])
+@pytest.mark.nightly
 def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
     def compare(model, most):
         system, chance = interpreter(model), random.Random(0)

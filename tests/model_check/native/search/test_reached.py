@@ -125,6 +125,7 @@ def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
 
 
 @pytest.mark.parametrize("seeds", [5, pytest.param(150, marks=pytest.mark.slow)])
+@pytest.mark.nightly
 def test_random_specifications(seeds, rewritten):
     for seed in range(seeds):
         print("seed", seed)

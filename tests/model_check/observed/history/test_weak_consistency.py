@@ -79,6 +79,7 @@ def compared(h):
 @pytest.mark.parametrize(
     ("count", "length"), [(400, 5), pytest.param(3_000, 6, marks=pytest.mark.slow)]
 )
+@pytest.mark.nightly
 def test_random_histories(count, length):
     seen = Counter(x for seed in range(count) for x in compared(drawn(seed, length)).items())
     assert all(seen[name, answer] >= 5 for name in CONSISTENCY for answer in (True, False))

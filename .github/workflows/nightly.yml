@@ -1,0 +1,23 @@
+# The tests that .ci/run leaves out: real servers under faults, Ray, killed processes, and the
+# longest searches.
+name: nightly
+on:
+  schedule:
+    - cron: "0 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v4
+      - name: Install the programs that tests compare with
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes etcd-server python3-venv rumur spin texlive-latex-extra
+          sudo systemctl stop etcd
+      - run: make player
+      # As root, because the tests cut the network between servers with network namespaces.
+      - run: sudo make test-nightly
