@@ -125,6 +125,7 @@ class Reference(RandomWalks):
         self._seen: dict[State, bool] = {}
         self._expanded: dict[State, None] = {}
         self._judged: set[tuple[State, State]] = set()
+        self._step_constraint, self._reevaluates = None, False
         initial = self.system.initial()
         self.result.initial = len(initial)
         if not initial:
