@@ -128,7 +128,7 @@ class ReplicationCluster:
             case messages.AppendReply(_, success, match):
                 return text.AppendReply(source, dest, term, success, match)
             case other:
-                raise TypeError(f"{other!r} is no message")
+                raise TypeError(f"{other!r} is not a message")
 
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         return ()

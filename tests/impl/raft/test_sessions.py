@@ -125,7 +125,7 @@ def test_operations_are_read_as_they_were_written(operation: Operation) -> None:
 
 
 def test_what_is_no_operation_is_refused() -> None:
-    with pytest.raises(ProtocolError, match="no operation"):
+    with pytest.raises(ProtocolError, match="not a session operation"):
         decode(b"junk")
-    with pytest.raises(ProtocolError, match="no table"):
+    with pytest.raises(ProtocolError, match="not a session table"):
         restored(b"junk")
