@@ -89,7 +89,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
     for sort, members in universe.elements.items():
         if issubclass(sort, SubsetOf):
             base = universe.elements[sort.base()]
-            quorums.append((sort.__name__, _sets(members, base)))
+            quorums.append((sort.__name__, _describe_quorum_system(members, base)))
         else:
             sizes.append((sort.__name__, len(members)))
     declared = fields_of(model.protocol).values()
@@ -133,7 +133,7 @@ def claims_of_long_run(model: Model) -> list[str]:
     return [x for x in names if model.properties is None or x in model.properties]
 
 
-def _sets(members: Iterable[SubsetOf[object]], base: Sequence[object]) -> str:
+def _describe_quorum_system(members: Iterable[SubsetOf[object]], base: Sequence[object]) -> str:
     """Describe a quorum system: in words if it has all sets or all of one size, else set by set."""
     sets = [q.members for q in members]
     size = min(map(len, sets))

@@ -72,11 +72,11 @@ class Chart:
     for_ever: str  # how a lasso continues; empty for a finite behaviour
 
     @classmethod
-    def of(cls, behaviour: Behaviour) -> Chart | None:
+    def from_behaviour(cls, behaviour: Behaviour) -> Chart | None:
         sort = node_sort(behaviour)
         if sort is None:
             return None
-        reader = Reader(sort, message_fields(behaviour))
+        reader = EventExtractor(sort, message_fields(behaviour))
         events = list(reader.events(behaviour))
         nodes: list[Sort | None] = list(reader.nodes(behaviour, events))
         ends = [m.source for e in events for m in (*e.sent, *e.received)]
@@ -100,7 +100,7 @@ def node_sort(behaviour: Behaviour) -> type[Sort] | None:
                 votes[type(first)] += 1
     if not votes:
         for step in behaviour.steps:
-            for record in (*step.arguments.values(), *_records(step.state)):
+            for record in (*step.arguments.values(), *_records_in_state(step.state)):
                 for name, value in parts_of(record) if is_record(record) else ():
                     if name in (*SOURCES, *DESTINATIONS, *NODES) and isinstance(value, Sort):
                         votes[type(value)] += 1
@@ -124,14 +124,14 @@ def message_fields(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(n for n in collections if not used or n in used)
 
 
-def _records(state: Mapping[str, Any]) -> Iterator[Any]:
+def _records_in_state(state: Mapping[str, Any]) -> Iterator[Any]:
     for value in state.values():
         if isinstance(value, Set | Bag | Network):
             yield from copies_in(value)
 
 
 @dataclass(frozen=True, slots=True)
-class Reader:
+class EventExtractor:
     sort: type[Sort]
     fields: tuple[str, ...]
 
@@ -163,7 +163,7 @@ class Reader:
             node = next((x for x in arguments if isinstance(x, self.sort)), None)
             if node is None:
                 node = next((d for d in map(self.dest, records) if d is not None), None)
-            added = [] if step.action in FAULTS else list(self.added(before, step.state))
+            added = [] if step.action in FAULTS else list(self.added_messages(before, step.state))
             if node is None:
                 node = next((s for s in map(self.source, added) if s is not None), None)
             received = (
@@ -181,18 +181,18 @@ class Reader:
             yield Event(step, node, received, sent)
             before = step.state
 
-    def added(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
+    def added_messages(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
         for name in self.fields:
             if before[name] is not after[name]:
                 old, new = copies_in(before[name]), copies_in(after[name])
                 yield from in_order(x for x, n in new.items() if n > old.get(x, 0) and is_record(x))
 
     def source(self, record: Any) -> Sort | None:
-        return self._end(record, SOURCES)
+        return self._node_in_fields(record, SOURCES)
 
     def dest(self, record: Any) -> Sort | None:
-        return self._end(record, DESTINATIONS)
+        return self._node_in_fields(record, DESTINATIONS)
 
-    def _end(self, record: Any, names: Sequence[str]) -> Sort | None:
+    def _node_in_fields(self, record: Any, names: Sequence[str]) -> Sort | None:
         ends = dict(parts_of(record))
         return next((ends[n] for n in names if isinstance(ends.get(n), self.sort)), None)

@@ -11,7 +11,7 @@ from .document import violations_of
 from .paint import Paint
 from .summary import columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, code_of_kind, worst
-from .words import count, how_long
+from .words import count, describe_trace_length
 
 __all__ = ["Compared", "Comparison", "Difference", "Side", "Standing", "side_of"]
 
@@ -58,7 +58,11 @@ def side_of(verdict: Verdict, claimed: Iterable[str]) -> Side:
     claims = dict.fromkeys(claimed, HOLDS if complete else UNKNOWN)
     for violation in violations_of(verdict):
         run = violation.counterexample
-        said = "never reached" if run.behaviour is None else f"violated in {how_long(run)}"
+        said = (
+            "never reached"
+            if run.behaviour is None
+            else f"violated in {describe_trace_length(run)}"
+        )
         claims[violation.name] = Fate(said, code_of_kind(violation.kind), run.steps)
     if isinstance(verdict, AssumptionFalse):
         claims[verdict.assumption] = Fate("false", ExitCode.ASSUMPTION)

@@ -116,14 +116,14 @@ class Behaviour:
             where = "" if place is None else f"  \\* {shown_path(place.file)}:{place.line}"
             lines.append(f"  {number:>{width}}  {paint('action', step.call())}{where}")
             changed = self.notation.differences(before, step.state) or ["(nothing changes)"]
-            lines += [indent + _painted(line, paint) for line in changed]
+            lines += [indent + _colour_diff_line(line, paint) for line in changed]
             before = step.state
         if self.loop is not None:
             lines.append(indent + paint("action", self.for_ever()))
         return lines
 
 
-def _painted(line: str, paint: Paint) -> str:
+def _colour_diff_line(line: str, paint: Paint) -> str:
     place, mark, rest = line.partition(": + ")
     if mark:
         return f"{place}: {paint('added', '+ ' + rest)}"
@@ -231,7 +231,7 @@ class Counterexample:
 def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:
     """Convert a path of opaque states to a printable behaviour."""
     if isinstance(system, Presentation):
-        return _presented_behaviour(system, system, path, loop)
+        return _behaviour_in_own_notation(system, system, path, loop)
     return Behaviour(
         system.show(path.initial),
         tuple(
@@ -242,7 +242,7 @@ def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behavio
     )
 
 
-def _presented_behaviour(
+def _behaviour_in_own_notation(
     system: System, presentation: Presentation, path: Path, loop: int | None
 ) -> Behaviour:
     variables = tuple(system.show(state) for state in path.states())

@@ -35,36 +35,36 @@ def changes(place: str, old: Any, new: Any) -> Iterator[str]:
             for key, value in new.items():
                 yield from changes(f"{place}[{render_key(key)}]", entries.get(key), value)
         case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
-            yield from _elements(place, copies_in(old), copies_in(new))
+            yield from _diff_collections(place, copies_in(old), copies_in(new))
         case tuple(), tuple():
-            yield from _sequence(place, old, new)
-        case _ if is_record(new) and type(old) is type(new) and not _short(old, new):
+            yield from _diff_sequences(place, old, new)
+        case _ if is_record(new) and type(old) is type(new) and not _both_fit_on_a_line(old, new):
             for (name, was), (_, becomes) in zip(parts_of(old), parts_of(new), strict=True):
                 yield from changes(f"{place}.{name}", was, becomes)
         case _:
             yield f"{place}: {render(old)} -> {render(new)}"
 
 
-def _short(old: Any, new: Any) -> bool:
+def _both_fit_on_a_line(old: Any, new: Any) -> bool:
     return max(len(render(old)), len(render(new))) <= WHOLE
 
 
-def _elements(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
+def _diff_collections(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
     for x in in_order(old):
         if new.get(x, 0) < old[x]:
-            yield f"{place}: - {render(x)}{_copies(old[x] - new.get(x, 0), new.get(x, 0))}"
+            yield f"{place}: - {render(x)}{_describe_copies(old[x] - new.get(x, 0), new.get(x, 0))}"
     for x in in_order(new):
         if old.get(x, 0) < new[x]:
-            yield f"{place}: + {render(x)}{_copies(new[x] - old.get(x, 0), new[x])}"
+            yield f"{place}: + {render(x)}{_describe_copies(new[x] - old.get(x, 0), new[x])}"
 
 
-def _copies(moved: int, now: int) -> str:
+def _describe_copies(moved: int, now: int) -> str:
     """Say how many copies were added or removed and how many there are now, where it is not one."""
     times = f" x{moved}" if moved > 1 else ""
     return f"{times} (now {now})" if now > 1 else times
 
 
-def _sequence(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterator[str]:
+def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterator[str]:
     """Yield the elements that were replaced, and then those removed or appended at the end.
 
     Removing the head of a queue is one line, and not a shift of every element.
@@ -82,10 +82,10 @@ def _sequence(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterato
 
 def initial_lines(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
-    return [f"{name} = {_whole(value)}" for name, value in state.items()]
+    return [f"{name} = {_render_initial_value(value)}" for name, value in state.items()]
 
 
-def _whole(value: Any) -> str:
+def _render_initial_value(value: Any) -> str:
     if isinstance(value, Map):
         values = [v for _, v in value.items()]
         if len(values) > 1 and all(type(v) is type(values[0]) and v == values[0] for v in values):

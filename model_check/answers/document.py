@@ -176,7 +176,7 @@ class ReplayAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """The fairness assumptions that it violates."""
 
     def encode(self) -> bytes:
-        return _indented(self)
+        return _encode_indented(self)
 
 
 class ListedModel(msgspec.Struct, frozen=True, kw_only=True):
@@ -212,14 +212,14 @@ def listed_answer(found: Sequence[Found]) -> bytes:
         )
         for f in found
     ]
-    return _indented(ListAnswer(models=models))
+    return _encode_indented(ListAnswer(models=models))
 
 
-def _indented(answer: msgspec.Struct) -> bytes:
+def _encode_indented(answer: msgspec.Struct) -> bytes:
     return msgspec.json.format(msgspec.json.encode(answer), indent=1)
 
 
-def why_of(verdict: Verdict) -> str | None:
+def reason_of_verdict(verdict: Verdict) -> str | None:
     match verdict:
         case AssumptionFalse(_, assumption):
             return assumption
@@ -287,7 +287,7 @@ def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
         protocol=evidence.protocol,
         verdict=word_of(verdict),
         exit_code=int(outcome.code),
-        why=why_of(verdict),
+        why=reason_of_verdict(verdict),
         expected=None if outcome.expect is None else shown_expectation(outcome.expect),
         as_expected=outcome.as_expected,
         differences=list(outcome.differences),
@@ -296,7 +296,7 @@ def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
     )
 
 
-def _fields(answer: ModelAnswer) -> Mapping[str, object]:
+def _flatten_model_answer(answer: ModelAnswer) -> Mapping[str, object]:
     """Flatten a model's entry and its evidence into one JSON object."""
     said = msgspec.structs.asdict(answer)
     evidence = said.pop("evidence")
@@ -400,7 +400,7 @@ def answer_of(
         tool=dict(tool),
         exit_code=int(code),
         seconds=round(seconds, 3),
-        models=[_fields(model) for model in models],
+        models=[_flatten_model_answer(model) for model in models],
         error=None if error is None else error_of(error),
     )
-    return _indented(made)
+    return _encode_indented(made)

@@ -102,7 +102,7 @@ class _Drawing:
 
     def __init__(self, behaviour: Behaviour) -> None:
         self.behaviour = behaviour
-        chart = Chart.of(behaviour)
+        chart = Chart.from_behaviour(behaviour)
         self.nodes = () if chart is None else chart.nodes
         self.events: Sequence[Event | None] = (
             [None] * len(behaviour.steps) if chart is None else chart.events

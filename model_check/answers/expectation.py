@@ -57,7 +57,7 @@ def outcome_of(
     code = code_of(verdict, strict=strict)
     if expect is None or isinstance(verdict, Unknown):
         return Outcome(verdict, expect, None, (), code)
-    same, differences = _compare(verdict, expect, shortest)
+    same, differences = _compare_with_expectation(verdict, expect, shortest)
     if same and not differences:
         if code is not ExitCode.VACUOUS:
             code = ExitCode.HOLDS
@@ -68,7 +68,7 @@ def outcome_of(
     return Outcome(verdict, expect, same and not differences, tuple(differences), code)
 
 
-def _compare(
+def _compare_with_expectation(
     verdict: Verdict, expect: expected.Expectation, shortest: bool
 ) -> tuple[bool, list[str]]:
     """Return whether the verdict is of the expected kind, and a sentence for each difference."""
@@ -77,9 +77,9 @@ def _compare(
         case expected.Holds(_, depth):
             if not isinstance(verdict, Holds):
                 return False, other
-            differences = _states(expect, verdict.evidence)
+            differences = _describe_state_count_mismatch(expect, verdict.evidence)
             if shortest:
-                differences += _figure("depth", depth, verdict.evidence.depth)
+                differences += _describe_mismatch("depth", depth, verdict.evidence.depth)
             return True, differences
         case expected.Violated(name, steps, cycle):
             if not isinstance(verdict, Violated):
@@ -92,13 +92,15 @@ def _compare(
                 return True, [f"should be: {shown_expectation(expect)}, but it has no cycle"]
             if not shortest:
                 return True, []
-            differences = _figure("number of steps", steps, counterexample.steps)
-            return True, differences + _figure("length of the cycle", cycle, counterexample.cycle)
+            differences = _describe_mismatch("number of steps", steps, counterexample.steps)
+            return True, differences + _describe_mismatch(
+                "length of the cycle", cycle, counterexample.cycle
+            )
         case expected.Deadlocks(steps):
             if not isinstance(verdict, Deadlocked):
                 return False, other
             found = verdict.violation
-            return True, _figure(
+            return True, _describe_mismatch(
                 "number of steps", steps, found.counterexample.steps
             ) if shortest else []
         case expected.AssumptionFails(name):
@@ -115,15 +117,15 @@ def _lacks_orbits(verdict: Verdict, expect: expected.Expectation) -> bool:
     return expect.orbits is not None and expect.states is None
 
 
-def _states(expect: expected.Holds, evidence: Evidence) -> list[str]:
+def _describe_state_count_mismatch(expect: expected.Holds, evidence: Evidence) -> list[str]:
     """Describe a difference in the number of states, or of orbits if those were counted."""
     if evidence.permutations is None:
-        return _figure("number of states", expect.states, evidence.states)
+        return _describe_mismatch("number of states", expect.states, evidence.states)
     wanted = expect.states if expect.orbits is None else expect.orbits
-    return _figure("number of orbits", wanted, evidence.states)
+    return _describe_mismatch("number of orbits", wanted, evidence.states)
 
 
-def _figure(what: str, wanted: int | None, found: int | None) -> list[str]:
+def _describe_mismatch(what: str, wanted: int | None, found: int | None) -> list[str]:
     if wanted is None or found is None or wanted == found:
         return []
     return [f"{what} should be {wanted:,} and is {found:,}"]
@@ -132,7 +134,7 @@ def _figure(what: str, wanted: int | None, found: int | None) -> list[str]:
 def shown_expectation(expect: expected.Expectation) -> str:
     """Format an expectation: ``agreement violated in 7 steps``."""
 
-    def steps(count: int | None) -> str:
+    def format_steps(count: int | None) -> str:
         return "" if count is None else f" in {count} step{'s' * (count != 1)}"
 
     match expect:
@@ -142,13 +144,13 @@ def shown_expectation(expect: expected.Expectation) -> str:
             figures += [] if depth is None else [f"depth {depth}"]
             return "holds" + (f" ({', '.join(figures)})" if figures else "")
         case expected.Violated(name, count, None):
-            return f"{name} violated{steps(count)}"
+            return f"{name} violated{format_steps(count)}"
         case expected.Violated(name, count, 0):
-            return f"{name} violated{steps(count)} and a stop"
+            return f"{name} violated{format_steps(count)} and a stop"
         case expected.Violated(name, count, cycle):
-            return f"{name} violated{steps(count)} and a cycle of {cycle}"
+            return f"{name} violated{format_steps(count)} and a cycle of {cycle}"
         case expected.Deadlocks(count):
-            return f"deadlock{steps(count)}"
+            return f"deadlock{format_steps(count)}"
         case expected.AssumptionFails(name):
             return f"assumption {name} false"
         case _:

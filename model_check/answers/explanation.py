@@ -21,7 +21,7 @@ from ..explore.system import Form
 from .counterexample import Behaviour, Claim
 from .rendering import render, sort_key
 
-__all__ = ["claim_of", "why_false"]
+__all__ = ["describe_violated_property", "explain_why_false"]
 
 KINDS = {
     Kind.INVARIANT: "invariant",
@@ -35,7 +35,7 @@ DEEPEST = 12
 """An explanation descends through at most this many helpers and connectives."""
 
 
-def claim_of(
+def describe_violated_property(
     model: Model, universe: Universe, kind: Kind, name: str, behaviour: Behaviour | None
 ) -> Claim:
     """Return a violated property with its docstring, its place, and the values that violate it."""
@@ -50,10 +50,10 @@ def claim_of(
     if behaviour is not None and kind in (Kind.INVARIANT, Kind.STEP_INVARIANT):
         states = behaviour.states()
         if kind is Kind.INVARIANT:
-            because = why_false(model.protocol, universe, method, states[-1])
+            because = explain_why_false(model.protocol, universe, method, states[-1])
         elif len(states) > 1:
-            because = why_false(model.protocol, universe, method, states[-2], states[-1])
-    return Claim(kind, name, first_sentences(method), str(span_of(method)), because)
+            because = explain_why_false(model.protocol, universe, method, states[-2], states[-1])
+    return Claim(kind, name, docstring_summary(method), str(span_of(method)), because)
 
 
 def _deadlock_advice(model: Model) -> tuple[str, ...]:
@@ -65,7 +65,7 @@ def _deadlock_advice(model: Model) -> tuple[str, ...]:
     )
 
 
-def first_sentences(method: Callable[..., Any]) -> str:
+def docstring_summary(method: Callable[..., Any]) -> str:
     """Return the first paragraph of a docstring on one line, without the catalogue numbers, such as
     ``(P1)``, that shipped specifications carry for the manual."""
     text = " ".join((inspect.getdoc(method) or "").split("\n\n")[0].split())
@@ -73,7 +73,7 @@ def first_sentences(method: Callable[..., Any]) -> str:
     return NUMBER.sub("", text) if ours else text
 
 
-def why_false(
+def explain_why_false(
     protocol: type[Protocol],
     universe: Universe,
     method: Callable[..., Any],
@@ -85,20 +85,20 @@ def why_false(
     try:
         with universe:
             names = list(inspect.signature(method).parameters)
-            scope: dict[str, Any] = {names[0]: _state(protocol, state)}
+            scope: dict[str, Any] = {names[0]: _build_protocol_state(protocol, state)}
             if after is not None and len(names) > 1:
-                scope[names[1]] = _state(protocol, after)
-            return _Explanation(protocol).of_method(method, scope)
+                scope[names[1]] = _build_protocol_state(protocol, after)
+            return _ViolationExplainer(protocol).explain_method(method, scope)
     except Exception:  # an explanation that cannot be found is left out; the verdict stands
         return ()
 
 
-def _state(protocol: type[Protocol], values: Mapping[str, Any]) -> Protocol:
+def _build_protocol_state(protocol: type[Protocol], values: Mapping[str, Any]) -> Protocol:
     declared = fields_of(protocol)
     return protocol(**{name: value for name, value in values.items() if name in declared})
 
 
-class _Explanation:
+class _ViolationExplainer:
     """Descends from a false expression to its smallest false part, and collects the bindings."""
 
     def __init__(self, protocol: type[Protocol]) -> None:
@@ -106,8 +106,8 @@ class _Explanation:
         self.bound: dict[str, str] = {}
         self.levels = 0
 
-    def of_method(self, method: Callable[..., Any], scope: dict[str, Any]) -> tuple[str, ...]:
-        part = self.in_method(method, scope, value=False)
+    def explain_method(self, method: Callable[..., Any], scope: dict[str, Any]) -> tuple[str, ...]:
+        part = self.explain_method_body(method, scope, value=False)
         lines = []
         if self.bound:
             lines.append("with " + ", ".join(f"{n} = {v}" for n, v in self.bound.items()))
@@ -115,7 +115,7 @@ class _Explanation:
             lines.append(part)
         return tuple(lines)
 
-    def in_method(
+    def explain_method_body(
         self, method: Callable[..., Any], scope: dict[str, Any], *, value: bool
     ) -> str | None:
         """Explain the body of a property or helper, if it is a return after plain assignments."""
@@ -127,52 +127,58 @@ class _Explanation:
         for statement in before:
             match statement:
                 case ast.Assign(targets=[ast.Name(id=name)], value=assigned):
-                    scope[name] = _run(assigned, namespace, scope)
+                    scope[name] = _evaluate_in_scope(assigned, namespace, scope)
                 case _:
                     return None
-        return self.down(last.value, namespace, scope, value=value)
+        return self.find_deciding_subexpression(last.value, namespace, scope, value=value)
 
-    def down(
+    def find_deciding_subexpression(
         self, e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any], *, value: bool
     ) -> str | None:
         """Return the smallest part of ``e`` that accounts for its ``value``."""
         self.levels += 1
         if self.levels > DEEPEST:
-            return self.shown(e, value)
+            return self.describe_value(e, value)
 
-        def go(part: ast.expr, inner: dict[str, Any], *, is_value: bool) -> str | None:
-            return self.down(part, namespace, inner, value=is_value)
+        def descend(part: ast.expr, inner: dict[str, Any], *, is_value: bool) -> str | None:
+            return self.find_deciding_subexpression(part, namespace, inner, value=is_value)
 
         match e:
             case ast.UnaryOp(op=ast.Not(), operand=operand):
-                return go(operand, scope, is_value=not value)
+                return descend(operand, scope, is_value=not value)
             case ast.BoolOp(op=ast.And(), values=parts) if not value:
-                return go(self.first(parts, namespace, scope, value=False), scope, is_value=False)
+                return descend(
+                    self.first_with_value(parts, namespace, scope, value=False),
+                    scope,
+                    is_value=False,
+                )
             case ast.BoolOp(op=ast.Or(), values=parts) if value:
-                return go(self.first(parts, namespace, scope, value=True), scope, is_value=True)
+                return descend(
+                    self.first_with_value(parts, namespace, scope, value=True), scope, is_value=True
+                )
             case ast.Call(func=ast.Name(id="implies"), args=[_, conclusion]) if not value:
-                return go(conclusion, scope, is_value=False)
+                return descend(conclusion, scope, is_value=False)
             case ast.Call(func=ast.Name(id="all"), args=[ast.GeneratorExp() as g]) if not value:
-                inner = self.witness(g, namespace, scope, value=False)
-                return go(g.elt, inner, is_value=False)
+                inner = self.bind_witness(g, namespace, scope, value=False)
+                return descend(g.elt, inner, is_value=False)
             case ast.Call(func=ast.Name(id="any"), args=[ast.GeneratorExp() as g]) if value:
-                inner = self.witness(g, namespace, scope, value=True)
-                return go(g.elt, inner, is_value=True)
+                inner = self.bind_witness(g, namespace, scope, value=True)
+                return descend(g.elt, inner, is_value=True)
             case ast.Call(
                 func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=args, keywords=[]
             ) if isinstance(scope.get(owner), Protocol):
                 helper = getattr(self.protocol, name, None)
                 if not inspect.isfunction(helper):
-                    return self.shown(e, value)
+                    return self.describe_value(e, value)
                 names = list(inspect.signature(helper).parameters)
-                values = [scope[owner], *(_run(a, namespace, scope) for a in args)]
+                values = [scope[owner], *(_evaluate_in_scope(a, namespace, scope) for a in args)]
                 inner = dict(zip(names, values, strict=True))
-                text = self.shown(e, value)
-                return self.in_method(helper, inner, value=value) or text
+                text = self.describe_value(e, value)
+                return self.explain_method_body(helper, inner, value=value) or text
             case _:
-                return self.shown(e, value)
+                return self.describe_value(e, value)
 
-    def first(
+    def first_with_value(
         self,
         parts: list[ast.expr],
         namespace: dict[str, Any],
@@ -180,9 +186,9 @@ class _Explanation:
         *,
         value: bool,
     ) -> ast.expr:
-        return next(p for p in parts if bool(_run(p, namespace, scope)) is value)
+        return next(p for p in parts if bool(_evaluate_in_scope(p, namespace, scope)) is value)
 
-    def witness(
+    def bind_witness(
         self,
         generator: ast.GeneratorExp,
         namespace: dict[str, Any],
@@ -204,16 +210,18 @@ class _Explanation:
             ast.comprehension(last.target, last.iter, [*last.ifs, wanted], 0),
         ]
         bound = ast.Tuple([ast.Name(n, ast.Load()) for n in names], ast.Load())
-        found = min(_run(ast.ListComp(bound, conditions), namespace, scope), key=sort_key)
+        found = min(
+            _evaluate_in_scope(ast.ListComp(bound, conditions), namespace, scope), key=sort_key
+        )
         for name, witness in zip(names, found, strict=True):
             self.bound[name] = render(witness)
         return scope | dict(zip(names, found, strict=True))
 
-    def shown(self, e: ast.expr, value: bool) -> str:
+    def describe_value(self, e: ast.expr, value: bool) -> str:
         return f"`{ast.unparse(e)}` is {str(value).lower()}"
 
 
-def _run(e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any]) -> Any:
+def _evaluate_in_scope(e: ast.expr, namespace: dict[str, Any], scope: dict[str, Any]) -> Any:
     """Evaluate an expression of the specification in a scope.
 
     The names become parameters of a function, so that comprehensions see them too.

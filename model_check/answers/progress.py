@@ -12,7 +12,7 @@ from typing import TextIO
 
 from ..explore.search import Exploration
 
-__all__ = ["Progress", "duration", "remaining_states"]
+__all__ = ["Progress", "duration", "estimate_remaining_states"]
 
 EVERY_S = 0.5
 EVERY_IN_CI_S = 30.0
@@ -46,7 +46,7 @@ class Progress:
         self._shown = False
         self._warned: tuple[str, ...] = ()  # the last warning of unbounded growth
 
-    def phase(self, name: str) -> None:
+    def start_phase(self, name: str) -> None:
         """Start a new phase, which a terminal shows at once."""
         self._phase = name
         self._last_s = self._clock()
@@ -61,9 +61,9 @@ class Progress:
             self._stream.write(
                 "\n  ".join(["warning: " + so_far.growing[0], *so_far.growing[1:]]) + "\n"
             )
-        self.text(lambda: progress_text(so_far))
+        self.report_text(lambda: format_progress(so_far))
 
-    def text(self, figures: Callable[[], str]) -> None:
+    def report_text(self, figures: Callable[[], str]) -> None:
         """Like :meth:`report`, with a text that ``figures`` computes only when it is due."""
         now = self._clock()
         if self._quiet or now - self._last_s < self._every_s:
@@ -93,7 +93,7 @@ class Progress:
         self._shown = True
 
 
-def progress_text(so_far: Exploration) -> str:
+def format_progress(so_far: Exploration) -> str:
     """Format the counts, the speed and the estimated time left as one line."""
     if so_far.waiting:
         return so_far.waiting
@@ -108,13 +108,13 @@ def progress_text(so_far: Exploration) -> str:
         said += [f"depth {len(so_far.levels)}", f"frontier {so_far.frontier:,}"]
     said.append(duration(so_far.seconds))
     if so_far.levels:
-        said.append(f"left: {left_text(so_far)}")
+        said.append(f"left: {format_time_left(so_far)}")
     return ", ".join(said)
 
 
-def left_text(so_far: Exploration) -> str:
+def format_time_left(so_far: Exploration) -> str:
     """Format the time left as a range, or "unknown" while the frontier grows."""
-    states = remaining_states(so_far.levels, so_far.frontier)
+    states = estimate_remaining_states(so_far.levels, so_far.frontier)
     expanded = so_far.states - so_far.frontier
     if states is None or expanded <= 0 or so_far.seconds <= 0:
         return "unknown"
@@ -122,7 +122,7 @@ def left_text(so_far: Exploration) -> str:
     return low if low == high else f"{low} to {high}"
 
 
-def remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | None:
+def estimate_remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | None:
     """Estimate a range for the number of states still to be expanded, in the frontier and in later
     levels. None while the levels still grow, or if there are too few.
 
@@ -147,11 +147,11 @@ def remaining_states(levels: Sequence[int], frontier: int) -> tuple[int, int] | 
     c = min(1.0, (r * sizes[-5] / sizes[-4]) ** (1 / 3))
     if r > STILL_GROWING or (r >= 1 and c > NO_END_IN_SIGHT):
         return None
-    low, high = (waiting + _series(sizes[-1], r, pace) for pace in (c, math.sqrt(c)))
+    low, high = (waiting + _sum_shrinking_levels(sizes[-1], r, pace) for pace in (c, math.sqrt(c)))
     return round(low), round(high)
 
 
-def _series(size: float, r: float, c: float) -> float:
+def _sum_shrinking_levels(size: float, r: float, c: float) -> float:
     """Sum the sizes after ``size``; each is ``r`` times the last, and ``r`` shrinks by ``c``."""
     total = 0.0
     for _ in range(MORE_LEVELS):

@@ -50,12 +50,12 @@ NARROWEST = 9
 
 def space_time(behaviour: Behaviour, *, width: int = 100, marks: Marks = UNICODE) -> list[str]:
     """Draw the chart in lines of at most ``width`` characters; empty if there are no nodes."""
-    chart = Chart.of(behaviour)
-    return [] if chart is None else _Drawing(chart, width, marks).lines()
+    chart = Chart.from_behaviour(behaviour)
+    return [] if chart is None else _TextChart(chart, width, marks).lines()
 
 
 # -------------------------------------------------------------------------------- the drawing
-class _Drawing:
+class _TextChart:
     """Rows of characters: a gutter with step numbers, the columns, and the steps in words."""
 
     def __init__(self, chart: Chart, width: int, marks: Marks) -> None:
@@ -63,10 +63,12 @@ class _Drawing:
         self.marks = marks
         self.width = width
         self.gutter = len(str(len(chart.events))) + 4
-        words = max((len(line) for e in chart.events for line in self.words(e)), default=0)
+        words = max((len(line) for e in chart.events for line in self.event_captions(e)), default=0)
         columns = len(chart.nodes)
         room = width - self.gutter - min(words, width // 2) - 4
-        wanted = max((self.needed(m) for e in chart.events for m in e.messages()), default=0)
+        wanted = max(
+            (self.column_distance_for(m) for e in chart.events for m in e.messages()), default=0
+        )
         least = max(NARROWEST, (None in chart.nodes) * (len(NOBODY) + 2))
         self.pitch = max(least, min(wanted, room // max(1, columns - 1)))
         self.end = self.gutter + self.pitch * (columns - 1) + 1
@@ -74,14 +76,14 @@ class _Drawing:
         self.beside = width - self.end - 4 >= 16
 
     def lines(self) -> list[str]:
-        rows = [self.header(), "".join(self.row()).rstrip()]
+        rows = [self.header(), "".join(self.empty_row()).rstrip()]
         for number, event in enumerate(self.chart.events, start=1):
             rows += self.event_rows(number, event)
         if self.chart.for_ever:
-            rows += self.beside_row(self.row(), self.chart.for_ever)
+            rows += self.add_caption(self.empty_row(), self.chart.for_ever)
         return [row if len(row) <= self.width else self.clip(row, self.width) for row in rows]
 
-    def needed(self, message: Message) -> int:
+    def column_distance_for(self, message: Message) -> int:
         """Return the column distance that the whole label of a message needs."""
         nodes = self.chart.nodes
         if message.source not in nodes or message.dest not in nodes:
@@ -91,83 +93,85 @@ class _Drawing:
 
     def header(self) -> str:
         row = [" "] * (self.end + self.pitch)
-        for place, node in zip(self.places(), self.chart.nodes, strict=True):
+        for place, node in zip(self.column_positions(), self.chart.nodes, strict=True):
             name = self.clip(NOBODY if node is None else render(node), self.pitch - 1)
-            self.put(row, max(0, place - (len(name) - 1) // 2), name)
+            self.write_at(row, max(0, place - (len(name) - 1) // 2), name)
         return "".join(row).rstrip()
 
-    def places(self) -> list[int]:
+    def column_positions(self) -> list[int]:
         return [self.gutter + i * self.pitch for i in range(len(self.chart.nodes))]
 
-    def place(self, node: Sort | None) -> int | None:
+    def column_position(self, node: Sort | None) -> int | None:
         nodes = self.chart.nodes
         return self.gutter + nodes.index(node) * self.pitch if node in nodes else None
 
-    def row(self) -> list[str]:
+    def empty_row(self) -> list[str]:
         row = [" "] * self.end
-        for place in self.places():
+        for place in self.column_positions():
             row[place] = self.marks.life
         return row
 
-    def words(self, event: Event) -> list[str]:
+    def event_captions(self, event: Event) -> list[str]:
         return [event.step.call(), *(f"sends {render(m.record)}" for m in event.sent)]
 
     def event_rows(self, number: int, event: Event) -> Iterator[str]:
-        drawn = [self.receipt(m) for m in event.received] or [self.happening(event)]
-        call, *sends = self.words(event)
+        drawn = [self.draw_receive(m) for m in event.received] or [self.draw_event(event)]
+        call, *sends = self.event_captions(event)
         said = [call] + [""] * (len(drawn) - 1) + sends
-        drawn += [self.sending(m) for m in event.sent]
+        drawn += [self.draw_send(m) for m in event.sent]
         for i, (row, words) in enumerate(zip(drawn, said, strict=True)):
             if i == 0:
-                self.put(row, 0, f"{number:>{self.gutter - 2}}")
-            yield from self.beside_row(row, words)
+                self.write_at(row, 0, f"{number:>{self.gutter - 2}}")
+            yield from self.add_caption(row, words)
 
-    def beside_row(self, row: list[str], words: str) -> Iterator[str]:
+    def add_caption(self, row: list[str], words: str) -> Iterator[str]:
         """Yield a row of the drawing with its text, beside it or below it."""
         line = "".join(row).ljust(self.end)
         if self.beside and words:
             yield f"{line}   {words}"
         else:
-            if row != self.row():  # else it shows nothing
+            if row != self.empty_row():  # else it shows nothing
                 yield line.rstrip()
             if words:
                 yield " " * self.gutter + words
 
-    def happening(self, event: Event) -> list[str]:
-        row = self.row()
-        place = self.place(event.node)
+    def draw_event(self, event: Event) -> list[str]:
+        row = self.empty_row()
+        place = self.column_position(event.node)
         if place is not None:
             lost = event.step.action == "lose"
             row[place] = self.marks.lost if lost else self.marks.event
         return row
 
-    def receipt(self, message: Message) -> list[str]:
+    def draw_receive(self, message: Message) -> list[str]:
         """Draw a solid arrow from the sender to the receiver."""
-        row = self.row()
-        start, end = self.place(message.source), self.place(message.dest)
+        row = self.empty_row()
+        start, end = self.column_position(message.source), self.column_position(message.dest)
         if end is None:
             end = start
         if end is None:
             return row
         if start is None or start == end:
             row[end] = self.marks.event
-            self.stub(row, end, (self.marks.left + " ", " " + self.marks.right), message.label())
+            self.draw_side_label(
+                row, end, (self.marks.left + " ", " " + self.marks.right), message.label()
+            )
         else:
             marks = self.marks
-            self.arrow(row, start, end, message.label(), marks.line, (marks.left, marks.right))
+            self.draw_arrow(row, start, end, message.label(), marks.line, (marks.left, marks.right))
             row[end] = marks.event
         return row
 
-    def sending(self, message: Message) -> list[str]:
+    def draw_send(self, message: Message) -> list[str]:
         """Draw a dashed arrow to the destination. A broadcast has no arrow, only its text."""
-        row = self.row()
-        start, end = self.place(message.source), self.place(message.dest)
+        row = self.empty_row()
+        start, end = self.column_position(message.source), self.column_position(message.dest)
         if start is not None and end is not None and start != end and message.dest is not None:
             heads = (self.marks.sent_left, self.marks.sent_right)
-            self.arrow(row, start, end, message.label(), self.marks.dashes, heads)
+            self.draw_arrow(row, start, end, message.label(), self.marks.dashes, heads)
         return row
 
-    def arrow(
+    def draw_arrow(
         self,
         row: list[str],
         start: int,
@@ -184,25 +188,27 @@ class _Drawing:
         row[start] = marks.from_left if start < end else marks.from_right
         row[high - 1 if start < end else low + 1] = heads[start < end]
         room = high - low - 5
-        text = self.named(label, room)
+        text = self.fit_label(label, room)
         if text:
-            self.put(row, low + 2 + (start > end), f" {text} ")
+            self.write_at(row, low + 2 + (start > end), f" {text} ")
 
-    def stub(self, row: list[str], place: int, heads: tuple[str, str], label: str) -> None:
+    def draw_side_label(
+        self, row: list[str], place: int, heads: tuple[str, str], label: str
+    ) -> None:
         """Write a label next to one column: to its right, or to the left of the last column."""
         to_right, to_left = heads
         room = self.pitch - 1 - max(len(to_right), len(to_left))
-        text = self.named(label, room)
+        text = self.fit_label(label, room)
         if place == self.end - 1 and len(self.chart.nodes) > 1:
-            self.put(row, place - len(text + to_left), text + to_left)
+            self.write_at(row, place - len(text + to_left), text + to_left)
         else:
             row += [" "] * (place + self.pitch - len(row))
-            self.put(row, place + 1, to_right + text)
+            self.write_at(row, place + 1, to_right + text)
 
-    def put(self, row: list[str], place: int, text: str) -> None:
+    def write_at(self, row: list[str], place: int, text: str) -> None:
         row[place : place + len(text)] = text
 
-    def named(self, label: str, room: int) -> str:
+    def fit_label(self, label: str, room: int) -> str:
         """Shorten a label to fit: whole, only the message's name, or clipped."""
         fitting = [text for text in (label, label.partition("(")[0]) if len(text) <= room]
         return fitting[0] if fitting else self.clip(label, room) if room > 0 else ""

@@ -39,14 +39,14 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Examined",
-    "closing",
     "columns",
-    "coverage_table",
+    "format_action_counts",
+    "format_closing_line",
+    "format_results_table",
+    "format_violation",
     "line",
     "paragraph",
-    "results_table",
     "told",
-    "violation_text",
 ]
 
 STATES_FOR_MEMORY = 100_000
@@ -87,7 +87,7 @@ class Examined:
 
 
 # ------------------------------------------------------------------------------------- phrases
-def role_of(code: ExitCode, verdict: Verdict | None) -> str:
+def colour_role_of(code: ExitCode, verdict: Verdict | None) -> str:
     """Return the colour role of a verdict."""
     if unearned(verdict):
         return "open"
@@ -104,7 +104,7 @@ def qualified_headline(verdict: Verdict) -> str:
     return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
 
 
-def figures(evidence: Evidence) -> str:
+def format_statistics(evidence: Evidence) -> str:
     """Format the counts and the time of a search."""
     if evidence.gates is not None:
         return f"{count(evidence.gates, 'gate')}, {duration(evidence.seconds)}"
@@ -125,7 +125,7 @@ def figures(evidence: Evidence) -> str:
     return ", ".join(said)
 
 
-def memory_text(evidence: Evidence) -> str | None:
+def format_memory_use(evidence: Evidence) -> str | None:
     """Format the memory use of a large search; None for a small one."""
     if not evidence.memory_bytes or evidence.states < STATES_FOR_MEMORY:
         return None
@@ -184,27 +184,27 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
             lines += [*counterexample.verdict_lines(paint), ""]
             continue
         shown = counterexample.behaviour
-        lines += [*violation_text(violation, paint, width=width, marks=marks), ""]
+        lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
     warned = warnings(verdict)
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
-    role = role_of(outcome.code, verdict)
+    role = colour_role_of(outcome.code, verdict)
     head = qualified_headline(verdict)
-    lines += facts(paint(role, head), evidence, width, len(head))
+    lines += format_headline_with_bounds(paint(role, head), evidence, width, len(head))
     if isinstance(verdict, AssumptionFalse):
         lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
         lines.append(f"{INDENT}not checked: an assumption is false")
     elif evidence.remarks.assumptions_only:
         lines.append(f"{INDENT}every assumption is true, and there is no behaviour to check")
     else:
-        lines.append(INDENT + figures(evidence))
-        memory = memory_text(evidence)
+        lines.append(INDENT + format_statistics(evidence))
+        memory = format_memory_use(evidence)
         lines += [] if memory is None else [INDENT + memory]
         if evidence.checkpoint is not None:
             lines.append(
                 f"{INDENT}to resume: ballotproof resume {shlex.quote(evidence.checkpoint)}"
             )
-        lines.append(INDENT + f"{evidence.search}, {how(evidence)}")
+        lines.append(INDENT + f"{evidence.search}, {format_engine_and_seed(evidence)}")
         if evidence.cross_checked:
             states = count(evidence.cross_checked, "state")
             lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
@@ -212,11 +212,13 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
                 lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
         lines += [INDENT + note for note in evidence.remarks.notes]
         if evidence.fingerprint is not None:
-            lines += hung(evidence.fingerprint.text(), INDENT, INDENT * 3, width)
-        for text in checked(evidence):
-            lines += hung(text, INDENT, INDENT * 3, width)
+            lines += wrap_with_hanging_indent(
+                evidence.fingerprint.text(), INDENT, INDENT * 3, width
+            )
+        for text in format_checked_properties(evidence):
+            lines += wrap_with_hanging_indent(text, INDENT, INDENT * 3, width)
     if outcome.expect is not None:
-        lines += [INDENT + text for text in expectation_text(outcome, paint)]
+        lines += [INDENT + text for text in format_expectation_result(outcome, paint)]
     return lines
 
 
@@ -224,11 +226,11 @@ def told(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> 
     """Format the full report of one model: the paragraph, and the table of action counts."""
     lines = paragraph(result, paint, width=width, marks=marks)
     if result.outcome is not None and result.outcome.verdict.evidence.actions:
-        lines += ["", *coverage_table(result.outcome.verdict.evidence)]
+        lines += ["", *format_action_counts(result.outcome.verdict.evidence)]
     return lines
 
 
-def how(evidence: Evidence) -> str:
+def format_engine_and_seed(evidence: Evidence) -> str:
     said = f"engine {evidence.engine}"
     if evidence.seed is not None:
         said += f", seed {evidence.seed}"
@@ -243,22 +245,24 @@ def how(evidence: Evidence) -> str:
     return said
 
 
-def facts(head: str, evidence: Evidence, width: int, head_width: int) -> list[str]:
+def format_headline_with_bounds(
+    head: str, evidence: Evidence, width: int, head_width: int
+) -> list[str]:
     """Format the headline with the bounds, which are wrapped below it."""
     first = f"{INDENT}{head} for "
     hanging = " " * (len(INDENT) + head_width + len(" for "))
     if len(hanging) > width // 2:
-        return [f"{INDENT}{head}", *wrapped(f"for {evidence.bounds}", INDENT * 2, width)]
-    rest = wrapped(str(evidence.bounds), hanging, width)
+        return [f"{INDENT}{head}", *wrap_text(f"for {evidence.bounds}", INDENT * 2, width)]
+    rest = wrap_text(str(evidence.bounds), hanging, width)
     return [first + rest[0].lstrip(), *rest[1:]]
 
 
-def wrapped(text: str, indent: str, width: int) -> list[str]:
+def wrap_text(text: str, indent: str, width: int) -> list[str]:
     """Wrap a text without breaking words."""
-    return hung(text, indent, indent, width)
+    return wrap_with_hanging_indent(text, indent, indent, width)
 
 
-def hung(text: str, first: str, rest: str, width: int) -> list[str]:
+def wrap_with_hanging_indent(text: str, first: str, rest: str, width: int) -> list[str]:
     """Wrap a text with a different indent for its first line."""
     return textwrap.wrap(
         text,
@@ -270,7 +274,7 @@ def hung(text: str, first: str, rest: str, width: int) -> list[str]:
     )
 
 
-def checked(evidence: Evidence) -> list[str]:
+def format_checked_properties(evidence: Evidence) -> list[str]:
     """List the checked properties, one line for each kind."""
     by_kind: dict[str, list[str]] = {}
     for claim in evidence.properties:
@@ -280,7 +284,7 @@ def checked(evidence: Evidence) -> list[str]:
     return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]
 
 
-def expectation_text(outcome: Outcome, paint: Paint) -> list[str]:
+def format_expectation_result(outcome: Outcome, paint: Paint) -> list[str]:
     if outcome.as_expected is None:
         assert outcome.expect is not None
         return [f"this cannot tell whether it is as expected: {shown_expectation(outcome.expect)}"]
@@ -302,7 +306,7 @@ def warnings(verdict: Verdict) -> list[str]:
         return [f"warning: nothing was explored: {reason}"]
     so_far = "" if evidence.complete else " so far"
     for action in evidence.dead:
-        said += dead_text(action, so_far)
+        said += format_dead_action(action, so_far)
     for name in evidence.vacuous:
         said.append(f"warning: {name} is vacuous{so_far}: its premise never holds")
     for warning in evidence.warnings:
@@ -327,7 +331,7 @@ def warnings(verdict: Verdict) -> list[str]:
     return said
 
 
-def dead_text(action: DeadAction, so_far: str) -> list[str]:
+def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
     """Warn of an action that was never enabled, and name the guard that blocks it."""
     said = [f"warning: {action.name} was never enabled{so_far}"]
     blocking = action.blocking
@@ -339,7 +343,7 @@ def dead_text(action: DeadAction, so_far: str) -> list[str]:
     return said
 
 
-def violation_text(
+def format_violation(
     violation: Violation, paint: Paint, *, width: int, marks: Marks | None
 ) -> list[str]:
     """Format a counterexample: its steps, its diagram, and the violated property."""
@@ -355,7 +359,7 @@ def violation_text(
 
 
 # ------------------------------------------------------------------------------------- tables
-def coverage_table(evidence: Evidence) -> list[str]:
+def format_action_counts(evidence: Evidence) -> list[str]:
     """Format the table of action counts."""
     rows = [("action", "steps", "enabled in", f"new {evidence.unit}s")]
     rows += [
@@ -365,7 +369,7 @@ def coverage_table(evidence: Evidence) -> list[str]:
     return [INDENT + row for row in columns(rows)]
 
 
-def results_table(results: Sequence[Examined], *, width: int) -> list[str]:
+def format_results_table(results: Sequence[Examined], *, width: int) -> list[str]:
     """Format the table of all models. The verdict with its bounds is in the last column if it fits,
     and otherwise below its row."""
     figures = [("states", "depth", "transitions", "time")]
@@ -397,10 +401,10 @@ def results_table(results: Sequence[Examined], *, width: int) -> list[str]:
         lines += [] if fits else [name]
         row = ((name if fits else "").ljust(name_width) + numbers).rstrip()
         if beside:
-            first, *more = wrapped(verdict_text, " " * place, width)
+            first, *more = wrap_text(verdict_text, " " * place, width)
             lines += [row.ljust(place) + first.lstrip(), *more]
         else:
-            lines += [row, *wrapped(verdict_text, " " * 6, width)]
+            lines += [row, *wrap_text(verdict_text, " " * 6, width)]
     return lines
 
 
@@ -416,7 +420,7 @@ def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     ]
 
 
-def closing(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
+def format_closing_line(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
     """Format the last line of a run over several models."""
     good = sum(not r.surprising for r in results)
     if good == len(results):
@@ -425,12 +429,12 @@ def closing(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
         empty = Counter(headline(v) for v in verdicts if unearned(v))
         said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
         return paint("open" if empty else "good", said)
-    words = ", ".join(dict.fromkeys(_why(r) for r in results if r.surprising))
+    words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.surprising))
     text = f"{len(results) - good} of {count(len(results), 'model')} to look at: {words}"
     return paint("bad", f"{text} (exit code {int(code)})")
 
 
-def _why(result: Examined) -> str:
+def _failure_category(result: Examined) -> str:
     if result.outcome is None:
         return "error"
     if result.code is ExitCode.UNEXPECTED:

@@ -21,7 +21,7 @@ from ..explore.claims import Kind
 from ..explore.search import Why
 from .counterexample import Counterexample
 from .evidence import ActionCoverage, DeadAction, Evidence, Property
-from .words import count, how_long, why_text
+from .words import count, describe_stop_reason, describe_trace_length
 
 __all__ = [
     "ActionCoverage",
@@ -244,13 +244,13 @@ def headline(verdict: Verdict) -> str:
             more = f" (and {len(violations) - 1} more)" if len(violations) > 1 else ""
             if first.kind is Kind.REACHABLE:
                 return f"{first.name} never reached{more}"
-            return f"{first.name} violated in {how_long(first.counterexample)}{more}"
+            return f"{first.name} violated in {describe_trace_length(first.counterexample)}{more}"
         case Deadlocked(_, violation):
             return f"deadlock in {count(violation.counterexample.steps, 'step')}"
         case AssumptionFalse(_, assumption):
             return f"assumption {assumption} is false"
         case Unknown(evidence, why):
-            return f"unknown: {why_text(why, evidence)}"
+            return f"unknown: {describe_stop_reason(why, evidence)}"
         case _:
             assert_never(verdict)
 

@@ -8,7 +8,7 @@ from ..explore.search import Why
 from .counterexample import Counterexample
 from .evidence import Evidence
 
-__all__ = ["count", "how_long", "why_text"]
+__all__ = ["count", "describe_stop_reason", "describe_trace_length"]
 
 
 def count(number: int, noun: str) -> str:
@@ -16,7 +16,7 @@ def count(number: int, noun: str) -> str:
     return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
-def how_long(counterexample: Counterexample) -> str:
+def describe_trace_length(counterexample: Counterexample) -> str:
     """Describe the length of a counterexample."""
     steps = count(counterexample.steps, "step")
     match counterexample.cycle:
@@ -28,7 +28,7 @@ def how_long(counterexample: Counterexample) -> str:
             return f"{steps} and a cycle of {cycle}"
 
 
-def why_text(why: Why, evidence: Evidence) -> str:
+def describe_stop_reason(why: Why, evidence: Evidence) -> str:
     """Say why a search ended early, and what it has established all the same."""
     by = f" ({evidence.stopped_by})" if evidence.stopped_by else ""
     match why:

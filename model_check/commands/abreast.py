@@ -55,7 +55,7 @@ def judged(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
 
 def _in_turn(run: Run, found: Sequence[Found]) -> Iterator[Judged]:
     for number, one in enumerate(found, start=1):
-        run.progress.phase(f"{number}/{len(found)} {one.identity}")
+        run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
         yield _judge(run, one)
 
 
@@ -64,10 +64,10 @@ def _side_by_side(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judge
     with submit_tasks([partial(_one, run, one) for one in found], jobs, patient=True) as waiting:
         try:
             for number, (one, future) in enumerate(zip(found, waiting, strict=True), start=1):
-                run.progress.phase(f"{number}/{len(found)} {one.identity}")
+                run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
                 try:
                     while not _is_done(future):
-                        run.progress.text(lambda: duration(time.monotonic() - start_s))
+                        run.progress.report_text(lambda: duration(time.monotonic() - start_s))
                     result = future.result()
                 except KeyboardInterrupt:
                     result = interrupted(one)

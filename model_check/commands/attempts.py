@@ -64,7 +64,7 @@ def attempted(
     **Errors** those of ``work`` if there is only one proof, unless ``keep_errors`` is set.
     """
     for one in found:
-        progress.phase(one.identity)
+        progress.start_phase(one.identity)
         try:
             made = work(one)
         except BallotproofError as error:

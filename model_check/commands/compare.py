@@ -58,7 +58,7 @@ def run_compare(options: Options, proof_s: float | None) -> int:
         tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
     whole = Comparison(base=base.__name__, mine=mine.__name__)
     progress = Progress(sys.stderr, quiet=options.json)
-    progress.phase(f"comparing {whole.mine} with {whole.base}")
+    progress.start_phase(f"comparing {whole.mine} with {whole.base}")
     results = list(run_in_parallel([partial(tried, t) for t in tasks], options.jobs))
     progress.clear()
     for result in results:

@@ -125,7 +125,9 @@ def _classify_mutants(
     jobs = options.jobs or processors()
     proved = prove(
         found.proof, ProverSettings(jobs=jobs), cache=options.cache,
-        report=lambda done, of, name: progress.text(lambda: f"{done} of {of} obligations: {name}"),
+        report=lambda done, of, name: progress.report_text(
+            lambda: f"{done} of {of} obligations: {name}"
+        ),
     )  # fmt: skip
     if proved.code is not ExitCode.HOLDS:
         return proved
@@ -143,7 +145,9 @@ def _classify_mutants(
     remembered = CachingClassifier(judge, settings, enabled=options.cache)
     for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
-        progress.text(lambda: f"{len(done)} of {len(mutants)} mutants: {_format_counts(done)}")
+        progress.report_text(
+            lambda: f"{len(done)} of {len(mutants)} mutants: {_format_counts(done)}"
+        )
     return MutationResult(found, mutants, done, len(every), cpu_time_s() - start_s)
 
 

@@ -104,7 +104,7 @@ def run_proofs(
     certified is inconclusive."""
 
     def report_progress(done: int, of: int, name: str) -> None:
-        progress.text(lambda: f"{done} of {of}: {name}")
+        progress.report_text(lambda: f"{done} of {of}: {name}")
 
     def prove_one(one: FoundProof) -> ProofResult:
         made = prove(

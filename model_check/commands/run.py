@@ -29,7 +29,14 @@ from ..answers.expectation import outcome_of, shown_expectation
 from ..answers.paint import paint_for
 from ..answers.progress import Progress
 from ..answers.space_time import Marks, space_time
-from ..answers.summary import Examined, closing, line, paragraph, results_table, told
+from ..answers.summary import (
+    Examined,
+    format_closing_line,
+    format_results_table,
+    line,
+    paragraph,
+    told,
+)
 from ..answers.terminal import marks_for, width
 from ..answers.verdict import ExitCode, Verdict, worst
 from ..answers.words import count
@@ -385,7 +392,9 @@ class Run:
     def examine_all(self, found: Sequence[Found | FoundModule], *, alone: bool = False) -> None:
         """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
-            self.progress.phase(one.identity if alone else f"{number}/{len(found)} {one.identity}")
+            self.progress.start_phase(
+                one.identity if alone else f"{number}/{len(found)} {one.identity}"
+            )
             result = self.examine(one)
             self.results.append(result)
             self.progress.clear()
@@ -472,8 +481,8 @@ class Run:
 
     def tell_all(self, code: ExitCode, left_out: int) -> None:
         if self.results:
-            say(["", *results_table(self.results, width=width()), ""])
-            say(closing(self.results, code, self.paint))
+            say(["", *format_results_table(self.results, width=width()), ""])
+            say(format_closing_line(self.results, code, self.paint))
         else:
             say("there is no model to check")
         if left_out:

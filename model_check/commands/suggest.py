@@ -54,7 +54,9 @@ def run_suggest(options: SuggestOptions) -> int:
     answers: list[ProofSuggestionsAnswer] = []
 
     def suggest_for(one: FoundProof) -> Suggestions:
-        return LemmaSuggester(one.proof, effort, settings, lambda x: progress.text(lambda: x)).run()
+        return LemmaSuggester(
+            one.proof, effort, settings, lambda x: progress.report_text(lambda: x)
+        ).run()
 
     for number, attempt in enumerate(
         attempted(list(found.values()), suggest_for, exit_code_of, progress)

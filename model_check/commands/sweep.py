@@ -49,7 +49,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
                 f"use `ballotproof check {shlex.quote(first.identity)} --property {name}`"
             )
     progress = Progress(sys.stderr, quiet=options.json)
-    swept = sweep(grid, seconds, lambda model: progress.phase(model.name))
+    swept = sweep(grid, seconds, lambda model: progress.start_phase(model.name))
     progress.clear()
     missed = []
     if swept.broken is None:

@@ -46,10 +46,10 @@ Steps = Iterable[tuple[str, Any, State]]
 ACTION = itemgetter(0)
 
 BATCH = 32
-ALONE = 200
+STATES_BEFORE_BATCHING = 200
 """The first states, up to this number, are expanded one by one and not in batches."""
 
-VIEWS = 1 << 13
+MOST_CACHED_PROJECTIONS = 1 << 13
 """The search remembers the checked steps of at most this many projections of states."""
 
 
@@ -108,7 +108,7 @@ class BreadthFirst(Search):
             while self._expanded < level_end:
                 self.result.frontier = self.result.states - self._expanded
                 self.beat()
-                if not self._at_once(min(level_end, self._expanded + BATCH)):
+                if not self._try_expand_batch(min(level_end, self._expanded + BATCH)):
                     self._expand(self._expanded)
                     self._expanded += 1
             self.result.depth = len(self.result.levels)
@@ -122,9 +122,9 @@ class BreadthFirst(Search):
     def _visit_initial(self, state: State) -> None:
         self._looking_at = state
         if not self._is_excluded_now(state, NO_PARENT):
-            self._meet_if_new(state, NO_PARENT, self.claims.initial)
+            self._visit_if_new(state, NO_PARENT, self.claims.initial)
 
-    def _count_taken(self) -> None:
+    def _flush_action_counts(self) -> None:
         """Add up the action counts. States that take the same actions are counted together."""
         for actions, states in self._taken.items():
             for action, steps in Counter(actions).items():
@@ -133,7 +133,7 @@ class BreadthFirst(Search):
         self._taken.clear()
 
     def finish(self) -> None:
-        self._count_taken()
+        self._flush_action_counts()
         result = self.result
         result.states = len(self._store)
         result.depth = len(result.levels)
@@ -141,7 +141,7 @@ class BreadthFirst(Search):
         result.frontier = len(self._store) - self._expanded
         result.expanded = self._store.states[: self._expanded]
         if result.states and not self._plain:
-            result.last_path = partial(self._path, result.states - 1)
+            result.last_path = partial(self._path_to, result.states - 1)
 
     def here(self) -> Path | None:
         states = self._store.path_to(self._expanding)
@@ -149,18 +149,20 @@ class BreadthFirst(Search):
             states.append(self._looking_at)
         return path_of(self.system, states) if states else None
 
-    def _at_once(self, end: int) -> bool:
+    def _try_expand_batch(self, end: int) -> bool:
         """Try to expand the states up to number ``end`` as one batch, and return whether it worked.
 
         A batch fails if one of its states needs individual attention. After the first failure the
         search expands all states one by one.
         """
-        if not self._batches or self._expanded < ALONE:
+        if not self._batches or self._expanded < STATES_BEFORE_BATCHING:
             return False
         store, result = self._store, self.result
         try:
             steps = list(map(self._steps, store.states[self._expanded : end]))
-            new = self._new_by(steps) if all(steps) or not self.claims.deadlock else None
+            new = (
+                self._collect_new_states(steps) if all(steps) or not self.claims.deadlock else None
+            )
             self._batches = new is not None and self.claims.unremarkable(new)
         except SpecError:
             new, steps, self._batches = None, [], False
@@ -176,10 +178,10 @@ class BreadthFirst(Search):
         result.levels[-1] += len(new)
         result.transitions += sum(map(len, steps))
         result.states, self._expanded = len(store), end
-        self._keep_small()
+        self._trim_caches()
         return True
 
-    def _new_by(
+    def _collect_new_states(
         self, steps: Iterable[Iterable[tuple[str, object, State]]]
     ) -> dict[State, tuple[int, str]] | None:
         """Return the new states with their parents and actions; None if a step has a violation."""
@@ -211,12 +213,12 @@ class BreadthFirst(Search):
         self._taken[tuple(map(ACTION, steps))] += 1
         if not steps:
             stuck = self.claims.stuck(state, 0)
-            self.found(stuck, partial(self._path, number))
+            self.found(stuck, partial(self._path_to, number))
         if self._plain:
             self._take_plain_steps(number, state, steps)
         else:
             self._take_steps(number, state, steps)
-        self._keep_small()
+        self._trim_caches()
 
     def _take_steps(self, number: int, state: State, steps: Steps) -> None:
         """Take the steps out of a state, with keys and step constraints, in the order of TLC."""
@@ -229,16 +231,16 @@ class BreadthFirst(Search):
             self.beat()
             excluded = self._is_excluded_now(target, number)
             if broken := self.claims.step(state, target):
-                self.found(broken, partial(self._path, number, target))
+                self.found(broken, partial(self._path_to, number, target))
             if excluded:
                 continue
             if constraint is None or constraint.allows(state, target):
                 if self._reevaluates:
                     self.result.admitted_steps.add((state, target))
-                self._meet_if_new(target, number, self.claims.state, action)
+                self._visit_if_new(target, number, self.claims.state, action)
             else:
                 self.result.cut |= target != state
-                self.found(self.claims.state(target), partial(self._path, number, target))
+                self.found(self.claims.state(target), partial(self._path_to, number, target))
 
     def _is_excluded_now(self, state: State, parent: int) -> bool:
         """If the system reevaluates, check the constraint of every generated state, known or not.
@@ -249,10 +251,10 @@ class BreadthFirst(Search):
             return False
         self._outside.add(state)
         self._met_outside = len(self._outside)
-        self.found(self.claims.state(state), partial(self._path, parent, state))
+        self.found(self.claims.state(state), partial(self._path_to, parent, state))
         return True
 
-    def _meet_if_new(
+    def _visit_if_new(
         self,
         state: State,
         parent: int,
@@ -261,7 +263,7 @@ class BreadthFirst(Search):
     ) -> None:
         key = self._key(state)
         if key not in self._store and (self._reevaluates or key not in self._outside):
-            self._meet(state, key, parent, judge, action)
+            self._visit_new_state(state, key, parent, judge, action)
 
     def _take_plain_steps(self, number: int, state: State, steps: Steps) -> None:
         """Take the steps out of a state faster, in a system without keys or step constraints."""
@@ -276,26 +278,28 @@ class BreadthFirst(Search):
             if of_steps and (read := target if view is None else view(target)) not in judged:
                 self._looking_at = target
                 if broken := self.claims.step(state, target):
-                    self._broken_step(number, Transition(action, arguments, target), broken)
+                    self._report_step_violation(
+                        number, Transition(action, arguments, target), broken
+                    )
                 else:
                     judged.add(read)
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
-                self._meet(target, target, number, self.claims.state, action)
+                self._visit_new_state(target, target, number, self.claims.state, action)
 
-    def _keep_small(self) -> None:
-        if len(self._judged) > VIEWS:
+    def _trim_caches(self) -> None:
+        if len(self._judged) > MOST_CACHED_PROJECTIONS:
             self._judged.clear()
-        if len(self._taken) > VIEWS:
-            self._count_taken()
+        if len(self._taken) > MOST_CACHED_PROJECTIONS:
+            self._flush_action_counts()
 
-    def _broken_step(self, number: int, step: Transition, broken: list[Broken]) -> None:
+    def _report_step_violation(self, number: int, step: Transition, broken: list[Broken]) -> None:
         if step.target not in self._store and step.target not in self._outside:
             # One behaviour then shows the violations of the step and of its target.
             broken = self.claims.state(step.target) + broken
-        self.found(broken, lambda: self._path(number).then(step))
+        self.found(broken, lambda: self._path_to(number).then(step))
 
-    def _meet(
+    def _visit_new_state(
         self,
         state: State,
         key: Hashable,
@@ -305,7 +309,7 @@ class BreadthFirst(Search):
     ) -> None:
         """Check a new state, and store it if it satisfies the constraint."""
         if self._reevaluates or self.system.within(state):
-            self._keep_limits()
+            self._enforce_limits()
             broken = judge(state)
             number = self._store.add(state, parent, key)
             if self.orbit is not None:
@@ -324,12 +328,12 @@ class BreadthFirst(Search):
             if self.orbit is not None:
                 self._outside.update(self.orbit(state))
         if broken:
-            self.found(broken, partial(self._path, parent, state))
+            self.found(broken, partial(self._path_to, parent, state))
 
-    def _path(self, number: int, *further: State) -> Path:
+    def _path_to(self, number: int, *further: State) -> Path:
         return path_of(self.system, [*self._store.path_to(number), *further])
 
-    def _keep_limits(self) -> None:
+    def _enforce_limits(self) -> None:
         """Enforce the state and depth limits, just before one more state is stored.
 
         So the limits are exact, and none is reported if there is no further state. **Errors**

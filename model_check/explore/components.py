@@ -19,10 +19,10 @@ from collections.abc import Iterable, Iterator
 
 from .graph import Concerns, Graph
 
-__all__ = ["components", "fair_components"]
+__all__ = ["fair_components", "strongly_connected_components"]
 
 
-def components(
+def strongly_connected_components(
     graph: Graph, nodes: Iterable[int], region: array[int], here: int
 ) -> Iterator[list[int]]:
     """Yield the strongly connected components among the states whose ``region`` is ``here``, as far
@@ -87,10 +87,10 @@ def fair_components(
     work: list[tuple[int, list[int]]] = [(here, list(nodes))]
     while work:
         where, starts = work.pop()
-        for found in components(graph, starts, region, where):
+        for found in strongly_connected_components(graph, starts, region, where):
             if len(found) == 1 or (goal is not None and not any(goal[v] for v in found)):
                 continue
-            neglected = _neglected(graph, found)
+            neglected = _unmet_strong_fairness(graph, found)
             if neglected is None:
                 continue
             if not neglected:
@@ -103,7 +103,7 @@ def fair_components(
             work.append((here, left))
 
 
-def _neglected(graph: Graph, found: list[int]) -> Concerns | None:
+def _unmet_strong_fairness(graph: Graph, found: list[int]) -> Concerns | None:
     """Return the strong fairness conditions that are enabled among these states and never taken
     between them. Return None if any condition is enabled in all of them and never taken."""
     members = set(found)

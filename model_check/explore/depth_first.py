@@ -66,7 +66,7 @@ class DepthFirst(Search):
         self._cut: set[int] = set()  # expanded at the depth limit: successors not followed
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
-        if any(self._goes_on(self._store.states[number]) for number in self._cut):
+        if any(self._has_unvisited_successor(self._store.states[number]) for number in self._cut):
             raise Stopped(Why.DEPTH)
 
     def finish(self) -> None:
@@ -87,7 +87,7 @@ class DepthFirst(Search):
         if key in self._store or key in self._outside:  # a step has led there
             self.found(self.claims.initial(initial), lambda: Path(initial))
         else:
-            self._meet(initial, self.claims.initial)
+            self._visit_new_state(initial, self.claims.initial)
         if key in self._outside or key in self._initial_keys:
             return
         self._initial_keys.add(key)
@@ -98,16 +98,16 @@ class DepthFirst(Search):
             if step is None:
                 pending.pop()
                 self._trail.pop()
-            elif self._enters(step):
+            elif self._should_descend(step):
                 pending.append(self._expand(step.target))
 
-    def _enters(self, step: Transition) -> bool:
+    def _should_descend(self, step: Transition) -> bool:
         """Check the target of a step, and return whether it is new or now has a shorter path."""
         target = step.target
         self._looking_at = target
         if not self._allows(self._trail[-1], target):
             self.result.cut |= target != self._trail[-1]
-            self._found_at(step, self.claims.state(target))
+            self._report_at_step(step, self.claims.state(target))
             return False
         key = self._key(target)
         number = self._store.number(key)
@@ -115,7 +115,7 @@ class DepthFirst(Search):
             return self.limits.depth is not None and len(self._trail) + 1 < self._shortest[number]
         if key in self._outside:
             return False
-        within = self._meet(target, self.claims.state)
+        within = self._visit_new_state(target, self.claims.state)
         if within:
             self.result.actions[step.action].discovered += 1
         return within
@@ -137,7 +137,7 @@ class DepthFirst(Search):
         assert number is not None
         steps = self.system.successors(state)
         if self._shortest[number] == NEVER:
-            self._judge(state, steps)
+            self._count_and_check_steps(state, steps)
         self._shortest[number] = len(self._trail)
         if len(self._trail) > self._greatest_depth:
             self._greatest_depth, self.result.deepest = len(self._trail), (state,)
@@ -147,14 +147,14 @@ class DepthFirst(Search):
         self._cut.discard(number)
         return iter(steps)
 
-    def _goes_on(self, state: State) -> bool:
+    def _has_unvisited_successor(self, state: State) -> bool:
         """Whether a step of this state leads to a state that the depth limit has hidden."""
         return any(
             self._is_in_bounds(state, t.target) and self._key(t.target) not in self._store
             for t in self.system.successors(state)
         )
 
-    def _judge(self, state: State, steps: Sequence[Transition]) -> None:
+    def _count_and_check_steps(self, state: State, steps: Sequence[Transition]) -> None:
         """Count the steps out of a state, and check them."""
         self._expanded.append(state)
         self.count(steps)
@@ -166,13 +166,13 @@ class DepthFirst(Search):
             if step.target not in judged:
                 judged.add(step.target)
                 self._looking_at = step.target
-                self._found_at(step, self.claims.step(state, step.target))
+                self._report_at_step(step, self.claims.step(state, step.target))
         self._looking_at = None
 
-    def _found_at(self, step: Transition, broken: Sequence[Broken]) -> None:
+    def _report_at_step(self, step: Transition, broken: Sequence[Broken]) -> None:
         self.found(broken, lambda: path_of(self.system, self._trail).then(step))
 
-    def _meet(self, state: State, judge: Callable[[State], list[Broken]]) -> bool:
+    def _visit_new_state(self, state: State, judge: Callable[[State], list[Broken]]) -> bool:
         """Check a new state. Store it and return True if it satisfies the constraint."""
         within = self.system.within(state)
         states = self.limits.states

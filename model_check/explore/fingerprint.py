@@ -58,14 +58,15 @@ class Fingerprint:
             )
         return (
             f"states told apart by {self.bits}-bit fingerprints; the probability that any was "
-            f"omitted is below {rounded_up(self.omission)} (--fingerprint-seed {self.seed_text})"
+            f"omitted is below {format_rounded_up(self.omission)} "
+            f"(--fingerprint-seed {self.seed_text})"
         )
 
 
-def rounded_up(x: float) -> str:
+def format_rounded_up(x: float) -> str:
     """Format a number with two significant digits, rounding up.
 
-    >>> rounded_up(1.01e-25), rounded_up(1.0)
+    >>> format_rounded_up(1.01e-25), format_rounded_up(1.0)
     ('1.1e-25', '1.0e+00')
     """
     text = f"{x:.1e}"

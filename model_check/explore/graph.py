@@ -16,7 +16,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from .fairness import Concern, Demand, concerns_of
 from .system import State, System, Transition, key_function
 
-__all__ = ["Graph", "graph_of"]
+__all__ = ["Graph", "build_state_graph"]
 
 NOT_YET = -1
 LOOK_EVERY = 256
@@ -72,7 +72,7 @@ class Graph:
         return path[::-1]
 
 
-def graph_of(
+def build_state_graph(
     system: System,
     states: Sequence[State],
     demands: Sequence[Demand] = (),
@@ -88,16 +88,16 @@ def graph_of(
 
     **Errors** SpecError when the specification has a run-time error.
     """
-    builder = _Builder(system, states, demands)
+    builder = _GraphBuilder(system, states, demands)
     builder.admits = admits
     for v in range(len(states)):
         if v % LOOK_EVERY == 0:
             look(v)
-        builder.add(v)
+        builder.add_edges(v)
     return builder.finish()
 
 
-class _Builder:
+class _GraphBuilder:
     def __init__(self, system: System, states: Sequence[State], demands: Sequence[Demand]) -> None:
         self.system = system
         self.demands = demands
@@ -109,7 +109,7 @@ class _Builder:
         self._labels: dict[tuple[object, ...], int] = {}
         self._unions: dict[tuple[int, int], int] = {}
 
-    def add(self, v: int) -> None:
+    def add_edges(self, v: int) -> None:
         """Add the edges out of the next state."""
         graph, numbers, labels = self.graph, self.numbers, self._labels
         state = graph.states[v]
@@ -122,7 +122,7 @@ class _Builder:
                 continue
             label = labels.get((step.action, step.arguments)) if self.demands else 0
             if label is None:
-                label = labels[step.action, step.arguments] = self._label(step)
+                label = labels[step.action, step.arguments] = self._fairness_label(step)
             if label:
                 enabled = self._union(enabled, label)
             if admits is not None and not admits(state, target):
@@ -136,7 +136,7 @@ class _Builder:
         graph.enabled.append(enabled)
         graph.first.append(len(graph.targets))
 
-    def _label(self, step: Transition) -> int:
+    def _fairness_label(self, step: Transition) -> int:
         """Return the index of the set of fairness conditions that a step takes."""
         numbers = set()
         for concern in concerns_of(self.demands, step):
@@ -161,11 +161,11 @@ class _Builder:
         )
         initial = map(self.numbers.get, map(key_function(self.system), self.system.initial()))
         graph.initial = list(dict.fromkeys(v for v in initial if v is not None))
-        _measure(graph, graph.initial)
+        _compute_depths(graph, graph.initial)
         return graph
 
 
-def _measure(graph: Graph, initial: Iterable[int]) -> None:
+def _compute_depths(graph: Graph, initial: Iterable[int]) -> None:
     """Compute the depth and the parent of every state."""
     graph.depth = array("i", [NOT_YET]) * len(graph)
     graph.parent = array("i", [NOT_YET]) * len(graph)

@@ -18,7 +18,7 @@ from .random_walk import walk
 from .search import MistakeFound
 from .system import System
 
-__all__ = ["growing"]
+__all__ = ["describe_unbounded_growth"]
 
 STEPS = 1_000
 WALKS = 3
@@ -31,7 +31,7 @@ LEAST = 20
 """Smaller values are not reported, since a walk may be slow to reach an existing bound."""
 
 
-def growing(system: System) -> tuple[str, ...]:
+def describe_unbounded_growth(system: System) -> tuple[str, ...]:
     """Return lines that say which variables keep growing and how to bound them; none if none do."""
     for number in range(WALKS):
         try:
@@ -43,24 +43,26 @@ def growing(system: System) -> tuple[str, ...]:
         if len(path.steps) == STEPS:  # else it got stuck
             states = path.states()[:: STEPS // (PARTS * LOOKS)]
             shown = [system.show(state) for state in states]
-            return _told(*_grown(shown), shown[-1])
+            return _format_growth_warning(*_find_growing_fields(shown), shown[-1])
     return ()
 
 
-def _grown(shown: Sequence[Mapping[str, Any]]) -> tuple[dict[str, int], dict[str, int]]:
+def _find_growing_fields(
+    shown: Sequence[Mapping[str, Any]],
+) -> tuple[dict[str, int], dict[str, int]]:
     """Return the maxima of the fields with growing integers, and of those with growing lengths."""
     ints: dict[str, int] = {}
     lengths: dict[str, int] = {}
     for field in shown[0]:
         for found, number in ((ints, True), (lengths, False)):
-            sizes = [max(_sizes(state[field], number), default=0) for state in shown]
-            if max(sizes) >= LEAST and _rises(sizes):
+            sizes = [max(_magnitudes_in(state[field], number), default=0) for state in shown]
+            if max(sizes) >= LEAST and _keeps_rising(sizes):
                 found[field] = max(sizes)
                 break
     return ints, lengths
 
 
-def _told(
+def _format_growth_warning(
     ints: Mapping[str, int], lengths: Mapping[str, int], last: Mapping[str, Any]
 ) -> tuple[str, ...]:
     found = {**ints, **lengths}
@@ -80,13 +82,13 @@ def _told(
     )
 
 
-def _rises(sizes: Sequence[int]) -> bool:
+def _keeps_rising(sizes: Sequence[int]) -> bool:
     each = len(sizes) // PARTS
     tops = [max(sizes[i * each : (i + 1) * each]) for i in range(PARTS)]
     return all(low < high for low, high in pairwise(tops))
 
 
-def _sizes(value: Any, number: bool) -> Iterator[int]:
+def _magnitudes_in(value: Any, number: bool) -> Iterator[int]:
     """Yield the absolute values of the integers in a value, or the lengths of its sequences."""
     match value:
         case bool() | None | Sort():
@@ -96,19 +98,19 @@ def _sizes(value: Any, number: bool) -> Iterator[int]:
                 yield abs(value)
         case Map():
             for entry in value.items():
-                yield from _sizes(entry[1], number)
+                yield from _magnitudes_in(entry[1], number)
         case tuple():
             if not number:
                 yield len(value)
             for inside in value:
-                yield from _sizes(inside, number)
+                yield from _magnitudes_in(inside, number)
         case Set() | Bag() | frozenset():
             for inside in value:
-                yield from _sizes(inside, number)
+                yield from _magnitudes_in(inside, number)
         case Network():
             return  # what is sent was in another field before
         case _ if is_dataclass(value):
             for part in fields(value):
-                yield from _sizes(getattr(value, part.name), number)
+                yield from _magnitudes_in(getattr(value, part.name), number)
         case _:
             return  # a member of an enumeration

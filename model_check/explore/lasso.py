@@ -42,13 +42,13 @@ def find_lasso(
 ) -> Lasso | None:
     """Return a fair behaviour that stays among the states marked ``inside`` from some state of
     ``sources`` on, and passes ``goal`` infinitely often if that is given. None if there is none."""
-    hunt = _Hunt(graph, inside, goal)
-    hunt.reach(sources)
-    found = [*hunt.stops(), *hunt.cycles()]
+    hunt = _LassoSearch(graph, inside, goal)
+    hunt.search_from(sources)
+    found = [*hunt.stuttering_lassos(), *hunt.cyclic_lassos()]
     return min(found, key=lambda lasso: (lasso.length, len(lasso.cycle)), default=None)
 
 
-class _Hunt:
+class _LassoSearch:
     def __init__(self, graph: Graph, inside: bytearray, goal: bytearray | None) -> None:
         self.graph = graph
         self.inside = inside
@@ -57,7 +57,7 @@ class _Hunt:
         self.steps: dict[int, int] = {}  # from an initial state, by way of a source
         self.budget = STEPS
 
-    def reach(self, sources: Iterable[int]) -> None:
+    def search_from(self, sources: Iterable[int]) -> None:
         """Search breadth first among the states inside, starting each source at its own depth."""
         graph = self.graph
         waiting: dict[int, list[int]] = {}
@@ -92,14 +92,14 @@ class _Hunt:
             at = self.before[at]
         return (*self.graph.path_to(source)[:-1], *path[::-1])
 
-    def stops(self) -> Iterator[Lasso]:
+    def stuttering_lassos(self) -> Iterator[Lasso]:
         """Yield the nearest state in which a behaviour may stop, if there is one."""
         for v in self.before:  # nearest first
             if not self.graph.enabled[v] and (self.goal is None or self.goal[v]):
                 yield Lasso(self.path_to(v), ())
                 return
 
-    def cycles(self) -> Iterator[Lasso]:
+    def cyclic_lassos(self) -> Iterator[Lasso]:
         """Yield a short cycle in each of the nearest fair components."""
         found = fair_components(self.graph, list(self.before), self.inside, self.goal)
         nearest = sorted(
@@ -107,50 +107,50 @@ class _Hunt:
             key=itemgetter(0),
         )
         for _, states in nearest[:COMPONENTS]:
-            yield self.short_cycle(sorted(states, key=lambda v: (self.steps[v], v)))
+            yield self.find_short_cycle(sorted(states, key=lambda v: (self.steps[v], v)))
 
-    def short_cycle(self, states: list[int]) -> Lasso:
+    def find_short_cycle(self, states: list[int]) -> Lasso:
         """Return a fair cycle through some states of a component, which are given nearest first."""
         members = set(states)
-        best = Lasso(self.path_to(states[0]), tuple(self.round(states[0], members)))
+        best = Lasso(self.path_to(states[0]), tuple(self.build_fair_cycle(states[0], members)))
         for start in states[:ENTRIES]:
             if self.budget <= 0 or self.steps[start] + 2 >= best.length:
                 break
-            cycle = self.walk(start, members, _Wanted(frozenset(), {start}))
+            cycle = self.shortest_path_to_goal(start, members, _PathGoal(frozenset(), {start}))
             if self.is_fair(start, cycle) and self.steps[start] + len(cycle) < best.length:
                 best = Lasso(self.path_to(start), tuple(cycle))
         return best
 
-    def round(self, start: int, members: set[int]) -> list[int]:
+    def build_fair_cycle(self, start: int, members: set[int]) -> list[int]:
         """Build a fair cycle from ``start``, by always going to the nearest thing that it lacks."""
         cycle: list[int] = []
         while True:
             at = cycle[-1] if cycle else start
-            wanted = self.wanted(start, cycle)
+            wanted = self.missing_from_cycle(start, cycle)
             if not wanted.states and not wanted.concerns:
                 if at == start and cycle:
                     return cycle
-                wanted = _Wanted(frozenset(), {start})
-            cycle += self.walk(at, members, wanted)
+                wanted = _PathGoal(frozenset(), {start})
+            cycle += self.shortest_path_to_goal(at, members, wanted)
 
-    def wanted(self, start: int, cycle: Sequence[int]) -> _Wanted:
+    def missing_from_cycle(self, start: int, cycle: Sequence[int]) -> _PathGoal:
         """Return what the cycle still lacks: conditions to take, or states to pass."""
         graph = self.graph
         states = [start, *cycle]
-        missing = self.neglected(states)
+        missing = self.violated_fairness(states)
         weak = missing - graph.strong
         wanted: set[int] = set()
         if self.goal is not None and not any(self.goal[v] for v in states):
             wanted = {v for v in self.before if self.goal[v]}
-        return _Wanted(missing, wanted, weak)
+        return _PathGoal(missing, wanted, weak)
 
-    def neglected(self, states: Sequence[int]) -> Concerns:
+    def violated_fairness(self, states: Sequence[int]) -> Concerns:
         """Return the fairness conditions that repeating these states for ever would violate."""
         graph = self.graph
         sets = graph.sets
         enabled = [sets[graph.enabled[v]] for v in states]
         taken: Concerns = frozenset().union(
-            *(sets[graph.taken[self.step(v, w)]] for v, w in itertools.pairwise(states))
+            *(sets[graph.taken[self.edge_between(v, w)]] for v, w in itertools.pairwise(states))
         )
         somewhere: Concerns = frozenset().union(*enabled) - taken
         everywhere = somewhere.intersection(*enabled)
@@ -158,13 +158,13 @@ class _Hunt:
 
     def is_fair(self, start: int, cycle: Sequence[int]) -> bool:
         meets = self.goal is None or any(self.goal[v] for v in cycle)
-        return meets and not self.neglected([start, *cycle])
+        return meets and not self.violated_fairness([start, *cycle])
 
-    def step(self, v: int, w: int) -> int:
+    def edge_between(self, v: int, w: int) -> int:
         """Return the number of the edge from one state to another."""
         return next(e for e in self.graph.steps(v) if self.graph.targets[e] == w)
 
-    def walk(self, start: int, members: set[int], wanted: _Wanted) -> list[int]:
+    def shortest_path_to_goal(self, start: int, members: set[int], wanted: _PathGoal) -> list[int]:
         """Return the states after ``start`` on a shortest path to a goal, within a component."""
         graph = self.graph
         before: dict[int, int] = {}
@@ -176,7 +176,7 @@ class _Hunt:
                 if w not in members:
                     continue
                 self.budget -= 1
-                if wanted.found(graph, e, w):
+                if wanted.is_reached_by(graph, e, w):
                     way = [w, v]
                     while way[-1] != start:
                         way.append(before[way[-1]])
@@ -189,7 +189,7 @@ class _Hunt:
 
 
 @dataclass(frozen=True, slots=True)
-class _Wanted:
+class _PathGoal:
     """The goal of a path: an edge that takes one of the ``concerns``, one of the ``states``, or a
     state in which one of the ``weak`` conditions is disabled."""
 
@@ -197,7 +197,7 @@ class _Wanted:
     states: set[int]
     weak: Concerns = frozenset()
 
-    def found(self, graph: Graph, e: int, w: int) -> bool:
+    def is_reached_by(self, graph: Graph, e: int, w: int) -> bool:
         sets = graph.sets
         return (
             w in self.states

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from .fairness import Demand
-from .graph import Graph, graph_of
+from .graph import Graph, build_state_graph
 from .liveness import Obligation
 from .search import Path
 from .system import Form, LongRun, PredicateLiveness, State, System
 from .temporal import Always, Atom, Both, Eventually, Ltl
 
-__all__ = ["PredicateProperties", "breaks", "telling_state"]
+__all__ = ["PredicateProperties", "breaks", "index_of_violating_state"]
 
 # Atoms are numbered by their position in the result of `PredicateLiveness.judge`.
 PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
@@ -47,7 +47,7 @@ class PredicateProperties:
         return [bool(values[atom]) for atom in atoms]
 
     def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
-        return graph_of(self.system, states, self._demands, look=lambda _: poll())
+        return build_state_graph(self.system, states, self._demands, look=lambda _: poll())
 
 
 def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> bool:
@@ -62,14 +62,16 @@ def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> 
         case Form.EVENTUALLY:
             return not any(conclusions)
         case Form.LEADS_TO:
-            return telling_state(system, claim, path, loop) is not None
+            return index_of_violating_state(system, claim, path, loop) is not None
         case Form.ALWAYS_EVENTUALLY:
             return not any(for_ever)
         case Form.EVENTUALLY_ALWAYS:
             return not all(for_ever)
 
 
-def telling_state(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> int | None:
+def index_of_violating_state(
+    system: PredicateLiveness, claim: LongRun, path: Path, loop: int
+) -> int | None:
     """Return the number of the first state of a violating lasso that shows the violation.
 
     In that state a premise is true whose conclusion never follows, or a predicate is false that

@@ -76,7 +76,7 @@ class RandomWalks(Search):
         self.result.initial = len(initial)
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
-            self._walk(chance, initial)
+            self._take_walk(chance, initial)
             self.result.walks += 1
         raise Stopped(Why.SAMPLED)
 
@@ -90,11 +90,11 @@ class RandomWalks(Search):
         """Check an initial state, and return whether it satisfies the constraint."""
         self._start, self._taken = state, []
         if self._reevaluates or state not in self._seen:
-            self._enter(state)
-        self._found(self.claims.initial(state))  # also if a step has led there before
+            self._record_state(state)
+        self._report_violations(self.claims.initial(state))  # also if a step has led there before
         return self._seen[state]
 
-    def _walk(self, chance: random.Random, initial: Sequence[State]) -> None:
+    def _take_walk(self, chance: random.Random, initial: Sequence[State]) -> None:
         state = chance.choice(initial)
         if not self._begin_at(state):
             return
@@ -107,13 +107,15 @@ class RandomWalks(Search):
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:
                     self.result.actions[action].enabled_in += 1
-            self._found(self.claims.stuck(state, len(steps)))
-            target = self._step(chance, state, steps)
+            self._report_violations(self.claims.stuck(state, len(steps)))
+            target = self._take_random_step(chance, state, steps)
             if target is None:
                 return
             state = target
 
-    def _step(self, chance: random.Random, source: State, steps: list[Transition]) -> State | None:
+    def _take_random_step(
+        self, chance: random.Random, source: State, steps: list[Transition]
+    ) -> State | None:
         """Take a random step that satisfies the constraints, and return its target; None if none
         does."""
         while steps:
@@ -132,19 +134,19 @@ class RandomWalks(Search):
         target = step.target
         if self.claims.of_steps and (self._reevaluates or (source, target) not in self._judged):
             self._judged.add((source, target))
-            self._found(self.claims.step(source, target))
+            self._report_violations(self.claims.step(source, target))
         if self._step_constraint is not None and not self._step_constraint.allows(source, target):
             self.result.cut |= target != source
-            self._found(self.claims.state(target))
+            self._report_violations(self.claims.state(target))
             return False
         is_new = target not in self._seen
         if is_new or self._reevaluates:
-            if self._enter(target) and is_new:
+            if self._record_state(target) and is_new:
                 self.result.actions[step.action].discovered += 1
-            self._found(self.claims.state(target))
+            self._report_violations(self.claims.state(target))
         return self._seen[target]
 
-    def _enter(self, state: State) -> bool:
+    def _record_state(self, state: State) -> bool:
         is_new = state not in self._seen
         within = self._seen[state] = self.system.within(state)
         if not is_new:
@@ -158,7 +160,7 @@ class RandomWalks(Search):
             self.result.outside += 1
         return within
 
-    def _found(self, broken: Sequence[Broken]) -> None:
+    def _report_violations(self, broken: Sequence[Broken]) -> None:
         if broken:
             made = self.here()
             assert made is not None

@@ -52,24 +52,24 @@ class _Shortener:
     def shorten(self, path: Path) -> Path:
         while True:
             length = len(path.steps)
-            path = self.shortcut(self.cut(path))
-            path = self.leave_out(path)
-            if len(path.steps) >= length or self.late():
+            path = self.take_shortcuts(self.remove_loops(path))
+            path = self.drop_unneeded_steps(path)
+            if len(path.steps) >= length or self.is_out_of_time():
                 return path
 
-    def late(self) -> bool:
+    def is_out_of_time(self) -> bool:
         return time.monotonic() >= self.until_s
 
     def allows(self, state: State, target: State) -> bool:
         return self.step_constraint is None or self.step_constraint.allows(state, target)
 
-    def kept_end(self, path: Path) -> int:
+    def count_replaceable_steps(self, path: Path) -> int:
         """Return how many steps may be replaced by others that lead to the same state."""
         return len(path.steps) if self.of_state else max(0, len(path.steps) - 1)
 
-    def cut(self, path: Path) -> Path:
+    def remove_loops(self, path: Path) -> Path:
         """Remove the loops from a path."""
-        end = self.kept_end(path)
+        end = self.count_replaceable_steps(path)
         kept: list[Transition] = []
         places: dict[State, int] = {path.initial: 0}
         for step in path.steps[:end]:
@@ -83,16 +83,16 @@ class _Shortener:
                 del kept[place:]
         return Path(path.initial, (*kept, *path.steps[end:]))
 
-    def shortcut(self, path: Path) -> Path:
+    def take_shortcuts(self, path: Path) -> Path:
         """Go from each state straight to the last later state that is one step away."""
-        end = self.kept_end(path)
+        end = self.count_replaceable_steps(path)
         states = path.states()[: end + 1]
         places = {state: i for i, state in enumerate(states)}
         steps: list[Transition] = []
         at = 0
         while at < end:
             best, furthest = path.steps[at], at + 1
-            for step in () if self.late() else self.system.successors(states[at]):
+            for step in () if self.is_out_of_time() else self.system.successors(states[at]):
                 place = places.get(step.target, -1)
                 if place > furthest and self.allows(states[at], step.target):
                     best, furthest = step, place
@@ -100,36 +100,36 @@ class _Shortener:
             at = furthest
         return Path(path.initial, (*steps, *path.steps[end:]))
 
-    def leave_out(self, path: Path) -> Path:
+    def drop_unneeded_steps(self, path: Path) -> Path:
         """Drop every run of steps that the violation does not need, in halving sizes."""
         size = max(1, len(path.steps) // 2)
         while True:
             start = 0
-            while start < len(path.steps) and not self.late():
+            while start < len(path.steps) and not self.is_out_of_time():
                 rest = (*path.steps[:start], *path.steps[start + size :])
-                shorter = self.take(path.initial, rest)
+                shorter = self.replay_to_violation(path.initial, rest)
                 if shorter is None:
                     start += size
                 else:
                     path = shorter
-            if size == 1 or self.late():
+            if size == 1 or self.is_out_of_time():
                 return path
             size //= 2
 
-    def take(self, initial: State, steps: Sequence[Transition]) -> Path | None:
+    def replay_to_violation(self, initial: State, steps: Sequence[Transition]) -> Path | None:
         """Replay steps from the initial state up to the violation; None if there is none."""
         taken: list[Transition] = []
         state = initial
-        if self.breaks(state, self.claims.initial(state)):
+        if self.violates_property(state, self.claims.initial(state)):
             return Path(initial)
         for wanted in steps:
-            if self.late():
+            if self.is_out_of_time():
                 return None
-            found = next(self.same(state, wanted), None)
+            found = next(self.matching_steps(state, wanted), None)
             if found is None:
                 return None
             taken.append(found)
-            if self.claim in self.claims.step(state, found.target) or self.breaks(
+            if self.claim in self.claims.step(state, found.target) or self.violates_property(
                 found.target, self.claims.state(found.target)
             ):
                 return Path(initial, tuple(taken))
@@ -138,13 +138,13 @@ class _Shortener:
             state = found.target
         return None
 
-    def same(self, state: State, wanted: Transition) -> Iterator[Transition]:
+    def matching_steps(self, state: State, wanted: Transition) -> Iterator[Transition]:
         """Yield the steps out of ``state`` with the same action and arguments."""
         for step in self.system.successors(state):
             if step.action == wanted.action and step.arguments == wanted.arguments:
                 yield step
 
-    def breaks(self, state: State, broken: Sequence[Broken]) -> bool:
+    def violates_property(self, state: State, broken: Sequence[Broken]) -> bool:
         if self.claim.kind is Kind.DEADLOCK:
             return bool(self.claims.stuck(state, len(self.system.successors(state))))
         return self.claim in broken

@@ -23,11 +23,11 @@ from .system import System
 __all__ = [
     "FIRST_LOOK_STEPS",
     "WORTH_STEPS",
-    "Outcome",
     "TakenOver",
+    "TakeoverResult",
+    "estimate_steps_left",
     "search_if_small",
-    "steps_left",
-    "with_takeover",
+    "search_with_takeover",
 ]
 
 WORTH_STEPS = 60_000
@@ -55,7 +55,7 @@ Other = Callable[[Limits], Exploration]
 """The faster engine, which starts again within these limits. **Errors** Unsupported."""
 
 
-def steps_left(found: Exploration, expected_states: int | None = None) -> float:
+def estimate_steps_left(found: Exploration, expected_states: int | None = None) -> float:
     """Estimate how many steps a breadth-first search has still to take.
 
     If a number of states is expected, each missing state takes the average number of steps so far.
@@ -74,7 +74,7 @@ def steps_left(found: Exploration, expected_states: int | None = None) -> float:
     return 2 * each * found.frontier + found.transitions / (1 if grows else 3)
 
 
-def steps_foreseen(found: Exploration) -> float:
+def estimate_steps_from_growth(found: Exploration) -> float:
     """Estimate the same from the growth rate of the levels, which reveals a large model far sooner.
 
     Level sizes mostly follow a bell curve. The estimate assumes that growth ends after half as many
@@ -98,7 +98,7 @@ class TakenOver(Exception):
         self.result = result
 
 
-class Outcome(NamedTuple):
+class TakeoverResult(NamedTuple):
     """The result of a search, whether the faster engine produced it, and why that refused."""
 
     result: Exploration
@@ -106,7 +106,7 @@ class Outcome(NamedTuple):
     refused: str | None
 
 
-def with_takeover(
+def search_with_takeover(
     system: System,
     claims: Claims,
     other: Other,
@@ -117,7 +117,7 @@ def with_takeover(
     keep_going: bool = False,
     report: Report | None = None,
     orbit: Orbit | None = None,
-) -> Outcome:
+) -> TakeoverResult:
     """Search breadth first, and switch to the engine ``other`` if much work is left.
 
     ``expected_states`` only affects which engine does the work. So does ``to_the_end``, which says
@@ -125,7 +125,7 @@ def with_takeover(
 
     **Errors** MistakeFound when the specification has a run-time error.
     """
-    search = _Beginning(system, claims, limits, keep_going=keep_going, report=report)
+    search = _TakeoverSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
     search.worth_steps = WORTH_STEPS * (1 if to_the_end else MAY_END)
     search.foresees = (
@@ -134,8 +134,8 @@ def with_takeover(
     try:
         result = search.run()
     except TakenOver as taken:
-        return Outcome(taken.result, taken_over=True, refused=None)
-    return Outcome(result, taken_over=False, refused=search.refused)
+        return TakeoverResult(taken.result, taken_over=True, refused=None)
+    return TakeoverResult(result, taken_over=False, refused=search.refused)
 
 
 def search_if_small(
@@ -175,7 +175,7 @@ class _BudgetedSearch(BreadthFirst):
         super().beat()
 
 
-class _Beginning(BreadthFirst):
+class _TakeoverSearch(BreadthFirst):
     other: Other
     worth_steps: int
     expected_states: int | None = None
@@ -198,21 +198,23 @@ class _Beginning(BreadthFirst):
             return
         if self.foresees and self._depth != len(self.result.levels):
             self._depth = len(self.result.levels)
-            if steps_foreseen(self.result) >= WORTH_STEPS:
+            if estimate_steps_from_growth(self.result) >= WORTH_STEPS:
                 self._hand_over()
         if self.result.transitions >= self._next_look_steps:
             self._next_look_steps = 2 * self.result.transitions
-            self._look(self.worth_steps)
+            self._hand_over_if_worthwhile(self.worth_steps)
         elif (used_s := time.process_time() - self._start_cpu_s) >= self._next_look_cpu_s:
             self._next_look_cpu_s = 2 * used_s
-            self._look(min(self.worth_steps, self.result.transitions * WORTH_S / used_s))
+            self._hand_over_if_worthwhile(
+                min(self.worth_steps, self.result.transitions * WORTH_S / used_s)
+            )
 
-    def _look(self, worth_steps: float) -> None:
+    def _hand_over_if_worthwhile(self, worth_steps: float) -> None:
         """**Errors** TakenOver."""
         expected, most = self.expected_states, self.limits.states
         if expected is not None and most is not None:
             expected = min(expected, most)
-        if steps_left(self.result, expected) >= worth_steps:
+        if estimate_steps_left(self.result, expected) >= worth_steps:
             self._hand_over()
 
     def _hand_over(self) -> None:

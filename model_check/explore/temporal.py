@@ -117,7 +117,7 @@ def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
     """Return all transitions out of the automaton state with these formulas."""
     found: dict[Move, None] = {}
 
-    def go(
+    def expand_tableau(
         left: tuple[Ltl, ...], atoms: frozenset[Atom], after: frozenset[Ltl], late: frozenset[Ltl]
     ) -> None:
         if not left:
@@ -128,17 +128,17 @@ def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
         match first:
             case Atom(number, of_step, true):
                 if Atom(number, of_step, not true) not in atoms:
-                    go(rest, atoms | {first}, after, late)
+                    expand_tableau(rest, atoms | {first}, after, late)
             case Both(parts):
-                go((*parts, *rest), atoms, after, late)
+                expand_tableau((*parts, *rest), atoms, after, late)
             case Either(parts):
                 for part in parts:
-                    go((part, *rest), atoms, after, late)
+                    expand_tableau((part, *rest), atoms, after, late)
             case Always(of):
-                go((of, *rest), atoms, after | {first}, late)
+                expand_tableau((of, *rest), atoms, after | {first}, late)
             case Eventually(of):
-                go((of, *rest), atoms, after, late)
-                go(rest, atoms, after | {first}, late | {first})
+                expand_tableau((of, *rest), atoms, after, late)
+                expand_tableau(rest, atoms, after | {first}, late | {first})
 
-    go(tuple(obliged), frozenset(), frozenset(), frozenset())
+    expand_tableau(tuple(obliged), frozenset(), frozenset(), frozenset())
     return tuple(found)

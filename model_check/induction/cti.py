@@ -16,7 +16,7 @@ from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import Snapshot
 from ..answers.counterexample import Behaviour, Claim, Step
 from ..answers.difference import differences, initial_lines
-from ..answers.explanation import claim_of
+from ..answers.explanation import describe_violated_property
 from ..answers.paint import PLAIN, Paint
 from ..backends.codec import State, Value
 from ..backends.plain_python import PlainPythonSystem
@@ -293,7 +293,7 @@ class _CtiReplayer:
         if true:
             raise self._disagreement_error(found)
         kind = Kind.STEP_INVARIANT if cell.part is ObligationKind.STEP else Kind.INVARIANT
-        claim = claim_of(
+        claim = describe_violated_property(
             self.model, self.finite.codec.universe, kind, cell.property_name, behaviour
         )
         return Cti(cell, found.before, behaviour, claim)

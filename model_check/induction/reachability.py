@@ -25,7 +25,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
 from ...spec.lang.model import Model
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_of
-from ..answers.explanation import claim_of
+from ..answers.explanation import describe_violated_property
 from ..answers.replay import replay
 from ..backends.codec import State
 from ..backends.interpret import Interpreter
@@ -212,7 +212,9 @@ class ReachabilityChecker:
         assert finding.path is not None
         behaviour = behaviour_of(system, finding.path)
         universe = self.codec.universe
-        claim = claim_of(self.model, universe, finding.kind, finding.name, behaviour)
+        claim = describe_violated_property(
+            self.model, universe, finding.kind, finding.name, behaviour
+        )
         return Counterexample(claim, behaviour)
 
     # ------------------------------------------------------------------------- pruned search

@@ -17,7 +17,7 @@ from ...spec.lang.source import class_span, span_of
 from ..answers.bounds import bounds_of, claims_of_long_run
 from ..answers.counterexample import Counterexample, behaviour_of
 from ..answers.evidence import DeadAction, Evidence, versions
-from ..answers.explanation import claim_of, first_sentences
+from ..answers.explanation import describe_violated_property, docstring_summary
 from ..answers.verdict import Verdict, Violation
 from ..engine import Engine, system_of, universe_of
 from ..explore.claims import Claims, Kind
@@ -72,7 +72,7 @@ class LoadedProtocol(SearchableProtocol):
             return None
         name = self._false_assumptions[0]
         method = methods_of(self.model.protocol, "assumption").get(name)
-        doc = LAW_OF_QUORUMS if method is None else first_sentences(method)
+        doc = LAW_OF_QUORUMS if method is None else docstring_summary(method)
         return self.assumption_false(name, doc)
 
     def compile(self) -> None:
@@ -104,9 +104,9 @@ class LoadedProtocol(SearchableProtocol):
         """Report progress, and after some seconds also what seems to grow without bound."""
         assert self.plan.report is not None
         if self._growing is None and so_far.seconds >= LOOK_S:
-            from ..explore.growth import growing  # noqa: PLC0415  # seldom needed
+            from ..explore.growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
-            self._growing = growing(self.system)
+            self._growing = describe_unbounded_growth(self.system)
         so_far.growing = self._growing or ()
         self.plan.report(so_far)
 
@@ -152,7 +152,9 @@ class LoadedProtocol(SearchableProtocol):
         behaviour = (
             None if finding.path is None else behaviour_of(system, finding.path, finding.loop)
         )
-        claim = claim_of(self.model, self.universe, finding.kind, finding.name, behaviour)
+        claim = describe_violated_property(
+            self.model, self.universe, finding.kind, finding.name, behaviour
+        )
         if finding.claim is not None:
             from .python_lasso import explain_lasso  # noqa: PLC0415  # only for liveness
 
@@ -208,9 +210,9 @@ class LoadedProtocol(SearchableProtocol):
         """Say what seems to grow without bound, if a limit has ended a deep search."""
         if found.stopped in (None, Why.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
             return ()
-        from ..explore.growth import growing  # noqa: PLC0415  # seldom needed
+        from ..explore.growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
-        return growing(self.system) if self._growing is None else self._growing
+        return describe_unbounded_growth(self.system) if self._growing is None else self._growing
 
     def warn_of_blocking_constraints(self, found: Exploration) -> Iterator[NoEffect]:
         """Warn of constraints that exclude every successor of the initial states."""

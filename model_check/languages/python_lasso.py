@@ -8,7 +8,7 @@ from ..answers.counterexample import Claim, behaviour_of
 from ..answers.rendering import render, render_call
 from ..answers.replay import replay
 from ..explore.fairness import Account, account_of, demands_of
-from ..explore.predicate_liveness import telling_state
+from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path
 from ..explore.system import Form, LongRun, PythonSystem
 
@@ -56,7 +56,7 @@ def explain_lasso(model: Model, system: PythonSystem, finding: Finding, claim: C
 
 def _locate_violation(system: PythonSystem, claim: LongRun, path: Path, loop: int) -> list[str]:
     """Say in which state of the behaviour the violation shows."""
-    number = telling_state(system, claim, path, loop)
+    number = index_of_violating_state(system, claim, path, loop)
     if number is None:
         return []
     where = f"after step {number}" if number else "in the initial state"

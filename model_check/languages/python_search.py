@@ -17,7 +17,7 @@ from ..explore.claims import Claims
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
 from ..explore.system import PythonSystem, System
-from ..explore.takeover import with_takeover
+from ..explore.takeover import search_with_takeover
 from ..plan import Order
 from .base import LoadedModel
 
@@ -78,7 +78,7 @@ def _search_with_takeover(
     expect, expected = loaded.model.expect, None
     if isinstance(expect, ExpectHolds):
         expected = expect.states if symmetry is None else expect.orbits or expect.states
-    outcome = with_takeover(
+    outcome = search_with_takeover(
         loaded.system,
         loaded.claims,
         partial(_restart_natively, loaded, symmetry),
@@ -122,10 +122,10 @@ def _restart_natively(
     exact = (wanted.states, wanted.depth, limits.states) != (None, None, None)
     if exact or model.symmetry is not None or loaded.claims.liveness:
         return search(symmetry, limits, loaded.report)
-    from ..explore.outgrowing import by_states_or_orbits  # noqa: PLC0415  # only after a takeover
+    from ..explore.adaptive_symmetry import search_with_symmetry_if_large  # noqa: PLC0415  # only after a takeover
 
     orbits = symmetry_of(loaded.system)
-    found, reduced = by_states_or_orbits(
+    found, reduced = search_with_symmetry_if_large(
         partial(search, None),
         partial(search, orbits),
         lambda: orbits.largest_sort_size <= MOST_EXCHANGED and orbits.order > 1,

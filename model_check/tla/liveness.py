@@ -6,13 +6,13 @@ from array import array
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ..explore.graph import Graph, graph_of
+from ..explore.graph import Graph, build_state_graph
 from ..explore.liveness import Obligation
 from ..explore.search import Exploration
 from ..explore.system import State, System, key_function
 from ..explore.temporal import negated, together
 from .evaluate.values import Value, same
-from .side_effects import check_temporal
+from .side_effects import refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
 __all__ = ["TlaProperties"]
@@ -40,7 +40,7 @@ class TlaProperties:
         machine = system.machine
         if "TLCGet" in machine.model.root.facts.used:
             atoms = map(self._compile_atom, range(len(system.reader.atoms)))
-            check_temporal(machine, *atoms, *map(machine.action, self.fairness))
+            refuse_tlcget_in_liveness(machine, *atoms, *map(machine.action, self.fairness))
 
     def obligations(self, name: str) -> Sequence[Obligation]:
         conjuncts = self._tla.parts[name].long_run
@@ -66,7 +66,7 @@ class TlaProperties:
         return results
 
     def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
-        graph = graph_of(self.system, states, admits=self._admits, look=lambda _: poll())
+        graph = build_state_graph(self.system, states, admits=self._admits, look=lambda _: poll())
         if self.fairness:
             self._mark_fairness(graph, poll)
         return graph

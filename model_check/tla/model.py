@@ -23,7 +23,7 @@ from .modules import Root, read_file
 from .names import Constant, Defined, Local, Meaning, Native, Scope, Substituted, Variable
 from .parse import parse_expression
 
-__all__ = ["Claim", "Fairness", "Model", "bare_action", "load", "select_properties"]
+__all__ = ["Claim", "Fairness", "Model", "bare_action_error", "load", "select_properties"]
 
 Formula = tuple[s.Expr, Scope]
 STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
@@ -90,13 +90,13 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
-    unused = Binder(root).bind(config.constants)
-    return replace(Reader(root, config).read(), configured=configured, unused=unused)
+    unused = ConstantBinder(root).bind(config.constants)
+    return replace(ModelBuilder(root, config).read(), configured=configured, unused=unused)
 
 
-def claim_of(model: Model, name: str) -> Claim:
+def look_up_formula(model: Model, name: str) -> Claim:
     """Look up a definition of the module by name. **Errors** TlaError if there is none."""
-    return Reader(model.root, model.configuration).named(name)
+    return ModelBuilder(model.root, model.configuration).look_up(name)
 
 
 def select_properties(model: Model, names: Sequence[str]) -> None:
@@ -105,19 +105,21 @@ def select_properties(model: Model, names: Sequence[str]) -> None:
     **Errors** TlaError if the module does not define one.
     """
     known = {c.name: c for c in (*model.invariants, *model.properties)}
-    wanted = [known.get(name) or claim_of(model, name) for name in names]
+    wanted = [known.get(name) or look_up_formula(model, name) for name in names]
     properties = {c.name for c in model.properties}
-    model.properties = [c for c in wanted if c.name in properties or of_behaviours(model, c)]
+    model.properties = [
+        c for c in wanted if c.name in properties or is_action_or_temporal(model, c)
+    ]
     model.invariants = [c for c in wanted if c not in model.properties]
 
 
-def of_behaviours(model: Model, claim: Claim) -> bool:
+def is_action_or_temporal(model: Model, claim: Claim) -> bool:
     """Whether a formula is an action or a temporal formula, and not a state predicate."""
     return bool(Expressions(model.root).levels.of(claim.formula, claim.scope) & (NEXT | TEMPORAL))
 
 
 # --------------------------------------------------------------------------------- constants
-class Binder:
+class ConstantBinder:
     """Binds constants to the values and replacements of the configuration."""
 
     def __init__(self, root: Root) -> None:
@@ -136,7 +138,9 @@ class Binder:
         for given in constants:
             if given.replaces:
                 continue
-            e = self.parsed(given)  # even if it is unused: a misspelt keyword may follow the value
+            e = self.parse_value(
+                given
+            )  # even if it is unused: a misspelt keyword may follow the value
             if whole and not (
                 given.module or given.at is s.NOWHERE or self.root.scope.find(given.name)
             ):
@@ -145,15 +149,17 @@ class Binder:
                     continue
             if given.at is not s.NOWHERE and is_tlc_value(e):
                 self.refuse_standard_set(given)
-                self.give(given, value_of(parse_expression(escape_backslashes(given.text))))
-            elif literal(e):
-                self.give(given, value_of(e))
+                self.assign_value(
+                    given, value_of_literal(parse_expression(escape_backslashes(given.text)))
+                )
+            elif is_literal(e):
+                self.assign_value(given, value_of_literal(e))
             else:
                 waiting.append((given, e))
         for given in replacing:
-            self.replace(given, {x.name for x in replacing if x.module == given.module})
+            self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
         for given, e in waiting:
-            self.give(given, self.computed(e, given))
+            self.assign_value(given, self.evaluate_value(e, given))
         for given in replacing:
             self.check_level(given)
         return tuple(unused)
@@ -170,7 +176,7 @@ class Binder:
                 "TLA111",
             )
 
-    def parsed(self, given: Given) -> s.Expr:
+    def parse_value(self, given: Given) -> s.Expr:
         try:
             return parse_expression(given.text)
         except TlaError as error:
@@ -181,7 +187,7 @@ class Binder:
                 "TLA111",
             ) from error
 
-    def computed(self, e: s.Expr, given: Given) -> Value:
+    def evaluate_value(self, e: s.Expr, given: Given) -> Value:
         names: dict[str, Meaning] = {}
         for name in free_names(e):
             found = self.root.scope.find(name)
@@ -195,7 +201,7 @@ class Binder:
                 f"`{given.text}` has no value: {error}", "correct it", given.at, "TLA111"
             ) from error
 
-    def put(self, given: Given, meaning: Meaning) -> None:
+    def replace_meaning(self, given: Given, meaning: Meaning) -> None:
         """Replace the meaning of a name in the root module, or in the module of ``given``."""
         root, replacements = self.root, self.root.replacements
         names = root.scope.names if given.module is None else root.names_of(given.module)
@@ -205,7 +211,7 @@ class Binder:
             what = f"the specification has no module {given.module}"
             advice = f"it has {', '.join(root.library.read)}"
             raise TlaError(what, advice, given.at, "TLA111")
-        old = names.get(given.name) or self.target(given)
+        old = names.get(given.name) or self.look_up_constant(given)
         origin = replacements.origin(old)
         if arity(old) != arity(meaning) and given.replaces:
             raise TlaError(
@@ -241,7 +247,7 @@ class Binder:
                 "TLA111",
             )
 
-    def target(self, given: Given) -> Meaning:
+    def look_up_constant(self, given: Given) -> Meaning:
         found = None if given.module else self.root.scope.find(given.name)
         if found is None:
             names = list(self.root.constants)
@@ -254,20 +260,20 @@ class Binder:
             )
         return found
 
-    def give(self, given: Given, value: Value) -> None:
+    def assign_value(self, given: Given, value: Value) -> None:
         if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
             return  # a model value that only the configuration mentions
         meaning = Constant(given.name, 0, given.at, value, True)
-        if given.module is None and isinstance(target := self.target(given), Constant):
+        if given.module is None and isinstance(target := self.look_up_constant(given), Constant):
             target.value, target.bound = value, True
         else:
-            self.put(given, meaning)
+            self.replace_meaning(given, meaning)
             if given.module is None:
                 self.values[given.name] = meaning
 
-    def replace(self, given: Given, replaced: Collection[str]) -> None:
+    def apply_replacement(self, given: Given, replaced: Collection[str]) -> None:
         """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
-        e = self.parsed(given)
+        e = self.parse_value(given)
         found: Meaning | None = None
         if isinstance(e, s.Apply) and not e.args and not e.path:
             found = self.values.get(e.name) or self.root.scope.find(e.name)
@@ -289,7 +295,7 @@ class Binder:
                 )
         if found is None:
             found = Defined(s.Definition(given.name, (), e, at=given.at), self.root.scope)
-        self.put(given, found)
+        self.replace_meaning(given, found)
 
 
 def arity(meaning: Meaning) -> int:
@@ -304,10 +310,10 @@ def is_tlc_value(e: s.Expr) -> bool:
         return all(map(is_tlc_value, e.items))
     if isinstance(e, s.Apply) and e.name in STANDARD_SETS:
         return not e.args and not e.path
-    return literal(e) and not isinstance(e, s.TupleLiteral)
+    return is_literal(e) and not isinstance(e, s.TupleLiteral)
 
 
-def literal(e: s.Expr) -> bool:
+def is_literal(e: s.Expr) -> bool:
     """Whether an expression is a literal value, in which names are model values."""
     match e:
         case s.Number() | s.String():
@@ -317,12 +323,12 @@ def literal(e: s.Expr) -> bool:
                 return isinstance(args[0], s.Number)
             return not args and not path and name not in STANDARD_SETS
         case s.SetLiteral(items) | s.TupleLiteral(items):
-            return all(map(literal, items))
+            return all(map(is_literal, items))
         case _:
             return False
 
 
-def value_of(e: s.Expr) -> Value:
+def value_of_literal(e: s.Expr) -> Value:
     match e:
         case s.Number(value) | s.String(value):
             return value
@@ -333,9 +339,9 @@ def value_of(e: s.Expr) -> Value:
         case s.Apply(name):
             return ModelValue.named(name)
         case s.SetLiteral(items):
-            return set_of([value_of(i) for i in items])
+            return set_of([value_of_literal(i) for i in items])
         case s.TupleLiteral(items):
-            return tuple([value_of(i) for i in items])
+            return tuple([value_of_literal(i) for i in items])
         case _:
             pass
     raise AssertionError(e)
@@ -350,7 +356,7 @@ def free_names(e: s.Expr) -> Iterator[str]:
 
 
 # ------------------------------------------------------------------------------------ claims
-class Reader:
+class ModelBuilder:
     """Resolves the names in the configuration, and builds the model."""
 
     def __init__(self, root: Root, configuration: Configuration) -> None:
@@ -369,32 +375,34 @@ class Reader:
                 "TLA110",
             )
         if config.specification:
-            claim = self.named(config.specification)
-            self.behaviour(claim.formula, claim.scope)
+            claim = self.look_up(config.specification)
+            self.split_specification(claim.formula, claim.scope)
         if config.init:
-            claim = self.predicate(config.init, "INIT")
+            claim = self.look_up_state_predicate(config.init, "INIT")
             model.initial.append((claim.formula, claim.scope))
         if config.next:
-            claim = self.named(config.next)
+            claim = self.look_up(config.next)
             model.next = claim.formula, claim.scope
-        model.invariants = [self.predicate(n, "INVARIANT") for n in config.invariants]
-        model.properties = [self.named(n) for n in config.properties]
-        model.constraints = [self.predicate(n, "CONSTRAINT") for n in config.constraints]
-        model.action_constraints = [self.named(n) for n in config.action_constraints]
-        model.symmetry = [self.named(n) for n in config.symmetry]
-        model.view = self.named(config.view) if config.view else None
-        model.alias = self.named(config.alias) if config.alias else None
+        model.invariants = [self.look_up_state_predicate(n, "INVARIANT") for n in config.invariants]
+        model.properties = [self.look_up(n) for n in config.properties]
+        model.constraints = [
+            self.look_up_state_predicate(n, "CONSTRAINT") for n in config.constraints
+        ]
+        model.action_constraints = [self.look_up(n) for n in config.action_constraints]
+        model.symmetry = [self.look_up(n) for n in config.symmetry]
+        model.view = self.look_up(config.view) if config.view else None
+        model.alias = self.look_up(config.alias) if config.alias else None
         if config.postcondition:
-            model.postcondition = claim = self.named(config.postcondition)
+            model.postcondition = claim = self.look_up(config.postcondition)
             if self.levels.of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
                 what = f"the POSTCONDITION {claim.name} uses a variable"
                 advice = "use only constants and TLCGet in it, or name it as an INVARIANT"
                 raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
         return model
 
-    def predicate(self, name: str, keyword: str) -> Claim:
+    def look_up_state_predicate(self, name: str, keyword: str) -> Claim:
         """Look up a definition that must be a state predicate."""
-        claim = self.named(name)
+        claim = self.look_up(name)
         level = self.levels.of(claim.formula, claim.scope)
         if level & (NEXT | TEMPORAL):
             kind = "a temporal formula" if level & TEMPORAL else "an action"
@@ -408,7 +416,7 @@ class Reader:
             raise TlaError(what, advice, self.config.places.get(name), "TLA108")
         return claim
 
-    def named(self, name: str) -> Claim:
+    def look_up(self, name: str) -> Claim:
         at = self.config.places.get(name, s.NOWHERE)
         *path, last = name.split("!")
         e = s.Apply(last, (), tuple((p, ()) for p in path), at=at)
@@ -431,7 +439,7 @@ class Reader:
         place = meaning.definition.at if isinstance(meaning, Defined) else at
         return Claim(name, e, scope, place)
 
-    def behaviour(self, e: s.Expr, scope: Scope) -> None:
+    def split_specification(self, e: s.Expr, scope: Scope) -> None:
         """Split ``Init /\\ [][Next]_vars /\\ fairness`` into its conjuncts, and record them."""
         model = self.model
         level = self.levels.of(e, scope)
@@ -439,7 +447,7 @@ class Reader:
             model.initial.append((e, scope))
             return
         if not level & TEMPORAL:
-            raise bare_action("SPECIFICATION", e)
+            raise bare_action_error("SPECIFICATION", e)
         match e:
             case s.Apply("[]", (inner,)) if not self.levels.of(inner, scope) & (NEXT | TEMPORAL):
                 raise TlaError(
@@ -450,7 +458,7 @@ class Reader:
                 )
             case s.Apply("/\\", args):
                 for part in args:
-                    self.behaviour(part, scope)
+                    self.split_specification(part, scope)
                 return
             case s.Apply("[]", (s.Box(action, subscript, False),)):
                 if model.next is not None:
@@ -468,18 +476,18 @@ class Reader:
                 meaning, _ = self.levels.find(e, scope)
                 unfolded = unfold(meaning, e, scope)
                 if unfolded is not None:
-                    self.behaviour(*unfolded)
+                    self.split_specification(*unfolded)
                     return
             case s.Let(definitions, body):
                 inside = self.levels.let(definitions, scope)
-                self.behaviour(body, inside)
+                self.split_specification(body, inside)
                 return
             case _:
                 pass
-        self.refuse_safety(e, scope, set())
+        self.refuse_quantified_box_action(e, scope, set())
         model.behaviours.append((e, scope))
 
-    def refuse_safety(self, e: s.Expr, scope: Scope, seen: set[int]) -> None:
+    def refuse_quantified_box_action(self, e: s.Expr, scope: Scope, seen: set[int]) -> None:
         """The search would ignore a conjunct ``\\A i \\in S : [][A]_v`` of the specification."""
         if not self.levels.of(e, scope) & TEMPORAL:
             return
@@ -507,10 +515,10 @@ class Reader:
                 pass
         for part, inside in inner:
             if id(part) not in seen:  # a definition may be recursive
-                self.refuse_safety(part, inside, seen | {id(part)})
+                self.refuse_quantified_box_action(part, inside, seen | {id(part)})
 
 
-def bare_action(keyword: str, e: s.Expr) -> TlaError:
+def bare_action_error(keyword: str, e: s.Expr) -> TlaError:
     """Return the error for an action in the place of a temporal formula."""
     return TlaError(
         f"this part of a {keyword} is an action, and no temporal formula",

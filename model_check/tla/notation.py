@@ -48,11 +48,11 @@ def changes(place: str, old: Value, new: Value) -> Iterator[str]:
         case frozenset(), frozenset():
             yield from (f"{place}: - {show(x)}" for x in in_order(old - new))
             yield from (f"{place}: + {show(x)}" for x in in_order(new - old))
-        case Function(), Function() if set(old) == set(new) and not short(old, new):
+        case Function(), Function() if set(old) == set(new) and not both_fit_on_a_line(old, new):
             for key in new:
-                yield from changes(f"{place}{selected(key)}", old[key], new[key])
-        case tuple(), tuple() if not short(old, new) or len(old) != len(new):
-            yield from sequence(place, old, new)
+                yield from changes(f"{place}{format_selector(key)}", old[key], new[key])
+        case tuple(), tuple() if not both_fit_on_a_line(old, new) or len(old) != len(new):
+            yield from diff_sequences(place, old, new)
         case _:
             yield f"{place}: {show(old)} -> {show(new)}"
 
@@ -61,20 +61,20 @@ def forced(value: Value) -> Value:
     return value.force() if isinstance(value, LazySet | LazyFunction) else value
 
 
-def short(old: Value, new: Value) -> bool:
+def both_fit_on_a_line(old: Value, new: Value) -> bool:
     """Whether two records are short enough to be printed whole."""
     record = isinstance(new, Function) and all(isinstance(k, str) for k in new)
     return record and max(len(show(old)), len(show(new))) <= WHOLE
 
 
-def selected(key: Value) -> str:
+def format_selector(key: Value) -> str:
     if isinstance(key, str) and key.isidentifier():
         return f".{key}"
     shown = ", ".join(map(show, key)) if isinstance(key, tuple) and key else show(key)
     return f"[{shown}]"
 
 
-def sequence(place: str, old: tuple[Value, ...], new: tuple[Value, ...]) -> Iterator[str]:
+def diff_sequences(place: str, old: tuple[Value, ...], new: tuple[Value, ...]) -> Iterator[str]:
     if old and old[1:] == new:
         yield f"{place}: - [1] {show(old[0])}"
         return

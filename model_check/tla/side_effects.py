@@ -19,12 +19,12 @@ from .evaluate.machine import Machine
 from .evaluate.registers import refusal
 from .model import Claim
 
-__all__ = ["check_temporal", "needs_repetition"]
+__all__ = ["needs_reevaluation", "refuse_tlcget_in_liveness"]
 
 Compiled = Callable[..., Any] | None
 
 
-def reachable(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
+def names_in_reachable_code(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
     """Yield the names in some generated code, and in the functions that it calls."""
     sources, waiting, seen = machine.x.sources, list(trees), set[str]()
     for tree in waiting:  # grows while it is read
@@ -36,13 +36,15 @@ def reachable(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
                     waiting.append(sources[node.id])
 
 
-def use(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
+def find_helper_call(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
     """Find a call of the helper ``level``, ``get_register`` or ``set_register``."""
     trees = [machine.x.sources[f.__name__] for f in functions if f is not None]
-    return next((name for name in reachable(machine, *trees) if name.id == helper), None)
+    return next(
+        (name for name in names_in_reachable_code(machine, *trees) if name.id == helper), None
+    )
 
 
-def needs_repetition(
+def needs_reevaluation(
     machine: Machine, invariants: Sequence[Claim], step_claims: Sequence[Claim]
 ) -> bool:
     """Whether TLC's result needs formulas evaluated again for every generated state.
@@ -65,10 +67,10 @@ def needs_repetition(
         after = machine.assumption(end.formula, end.scope) if end else None
     x.impure = impure
     others = successors, view, steps_hold
-    if use(machine, "get_register", starts, after, *others, *checks):
-        written = use(machine, "set_register", *checks)
-        read = written and use(machine, "get_register", *others)
-        if found := use(machine, "set_register", *others) or read:
+    if find_helper_call(machine, "get_register", starts, after, *others, *checks):
+        written = find_helper_call(machine, "set_register", *checks)
+        read = written and find_helper_call(machine, "get_register", *others)
+        if found := find_helper_call(machine, "set_register", *others) or read:
             raise refusal(
                 f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
                 "that is both read and changed during the search,",
@@ -80,7 +82,7 @@ def needs_repetition(
             return True
     if not x.asks_level or not (within or allowed):
         return False
-    return bool(use(machine, "level", holds)) or not (
+    return bool(find_helper_call(machine, "level", holds)) or not (
         within is None or only_bounds_level(machine, x.sources[within.__name__])
     )
 
@@ -88,8 +90,8 @@ def needs_repetition(
 def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
     """Whether a predicate that is false of a state is false of it at every deeper level too."""
 
-    def free(tree: ast.AST) -> bool:
-        return all(name.id != "level" for name in reachable(machine, tree))
+    def is_level_free(tree: ast.AST) -> bool:
+        return all(name.id != "level" for name in names_in_reachable_code(machine, tree))
 
     def is_level(e: ast.expr) -> bool:
         match e:
@@ -105,11 +107,13 @@ def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
                 return False
 
     match code:
-        case ast.AST() if free(code):
+        case ast.AST() if is_level_free(code):
             return True
         case ast.FunctionDef(body=[ast.Return(value)]) | ast.Call(ast.Name("truth"), [value]):
             return only_bounds_level(machine, value)
-        case ast.Call(ast.Name(name), args) if name in machine.x.sources and all(map(free, args)):
+        case ast.Call(ast.Name(name), args) if name in machine.x.sources and all(
+            map(is_level_free, args)
+        ):
             simple = name not in machine.x.recursive
             return simple and only_bounds_level(machine, machine.x.sources[name])
         case ast.BoolOp(_, values):
@@ -117,17 +121,17 @@ def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
         case ast.Compare(small, [ast.Lt() | ast.LtE()], [large]) | ast.Compare(
             large, [ast.Gt() | ast.GtE()], [small]
         ):
-            return is_level(small) and free(large)
+            return is_level(small) and is_level_free(large)
         case _:
             return False
 
 
-def check_temporal(machine: Machine, *functions: Compiled) -> None:
+def refuse_tlcget_in_liveness(machine: Machine, *functions: Compiled) -> None:
     """Check the compiled parts of temporal formulas and of fairness.
 
     **Errors** TlaError if one depends on more than a state or a step."""
     for helper, what in (("level", 'TLCGet("level")'), ("get_register", "TLCGet")):
-        if found := use(machine, helper, *functions):
+        if found := find_helper_call(machine, helper, *functions):
             raise refusal(
                 f"{what} in a liveness property or a fairness condition",
                 "count the steps in a variable, or check the safety properties alone",

@@ -59,13 +59,13 @@ def doubt(search: ReducedSearch) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does."""
     whole = Orbits.of(search.group) is not None  # then swaps generate the whole group
     exchanges = [permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
-    line = min(suspects(search, exchanges), default=None)
+    line = min(find_asymmetric_lines(search, exchanges), default=None)
     if line is None:
         return ""
     return f"{shown_path(search.machine.x.code.files[line // FILE])}:{line % FILE}"
 
 
-def suspects(search: ReducedSearch, exchanges: list[Permuter]) -> Iterator[int]:
+def find_asymmetric_lines(search: ReducedSearch, exchanges: list[Permuter]) -> Iterator[int]:
     x = search.machine.x
     roots = (
         search.machine.successors()[0],
@@ -86,11 +86,11 @@ def suspects(search: ReducedSearch, exchanges: list[Permuter]) -> Iterator[int]:
                 seen.add(node.id)
                 if node.id in x.sources:
                     names.append(node.id)
-                elif not is_fixed(listed.get(node.id, x.globals[node.id]), exchanges):
+                elif not is_invariant_under(listed.get(node.id, x.globals[node.id]), exchanges):
                     yield node.lineno
 
 
-def is_fixed(value: Value, exchanges: list[Permuter]) -> bool:
+def is_invariant_under(value: Value, exchanges: list[Permuter]) -> bool:
     match value:
         case sets.Subsets(of=of) | sets.Sequences(of=of):
             parts = [of]
@@ -113,4 +113,4 @@ def is_fixed(value: Value, exchanges: list[Permuter]) -> bool:
                 return all(same(exchange(value), value) for exchange in exchanges)
             except (TlaError, TypeError):  # it has an infinite part
                 return False
-    return all(is_fixed(part, exchanges) for part in parts)
+    return all(is_invariant_under(part, exchanges) for part in parts)

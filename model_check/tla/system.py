@@ -20,7 +20,7 @@ from .evaluate.values import Function, Missing, ModelValue, Value, same_kinds
 from .formulas import SearchFormulas
 from .model import Claim, Fairness
 from .notation import TLA_NOTATION
-from .side_effects import needs_repetition
+from .side_effects import needs_reevaluation
 from .temporal import Reader
 
 __all__ = ["TlaState", "TlaSystem", "unwrap"]
@@ -96,7 +96,7 @@ class TlaSystem:
         self.machine = machine
         self.reader = Reader(machine)
         model = machine.model
-        self.parts = {claim.name: self.reader.parts(claim) for claim in model.properties}
+        self.parts = {claim.name: self.reader.split_property(claim) for claim in model.properties}
         invariants, step_claims = list(model.invariants), list[Claim]()
         for claim in model.properties:
             parts = self.parts[claim.name]
@@ -104,7 +104,7 @@ class TlaSystem:
             step_claims += [Claim(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
-        self.reevaluates = needs_repetition(machine, invariants, step_claims)
+        self.reevaluates = needs_reevaluation(machine, invariants, step_claims)
         self.formulas = SearchFormulas(machine, invariants, step_claims, symmetry=symmetry)
         self.reevaluates |= sampling and machine.x.asks_level
         self._fast_successors, labels = machine.successors()
@@ -130,7 +130,7 @@ class TlaSystem:
             (s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope)
             for f in model.fairness
         ]
-        return self.reader.fairness([*model.behaviours, *conditions])
+        return self.reader.split_fairness([*model.behaviours, *conditions])
 
     def evaluate(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
         """Call a compiled formula at a level. **Errors** TlaError; Stopped at the time limit."""

@@ -17,14 +17,14 @@ from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.machine import Machine
 from .evaluate.sets import LazySet
 from .evaluate.values import show
-from .model import Claim, Fairness, Formula, bare_action, unfold
+from .model import Claim, Fairness, Formula, bare_action_error, unfold
 from .names import Constant, Scope
 
-__all__ = ["Parts", "Reader"]
+__all__ = ["PropertyParts", "Reader"]
 
 
 @dataclass(slots=True)
-class Parts:
+class PropertyParts:
     """The conjuncts of a PROPERTY, by kind. ``long_run`` has the liveness parts."""
 
     initial: list[Formula] = field(default_factory=list)
@@ -42,12 +42,12 @@ class Reader:
         self.levels = machine.x.levels
         self.atoms: list[tuple[Formula, bool]] = []
 
-    def parts(self, claim: Claim) -> Parts:
-        found = Parts()
-        self.part(claim.formula, claim.scope, found)
+    def split_property(self, claim: Claim) -> PropertyParts:
+        found = PropertyParts()
+        self.add_conjunct(claim.formula, claim.scope, found)
         return found
 
-    def part(self, e: s.Expr, scope: Scope, found: Parts) -> None:
+    def add_conjunct(self, e: s.Expr, scope: Scope, found: PropertyParts) -> None:
         level = self.levels.of(e, scope)
         if not level & (NEXT | TEMPORAL):
             found.initial.append((e, scope))
@@ -55,29 +55,29 @@ class Reader:
         match e:
             case s.Apply("/\\", args):
                 for arg in args:
-                    self.part(arg, scope, found)
+                    self.add_conjunct(arg, scope, found)
                 return
             case s.Apply("[]", (inner,)):
-                if self.always(inner, scope, found):
+                if self.add_always(inner, scope, found):
                     return
             case s.Quantified("\\A") if level & TEMPORAL:
-                for body, inside in self.instances(e, scope):
-                    self.part(body, inside, found)
+                for body, inside in self.expand_quantifier(e, scope):
+                    self.add_conjunct(body, inside, found)
                 return
-        opened = self.opened(e, scope)
+        opened = self.unfold_definition(e, scope)
         if opened is not None:
-            self.part(*opened, found)
+            self.add_conjunct(*opened, found)
         elif not level & TEMPORAL:
-            raise bare_action("PROPERTY", e)
+            raise bare_action_error("PROPERTY", e)
         else:
-            found.long_run.append(self.formula(e, scope))
+            found.long_run.append(self.to_ltl(e, scope))
 
-    def always(self, e: s.Expr, scope: Scope, found: Parts) -> bool:
+    def add_always(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
         """Add ``[]e`` to the parts and return True, unless ``e`` is a temporal formula other than a
         conjunction."""
         if isinstance(e, s.Apply) and e.name == "/\\":
-            rest = [a for a in e.args if not self.always(a, scope, found)]
-            found.long_run += [Always(self.formula(a, scope)) for a in rest]
+            rest = [a for a in e.args if not self.add_always(a, scope, found)]
+            found.long_run += [Always(self.to_ltl(a, scope)) for a in rest]
             return True
         level = self.levels.of(e, scope)
         if level & TEMPORAL:
@@ -85,7 +85,7 @@ class Reader:
         (found.steps if level & NEXT else found.invariants).append((e, scope))
         return True
 
-    def opened(self, e: s.Expr, scope: Scope) -> Formula | None:
+    def unfold_definition(self, e: s.Expr, scope: Scope) -> Formula | None:
         """Return the formula that a name or a LET stands for; None for anything else."""
         match e:
             case s.Apply():
@@ -98,7 +98,7 @@ class Reader:
                 pass
         return None
 
-    def instances(self, e: s.Quantified, scope: Scope) -> Iterator[Formula]:
+    def expand_quantifier(self, e: s.Quantified, scope: Scope) -> Iterator[Formula]:
         """Return the body of a quantifier once for each choice from its constant sets."""
         scopes = [scope]
         for bound in e.bounds:
@@ -124,67 +124,67 @@ class Reader:
                 ]
         return ((e.body, inside) for inside in scopes)
 
-    def formula(self, e: s.Expr, scope: Scope) -> Ltl:
+    def to_ltl(self, e: s.Expr, scope: Scope) -> Ltl:
         """Translate a temporal formula to LTL."""
         level = self.levels.of(e, scope)
         if not level & TEMPORAL:
-            return self.atom(e, scope, of_step=bool(level & NEXT))
+            return self.add_atom(e, scope, of_step=bool(level & NEXT))
         match e:
             case s.Apply("/\\", args):
-                return Both(tuple(self.formula(a, scope) for a in args))
+                return Both(tuple(self.to_ltl(a, scope) for a in args))
             case s.Apply("\\/", args):
-                return Either(tuple(self.formula(a, scope) for a in args))
+                return Either(tuple(self.to_ltl(a, scope) for a in args))
             case s.Apply("~", (inner,)):
-                return negated(self.formula(inner, scope))
+                return negated(self.to_ltl(inner, scope))
             case s.Apply("=>", (left, right)):
-                return Either((negated(self.formula(left, scope)), self.formula(right, scope)))
+                return Either((negated(self.to_ltl(left, scope)), self.to_ltl(right, scope)))
             case s.Apply("<=>", (left, right)):
-                a, b = self.formula(left, scope), self.formula(right, scope)
+                a, b = self.to_ltl(left, scope), self.to_ltl(right, scope)
                 return Either((Both((a, b)), Both((negated(a), negated(b)))))
             case s.Apply("[]", (inner,)):
-                return Always(self.formula(inner, scope))
+                return Always(self.to_ltl(inner, scope))
             case s.Apply("<>", (inner,)):
-                return Eventually(self.formula(inner, scope))
+                return Eventually(self.to_ltl(inner, scope))
             case s.Apply("~>", (left, right)):
-                promise = Eventually(self.formula(right, scope))
-                return Always(Either((negated(self.formula(left, scope)), promise)))
+                promise = Eventually(self.to_ltl(right, scope))
+                return Always(Either((negated(self.to_ltl(left, scope)), promise)))
             case s.Fair(strong, subscript, action):
-                return self.fair(Fairness(strong, action, subscript, scope))
+                return self.fairness_to_ltl(Fairness(strong, action, subscript, scope))
             case s.Quantified("\\A"):
-                return Both(tuple(self.formula(*i) for i in self.instances(e, scope)))
+                return Both(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
             case s.Quantified("\\E"):
-                return Either(tuple(self.formula(*i) for i in self.instances(e, scope)))
+                return Either(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
             case s.If(test, then, orelse):
-                a = self.formula(test, scope)
-                yes, no = self.formula(then, scope), self.formula(orelse, scope)
+                a = self.to_ltl(test, scope)
+                yes, no = self.to_ltl(then, scope), self.to_ltl(orelse, scope)
                 return Either((Both((a, yes)), Both((negated(a), no))))
             case _:
                 pass
-        opened = self.opened(e, scope)
+        opened = self.unfold_definition(e, scope)
         if opened is None:
             raise out_of_reach(
                 "this claim about behaviours", "build it of [], <>, ~>, WF_ and SF_", e.at
             )
-        return self.formula(*opened)
+        return self.to_ltl(*opened)
 
-    def fair(self, fairness: Fairness) -> Ltl:
+    def fairness_to_ltl(self, fairness: Fairness) -> Ltl:
         """Translate ``WF_v(A)`` or ``SF_v(A)`` by its definition."""
         action, scope = fairness.action, fairness.scope
         step = s.Box(action, fairness.subscript, True, at=action.at)
-        enabled = self.atom(s.Apply("ENABLED", (step,), at=action.at), scope, of_step=False)
-        taken = Always(Eventually(self.atom(step, scope, of_step=True)))
+        enabled = self.add_atom(s.Apply("ENABLED", (step,), at=action.at), scope, of_step=False)
+        taken = Always(Eventually(self.add_atom(step, scope, of_step=True)))
         disabled = negated(enabled)
         if fairness.strong:
             return Either((Eventually(Always(disabled)), taken))
         return Either((Always(Eventually(disabled)), taken))
 
-    def atom(self, e: s.Expr, scope: Scope, *, of_step: bool) -> Atom:
+    def add_atom(self, e: s.Expr, scope: Scope, *, of_step: bool) -> Atom:
         checked = s.Apply("/\\", (e,), at=e.at)  # anything but TRUE or FALSE is an error there
         self.atoms.append(((checked, scope), of_step))
         return Atom(len(self.atoms) - 1, of_step)
 
     # -------------------------------------------------------------------------- assumptions
-    def fairness(self, formulas: list[Formula]) -> tuple[list[Fairness], list[Ltl]]:
+    def split_fairness(self, formulas: list[Formula]) -> tuple[list[Fairness], list[Ltl]]:
         """Split the temporal conjuncts of a specification into WF and SF, and the rest."""
         found: list[Fairness] = []
         rest: list[Ltl] = []
@@ -196,14 +196,14 @@ class Reader:
                 case s.Apply("/\\", args):
                     inner = [(a, scope) for a in args]
                 case s.Quantified("\\A"):
-                    inner = list(self.instances(e, scope))
+                    inner = list(self.expand_quantifier(e, scope))
                 case _:
-                    opened = self.opened(e, scope)
+                    opened = self.unfold_definition(e, scope)
                     if opened is None:
-                        rest.append(self.formula(e, scope))
+                        rest.append(self.to_ltl(e, scope))
                         continue
                     inner = [opened]
-            more, others = self.fairness(inner)
+            more, others = self.split_fairness(inner)
             found += more
             rest += others
         return found, rest

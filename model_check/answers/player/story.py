@@ -93,7 +93,7 @@ def story_of(
     title: str, behaviour: Behaviour, protocol: type[Protocol] | None, claim: Claim | None = None
 ) -> Story:
     """Convert a behaviour, and the property that it violates, for the player."""
-    chart = Chart.of(behaviour)
+    chart = Chart.from_behaviour(behaviour)
     nodes = () if chart is None else chart.nodes
     events = [None] * len(behaviour.steps) if chart is None else list(chart.events)
     steps: list[tuple[str, str, Event | None, Mapping[str, Any]]]

@@ -105,7 +105,7 @@ class Explorer:
     def seen(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
         """Return the nodes of a single step and its event. A message's sender is remembered from
         the step that sent it."""
-        chart = Chart.of(behaviour)
+        chart = Chart.from_behaviour(behaviour)
         if chart is None:
             return (), None
         event = chart.events[0]

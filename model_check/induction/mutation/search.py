@@ -23,7 +23,7 @@ from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
 from ...answers.counterexample import Claim, Counterexample, behaviour_of
-from ...answers.explanation import claim_of
+from ...answers.explanation import describe_violated_property
 from ...answers.itf import document_of
 from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
@@ -344,7 +344,9 @@ class _InstanceSearch:
         assert finding.path is not None
         behaviour = behaviour_of(self.system, finding.path)
         universe = self.model.universe()
-        claim = claim_of(self.model, universe, finding.kind, finding.name, behaviour)
+        claim = describe_violated_property(
+            self.model, universe, finding.kind, finding.name, behaviour
+        )
         return self.format_counterexample(Counterexample(claim, behaviour), shortest=shortest)
 
     def report_error(self, path: Path | None) -> MutantViolation:

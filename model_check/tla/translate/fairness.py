@@ -76,7 +76,7 @@ class FairnessTranslator:
                     return
                 for each in self.methods.add_parameters(loops, m):
                     self.translate_formula(body, inside, each)
-            case _ if found := self.reader.opened(e, scope):
+            case _ if found := self.reader.unfold_definition(e, scope):
                 self.translate_formula(*found, m)
             case _:
                 raise cannot_import("an assumption on behaviours other than fairness")
@@ -142,7 +142,7 @@ class FairnessTranslator:
 
     def add_obligation(self, e: s.Fair, partial: bool) -> None:
         assert self.model.next is not None
-        for f in (*self.model.fairness, *self.reader.fairness(self.model.behaviours)[0]):
+        for f in (*self.model.fairness, *self.reader.split_fairness(self.model.behaviours)[0]):
             if f.action is e.action:
                 step, other = s.Box(f.action, f.subscript, True), s.Apply("a step")
                 claim = apply_operator(

@@ -147,7 +147,7 @@ class PropertyTranslator:
                     ), inside
             if isinstance(e, s.Apply) and e.name in ("/\\", "\\/") and len(e.args) == 1:
                 e = e.args[0]
-            elif found := self.reader.opened(e, scope):
+            elif found := self.reader.unfold_definition(e, scope):
                 e, scope = found
             else:
                 break
@@ -168,7 +168,7 @@ class PropertyTranslator:
         ):
             self.marked[name] = PropertyMethod(around.claim, "refines")
             self.reset()
-            if self.reader.parts(Claim("", e, scope, e.at)).long_run:
+            if self.reader.split_property(Claim("", e, scope, e.at)).long_run:
                 self.left[around.claim, "fairness as a property"] = self.expand_top_level(e, scope)[
                     0
                 ]
@@ -279,7 +279,7 @@ class PropertyTranslator:
                 self.protocol.variants.pop(name, None)
             names, cases = (
                 [n for b in e.bounds for n in b.names],
-                [*self.reader.instances(e, scope)],
+                [*self.reader.expand_quantifier(e, scope)],
             )
             for bound in e.bounds:
                 self.t.narrowing.fix_constants(bound.domain or e, scope)

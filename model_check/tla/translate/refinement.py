@@ -43,7 +43,7 @@ def declared_variables(root: Root, name: str) -> Iterator[s.Parameter]:
 def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractSpec | None:
     r"""Match ``Init /\ [][Next]_vars`` of an instance, with or without fairness; else None."""
     reader, root = Reader(t.machine), t.machine.model.root
-    while isinstance(e, s.Apply) and not e.path and (inner := reader.opened(e, scope)):
+    while isinstance(e, s.Apply) and not e.path and (inner := reader.unfold_definition(e, scope)):
         e, scope = inner
     if not isinstance(e, s.Apply) or e.args or len(e.path) != 1 or e.path[0][1]:
         return None
@@ -65,7 +65,7 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
     names = root.instance(
         replace(instance, substitutions=tuple(given.items())), found.scope.inside(own)
     )
-    parts = reader.parts(Claim(e.name, s.Apply(e.name), Scope(names), e.at))
+    parts = reader.split_property(Claim(e.name, s.Apply(e.name), Scope(names), e.at))
     match parts.steps:
         case [(s.Box(action, subscript, False), inside)] if (
             own and parts.initial and not parts.invariants

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Claim, Counterexample
-from ballotproof.model_check.answers.explanation import claim_of
+from ballotproof.model_check.answers.explanation import describe_violated_property
 from ballotproof.model_check.answers.paint import Paint
 from ballotproof.model_check.explore.claims import Kind
 from ballotproof.spec.lang import Map
@@ -43,7 +43,9 @@ STEPS = """\
 def broken_exclusion() -> Counterexample:
     model = lock_model()
     behaviour = broken_lock()
-    claim = claim_of(model, model.universe(), Kind.INVARIANT, "exclusion", behaviour)
+    claim = describe_violated_property(
+        model, model.universe(), Kind.INVARIANT, "exclusion", behaviour
+    )
     return Counterexample(claim, behaviour)
 
 

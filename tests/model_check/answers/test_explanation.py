@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ballotproof.model_check.answers.counterexample import Behaviour
-from ballotproof.model_check.answers.explanation import claim_of
+from ballotproof.model_check.answers.explanation import describe_violated_property
 from ballotproof.model_check.explore.claims import Kind
 from ballotproof.spec.lang import (
     Map,
@@ -83,7 +83,9 @@ n1, n2 = Node.element(0), Node.element(1)
 def because(name: str, low: tuple[int, int], high: tuple[int, int]) -> tuple[str, ...]:
     state = {"low": Map({n1: low[0], n2: low[1]}), "high": Map({n1: high[0], n2: high[1]})}
     behaviour = Behaviour(state, ())
-    return claim_of(MODEL, MODEL.universe(), Kind.INVARIANT, name, behaviour).because
+    return describe_violated_property(
+        MODEL, MODEL.universe(), Kind.INVARIANT, name, behaviour
+    ).because
 
 
 def test_the_binding_and_the_part_that_is_false() -> None:
@@ -120,7 +122,9 @@ def test_what_is_not_understood_is_shown_whole() -> None:
 def test_a_step_invariant_is_explained_by_both_states() -> None:
     model = lock_model()
     behaviour = taken(model, "ask(c1)")
-    claim = claim_of(model, model.universe(), Kind.STEP_INVARIANT, "one_at_a_time", behaviour)
+    claim = describe_violated_property(
+        model, model.universe(), Kind.STEP_INVARIANT, "one_at_a_time", behaviour
+    )
     # It is true of this step, so that there is nothing to find.
     assert claim.doc.startswith("The lock is never taken")
     first = Map({n1: 5, n2: 5})
@@ -130,13 +134,17 @@ def test_a_step_invariant_is_explained_by_both_states() -> None:
         initial={"low": first, "high": first},
         steps=(replace(behaviour.steps[0], state={"low": second, "high": first}),),
     )
-    explained = claim_of(MODEL, MODEL.universe(), Kind.STEP_INVARIANT, "grows", steps)
+    explained = describe_violated_property(
+        MODEL, MODEL.universe(), Kind.STEP_INVARIANT, "grows", steps
+    )
     assert explained.because == ("with a = n2", "`after.low[a] >= self.low[a]` is false")
 
 
 def test_a_mistake_while_explaining_is_no_explanation() -> None:
     behaviour = Behaviour({"low": Map({n1: 0}), "high": Map({})}, ())
-    claim = claim_of(MODEL, MODEL.universe(), Kind.INVARIANT, "ordered", behaviour)
+    claim = describe_violated_property(
+        MODEL, MODEL.universe(), Kind.INVARIANT, "ordered", behaviour
+    )
     assert claim.because == ()
     assert claim.doc == "Low is not above high."
     assert claim.place is not None
@@ -144,9 +152,9 @@ def test_a_mistake_while_explaining_is_no_explanation() -> None:
 
 
 def test_a_deadlock_says_how_an_end_is_marked() -> None:
-    stuck = claim_of(MODEL, MODEL.universe(), Kind.DEADLOCK, "deadlock", None)
+    stuck = describe_violated_property(MODEL, MODEL.universe(), Kind.DEADLOCK, "deadlock", None)
     assert "@terminal" in stuck.because[0]
     assert "done, say so" in stuck.because[0]
     ending = replace(MODEL, protocol=Terminating)
-    claim = claim_of(ending, ending.universe(), Kind.DEADLOCK, "deadlock", None)
+    claim = describe_violated_property(ending, ending.universe(), Kind.DEADLOCK, "deadlock", None)
     assert "no @terminal property says" in claim.because[0]

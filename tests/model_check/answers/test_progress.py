@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from ballotproof.model_check.answers.progress import (
     Progress,
     duration,
-    progress_text,
-    remaining_states,
+    estimate_remaining_states,
+    format_progress,
 )
 from ballotproof.model_check.explore.search import Exploration
 
@@ -40,7 +40,7 @@ class Clock:
 def reported(stream: io.StringIO, seconds: float, *, quiet: bool = False) -> str:
     clock = Clock()
     progress = Progress(stream, quiet=quiet, clock=clock)
-    progress.phase("model")
+    progress.start_phase("model")
     while clock.now < seconds:
         clock.now += 0.1
         progress.report(Exploration(states=100, transitions=300, seconds=clock.now))
@@ -62,7 +62,7 @@ def test_a_long_name_gives_way_to_the_figures(monkeypatch: pytest.MonkeyPatch) -
     clock = Clock()
     stream = Terminal()
     progress = Progress(stream, clock=clock)
-    progress.phase("x" * 100 + "3-acceptors")
+    progress.start_phase("x" * 100 + "3-acceptors")
     clock.now = 1.0
     progress.report(Exploration(states=100, transitions=300, seconds=1.0))
     shown = stream.getvalue().split("\r\x1b[K")
@@ -85,24 +85,24 @@ def test_what_is_said() -> None:
     so_far = Exploration(
         states=1_500, transitions=9_000, seconds=3.0, levels=[1, 2, 3], frontier=40
     )
-    assert progress_text(so_far) == (
+    assert format_progress(so_far) == (
         "1,500 states, 9,000 transitions, 500 states/s, depth 3, frontier 40, 3.0 s, left: unknown"
     )
     walking = Exploration(states=10, transitions=20, seconds=1.0, walks=3)
-    assert progress_text(walking) == "10 states, 20 transitions, 20 steps/s, 3 walks, 1.0 s"
+    assert format_progress(walking) == "10 states, 20 transitions, 20 steps/s, 3 walks, 1.0 s"
 
 
 def test_the_time_left_is_a_range() -> None:
     so_far = Exploration(
         states=sum(TWO_PHASE[:11]), seconds=10.0, levels=TWO_PHASE[:11], frontier=TWO_PHASE[10]
     )
-    assert progress_text(so_far).endswith("left: 4.4 s to 5.4 s")
+    assert format_progress(so_far).endswith("left: 4.4 s to 5.4 s")
 
 
 def test_nothing_is_foretold_while_the_frontier_grows() -> None:
     for size in range(len(PAXOS) + 1):
         levels = PAXOS[:size]
-        assert remaining_states(levels, levels[-1] if levels else 0) is None
+        assert estimate_remaining_states(levels, levels[-1] if levels else 0) is None
 
 
 @pytest.mark.parametrize("levels", [TWO_PHASE, ELECTION])
@@ -115,7 +115,7 @@ def test_beyond_half_way_the_estimate_is_within_a_factor_of_two(levels: list[int
             if not 0.5 < expanded / total < 0.95:
                 continue
             so_far = [*levels[:at], max(1, round(levels[at] * done))]
-            estimate = remaining_states(so_far, round(sum(so_far) - expanded))
+            estimate = estimate_remaining_states(so_far, round(sum(so_far) - expanded))
             if estimate is None:
                 continue
             known += 1
@@ -128,7 +128,7 @@ def test_beyond_half_way_the_estimate_is_within_a_factor_of_two(levels: list[int
 def test_any_levels_give_a_range_or_none(levels: list[int], data: st.DataObject) -> None:
     # All of the last level waits, and part of the one before.
     frontier = data.draw(st.integers(levels[-1], sum(levels[-2:]))) if levels else 0
-    estimate = remaining_states(levels, frontier)
+    estimate = estimate_remaining_states(levels, frontier)
     if estimate is not None:
         low, high = estimate
         assert 0 <= low <= high

@@ -42,7 +42,7 @@ def test_batches(seed, monkeypatch):
             return {"stopped": None, "mistake": str(error), "path": error.path}
         return {f.name: getattr(result, f.name) for f in fields(result) if f.name != "seconds"}
 
-    monkeypatch.setattr(breadth_first, "ALONE", seed % 3)
+    monkeypatch.setattr(breadth_first, "STATES_BEFORE_BATCHING", seed % 3)
     monkeypatch.setattr(breadth_first, "BATCH", 5)
     with loaded(from_seed(seed).text) as (model,):
         system = Interpreter(read(model.protocol, model), model)

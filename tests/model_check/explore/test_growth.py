@@ -7,7 +7,7 @@ import io
 from ballotproof import Map, Model, Protocol, Sort, action, check, constraint, fill, require
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.engine import Engine, system_of
-from ballotproof.model_check.explore.growth import growing
+from ballotproof.model_check.explore.growth import describe_unbounded_growth
 from ballotproof.model_check.explore.search import Exploration
 
 
@@ -56,7 +56,7 @@ class Bounded(Clock):
 
 def told(protocol: type[Protocol]) -> str:
     model = Model(name="1", protocol=protocol, sizes={Client: 2})
-    return "\n".join(growing(system_of(model, Engine.INTERPRET)))
+    return "\n".join(describe_unbounded_growth(system_of(model, Engine.INTERPRET)))
 
 
 def test_an_int_that_grows_is_named() -> None:

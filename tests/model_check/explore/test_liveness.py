@@ -22,7 +22,7 @@ from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import (
     PredicateProperties,
     breaks,
-    telling_state,
+    index_of_violating_state,
 )
 from ballotproof.model_check.explore.search import NO_LIMITS, Exploration, Finding, Limits, Why
 from ballotproof.model_check.explore.system import Form, LongRun, State, Transition
@@ -261,7 +261,7 @@ def check_behaviour(
     assert all(account.fair for account in account_of(graph, demands, path, loop))
     assert isinstance(finding.claim, LongRun)
     assert breaks(graph, finding.claim, path, loop)
-    told = telling_state(graph, finding.claim, path, loop)
+    told = index_of_violating_state(graph, finding.claim, path, loop)
     of_one_state = finding.claim.form in (Form.LEADS_TO, Form.EVENTUALLY_ALWAYS)
     assert (told is not None) == of_one_state
 

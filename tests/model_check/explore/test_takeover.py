@@ -13,7 +13,11 @@ from ballotproof.model_check.explore import takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import ActionCount, Exploration, Limits, Why
-from ballotproof.model_check.explore.takeover import Outcome, steps_left, with_takeover
+from ballotproof.model_check.explore.takeover import (
+    TakeoverResult,
+    estimate_steps_left,
+    search_with_takeover,
+)
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import (
@@ -82,7 +86,9 @@ def counters(most: int, protocol: type[Protocol] = Counters, *, broken: bool = F
 TWO_PHASE = Model(name="5", protocol=TwoPhase, sizes={ResourceManager: 5})
 
 
-def begin(model: Model, limits: Limits, found: list[Limits], expected: int | None) -> Outcome:
+def begin(
+    model: Model, limits: Limits, found: list[Limits], expected: int | None
+) -> TakeoverResult:
     """With an engine that takes over and only notes within which limits it should."""
     system = system_of(model, Engine.INTERPRET)
 
@@ -90,7 +96,7 @@ def begin(model: Model, limits: Limits, found: list[Limits], expected: int | Non
         found.append(rest)
         return Exploration(states=42, seconds=1.0)
 
-    return with_takeover(
+    return search_with_takeover(
         system, Claims(system), other, limits, expected_states=expected, to_the_end=True
     )
 
@@ -119,7 +125,7 @@ def test_a_large_model_is_known_by_how_its_levels_grow() -> None:
     model = Model(name="7", protocol=TwoPhase, sizes={ResourceManager: 7})
     system = system_of(model, Engine.INTERPRET)
     seen: list[Exploration] = []
-    outcome = with_takeover(
+    outcome = search_with_takeover(
         system, Claims(system), lambda _: Exploration(), to_the_end=True, report=seen.append
     )
     assert outcome.taken_over
@@ -159,7 +165,7 @@ def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) ->
         asked.append(rest)
         raise Unsupported("too wide")
 
-    outcome = with_takeover(system, Claims(system), other)
+    outcome = search_with_takeover(system, Claims(system), other)
     assert (outcome.taken_over, outcome.refused, len(asked)) == (False, "too wide", 1)
     assert (outcome.result.states, outcome.result.depth) == (8_832, 17)
     assert outcome.result.complete
@@ -175,7 +181,7 @@ def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
         time.sleep(rest.seconds)
         return Exploration(states=1, stopped=Why.TIME)
 
-    found = with_takeover(system, Claims(system), other, limits, expected_states=1_000_000)
+    found = search_with_takeover(system, Claims(system), other, limits, expected_states=1_000_000)
     assert not found.taken_over
     assert found.result.stopped is Why.TIME
     assert found.result.states > 1
@@ -202,7 +208,7 @@ def test_what_is_left_is_estimated(
         transitions=100 * (states - frontier),
         actions={"a": ActionCount()},
     )
-    assert low <= steps_left(found, expected) <= high
+    assert low <= estimate_steps_left(found, expected) <= high
 
 
 def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
@@ -212,7 +218,7 @@ def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
     monkeypatch.setattr(takeover, "WORTH_STEPS", 500)
     model = Model(name="m", protocol=Counters, sizes={Node: 1}, constants={"most": 5_000})
     system = system_of(model, Engine.INTERPRET)
-    assert with_takeover(system, Claims(system, ()), other, to_the_end=True).taken_over
+    assert search_with_takeover(system, Claims(system, ()), other, to_the_end=True).taken_over
 
 
 # ----------------------------------------------------------------------- with the real engine

@@ -20,7 +20,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check.answers.progress import progress_text
+from ballotproof.model_check.answers.progress import format_progress
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore import search
 from ballotproof.model_check.explore.claims import Claims
@@ -198,7 +198,9 @@ def test_a_busy_cluster_is_waited_for_with_a_word(
     monkeypatch.setattr(search, "REPORT_EVERY_S", 0)
     fake.busy = 3
     said: list[str] = []
-    found = searched(SOUND[0], Spread(2), report=lambda so_far: said.append(progress_text(so_far)))
+    found = searched(
+        SOUND[0], Spread(2), report=lambda so_far: said.append(format_progress(so_far))
+    )
     assert said[1].startswith("the cluster is busy: 2 of 2 workers wait for a processor")
     assert "busy" not in said[-1]
     assert found.complete

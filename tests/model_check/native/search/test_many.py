@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check import check as checking
-from ballotproof.model_check.explore import outgrowing, takeover
+from ballotproof.model_check.explore import adaptive_symmetry, takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
@@ -169,7 +169,7 @@ def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
     monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
     three = model(Pointers, {Node: 3}, properties=["few"])
     states = checking.check(three).states
-    monkeypatch.setattr(outgrowing, "COUNTED", states - 1)
+    monkeypatch.setattr(adaptive_symmetry, "COUNTED", states - 1)
     assert checking.check(replace(three, expect=Holds(states=states))).states == states
     evidence = checking.check(three).evidence
     assert (evidence.states, evidence.permutations) == (7, 6)

@@ -139,15 +139,15 @@ class Reference(RandomWalks):
     def _one(self, state: State) -> None:
         self._start, self._taken = state, []
         if state not in self._seen:
-            self._enter(state)
-            self._found(self.claims.initial(state))
+            self._record_state(state)
+            self._report_violations(self.claims.initial(state))
         for _ in range(self.length if self._seen[state] else 0):
             steps = self.order.steps(state)
             if state not in self._expanded:
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:
                     self.result.actions[action].enabled_in += 1
-                self._found(self.claims.stuck(state, len(steps)))
+                self._report_violations(self.claims.stuck(state, len(steps)))
             target = self._picked(state, steps)
             if target is None:
                 return
@@ -156,7 +156,7 @@ class Reference(RandomWalks):
     def _picked(self, state: State, steps: list[Transition]) -> State | None:
         while steps:
             at = self.generator.below(len(steps))
-            target = self._step(First(), state, [steps[at]])
+            target = self._take_random_step(First(), state, [steps[at]])
             if target is not None:
                 return target
             steps[at] = steps[-1]

@@ -4,7 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ballotproof.model_check.explore.outgrowing import COUNTED, by_states_or_orbits
+from ballotproof.model_check.explore.adaptive_symmetry import COUNTED, search_with_symmetry_if_large
 from ballotproof.model_check.explore.search import Exploration, Limits, Stopped, Why
 
 
@@ -22,7 +22,9 @@ def giving(**figures):
 
 
 def explored(first, second, symmetric):
-    found, orbits = by_states_or_orbits(first, second, symmetric, Limits(), lambda _: None)
+    found, orbits = search_with_symmetry_if_large(
+        first, second, symmetric, Limits(), lambda _: None
+    )
     return found.states, found.stopped, found.findings, orbits
 
 

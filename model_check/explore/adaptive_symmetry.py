@@ -9,7 +9,7 @@ from dataclasses import replace
 from ...spec.lang.errors import Unsupported
 from .search import Exploration, Limits, Report, Stopped, Why
 
-__all__ = ["by_states_or_orbits"]
+__all__ = ["search_with_symmetry_if_large"]
 
 COUNTED = 2_000_000
 """Up to this many states are counted exactly. Below that, symmetry reduction saves hardly more time
@@ -18,7 +18,7 @@ than its code takes to compile."""
 Explore = Callable[[Limits, Report | None], Exploration]
 
 
-def by_states_or_orbits(
+def search_with_symmetry_if_large(
     by_states: Explore,
     by_orbits: Explore,
     symmetric: Callable[[], bool],
@@ -32,28 +32,28 @@ def by_states_or_orbits(
     """
     start_s = time.monotonic()
 
-    def outgrown(found: Exploration) -> bool:
+    def needs_symmetry(found: Exploration) -> bool:
         return found.states > COUNTED and symmetric()
 
-    def watch(found: Exploration) -> None:  # a state limit would serialise the threads
-        if outgrown(found):
+    def stop_if_large(found: Exploration) -> None:  # a state limit would serialise the threads
+        if needs_symmetry(found):
             raise Stopped(Why.STATES)
         if report is not None:
             report(found)
 
-    def left() -> Limits:
+    def remaining_limits() -> Limits:
         if limits.seconds is None:
             return limits
         return replace(limits, seconds=max(0.0, limits.seconds - (time.monotonic() - start_s)))
 
-    first = by_states(limits, watch)
-    if first.stopped in (Why.TIME, Why.INTERRUPTED) or not outgrown(first):
+    first = by_states(limits, stop_if_large)
+    if first.stopped in (Why.TIME, Why.INTERRUPTED) or not needs_symmetry(first):
         return first, False
     first.expanded = ()  # releases the states
     try:
-        found, orbits = by_orbits(left(), report), True
+        found, orbits = by_orbits(remaining_limits(), report), True
     except Unsupported:
-        found, orbits = by_states(left(), report), False
+        found, orbits = by_states(remaining_limits(), report), False
     except KeyboardInterrupt:  # while it was compiled
         found, orbits = Exploration(stopped=Why.INTERRUPTED), False
     behind = (len(found.findings), found.depth) < (len(first.findings), first.depth)
