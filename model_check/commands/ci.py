@@ -154,9 +154,9 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
                     name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
                 questions.append(Question(found, at, name))
         except BallotproofError as error:
-            from .entries import mistaken  # noqa: PLC0415  # brings the engines
+            from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 
-            mistakes += mistaken(f"{at.file}/read", at, error)
+            mistakes += make_error_entries(f"{at.file}/read", at, error)
     if slow:
         click.echo(f"{slow} left out as slow; --all checks them too")
     for reason in skipped_files(options.targets, files):
@@ -168,12 +168,12 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
 def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Question, Entry]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
-    from .entries import examined  # noqa: PLC0415  # likewise
+    from .report_entries import check_for_report  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or processors())
     for kind, jobs in (((Found, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
-        tasks = [partial(examined, q.found, q.at, options) for q in some]
+        tasks = [partial(check_for_report, q.found, q.at, options) for q in some]
         yield from zip(some, run_in_parallel(tasks, jobs), strict=True)
 
 

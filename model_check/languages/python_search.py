@@ -144,9 +144,9 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
 
     plan, names, report = loaded.plan, loaded.claims.liveness, loaded.report
     if found.sifter:
-        from ..native.search.memory import watching_long_run  # noqa: PLC0415  # loaded by now
+        from ..native.search.memory import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
 
-        report = watching_long_run(plan.resources.memory_bytes, report)
+        report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
     properties = PredicateProperties(loaded.system, demands_of(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
     if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(loaded.model):

@@ -168,10 +168,10 @@ class TlaItem(_Item):
 
     def runtest(self) -> None:
         from .model_check.answers.reports import Place  # noqa: PLC0415  # see above
-        from .model_check.commands.entries import examined  # noqa: PLC0415  # likewise
         from .model_check.commands.options import Options  # noqa: PLC0415  # likewise
+        from .model_check.commands.report_entries import check_for_report  # noqa: PLC0415  # likewise
 
-        entry = examined(self.path, Place(str(self.path)), Options())
+        entry = check_for_report(self.path, Place(str(self.path)), Options())
         if entry.code:
             raise Refuted(f"{entry.headline}\n\n{entry.text}")
         if entry.unearned:

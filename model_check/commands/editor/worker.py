@@ -20,8 +20,8 @@ from ...frontend.contents import line_of, list_models_and_proofs
 from ...frontend.discover import Found, FoundProof
 from ...frontend.read import read
 from ...frontend.specifications import has_models
-from ..entries import examined, mistaken
 from ..options import Options
+from ..report_entries import check_for_report, make_error_entries
 
 NO_PROTOCOL = "BP102"
 
@@ -33,9 +33,9 @@ def answer(file: Path, number: str | None = None, seconds: str = "60") -> list[E
             (found, Place(top.file, line_of(found, file))) for found in list_models_and_proofs(file)
         ]
     except BallotproofError as error:
-        return [e for e in mistaken(top.file, top, error) if e.rule != NO_PROTOCOL]
+        return [e for e in make_error_entries(top.file, top, error) if e.rule != NO_PROTOCOL]
     if number is not None:
-        return [examined(*placed[int(number)], Options(time_s=float(seconds)))]
+        return [check_for_report(*placed[int(number)], Options(time_s=float(seconds)))]
     sized = has_models(file)
     return [entry for found, at in placed for entry in listed(found, at, sized=sized)]
 
@@ -55,7 +55,7 @@ def listed(found: Found | FoundProof, at: Place, *, sized: bool) -> list[Entry]:
                 universe_of(found.model)
             read(found.model.protocol, found.model)
     except BallotproofError as error:
-        return [entry, *mistaken(subject.name, at, error)]
+        return [entry, *make_error_entries(subject.name, at, error)]
     return [entry]
 
 

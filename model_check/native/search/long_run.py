@@ -22,7 +22,7 @@ from ..lower.bounds import Bounds
 from ..machine.interface import ROWS, Node, Tally
 from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
-from .memory import claim_for_long_run
+from .memory import require_liveness_memory
 from .room import TooNarrow, columns_of
 
 __all__ = ["Sifter"]
@@ -63,7 +63,7 @@ class Sifter:
                     )
                     self._graph = _Graph(self._system, program, self._code(program.text), look)
                     size = self._found.states, self._found.transitions
-                    claim_for_long_run(self._graph.needed_bytes(*size), self._memory_bytes)
+                    require_liveness_memory(self._graph.needed_bytes(*size), self._memory_bytes)
                     self._graph.build(*size, self._demands)
                 return self._graph.suspects(claim)
             except TooNarrow as narrow:

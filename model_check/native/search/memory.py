@@ -9,16 +9,16 @@ from ...explore.search import Exploration, Report, Stopped, Why
 
 __all__ = [
     "Budget",
-    "claim_for_long_run",
+    "enforce_liveness_memory_limit",
     "machine_bytes",
     "peak_bytes",
     "process_bytes",
-    "watching_long_run",
+    "require_liveness_memory",
 ]
 
 SPARE = 0.04
 """The fraction of a limit that is reserved for Python's own allocations, which are not counted."""
-INSTEAD = "a smaller model, or other claims with --property"
+INSTEAD = "a smaller model, or other properties with --property"
 
 
 def machine_bytes() -> int:
@@ -80,7 +80,7 @@ class Budget:
         self.peak = max(self.peak, self._besides + used)
 
 
-def claim_for_long_run(needed: int, limit: int | None) -> None:
+def require_liveness_memory(needed: int, limit: int | None) -> None:
     """Make sure that the liveness check can allocate ``needed`` more bytes.
 
     **Errors** Stopped, which names a limit that would suffice.
@@ -93,20 +93,20 @@ def claim_for_long_run(needed: int, limit: int | None) -> None:
             more = f"a container with {enough:,} MiB"
         else:
             more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
-        raise Stopped(Why.MEMORY, f"for the long run; try {more}, {INSTEAD}")
+        raise Stopped(Why.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
 
 
-def watching_long_run(limit: int | None, report: Report | None) -> Report:
+def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> Report:
     """Wrap a progress callback so that it records the peak and raises Stopped at the limit."""
     allowed = _cap_at_container_limit(limit)
     more = "more --memory" if allowed == limit else "a container with more memory"
 
-    def watch(found: Exploration) -> None:
+    def check_memory(found: Exploration) -> None:
         now = process_bytes()
         found.memory_bytes = max(found.memory_bytes, now)
         if allowed is not None and now > allowed * (1 - SPARE):
-            raise Stopped(Why.MEMORY, f"for the long run; try {more}, {INSTEAD}")
+            raise Stopped(Why.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
         if report is not None:
             report(found)
 
-    return watch
+    return check_memory

@@ -142,5 +142,5 @@ def test_a_search_gets_no_more_memory_than_the_container(
 def test_no_larger_memory_option_is_advised_if_the_container_is_too_small(install: Install) -> None:
     install("0::/", V2, {"v2/memory.max": str(200 * MIB)})
     with pytest.raises(Stopped) as stopped:
-        memory.claim_for_long_run(300 * MIB, 150 * MIB)
+        memory.require_liveness_memory(300 * MIB, 150 * MIB)
     assert "try a container with" in stopped.value.by

@@ -25,27 +25,27 @@ from .common import describe
 from .options import Options, ProveOptions
 from .run import searching
 
-__all__ = ["examined", "mistaken"]
+__all__ = ["check_for_report", "make_error_entries"]
 
 
-def examined(found: Found | FoundProof | Path, at: Place, options: Options) -> Entry:
-    """What becomes of the model, proof or TLA+ module that is written ``at`` a place."""
+def check_for_report(found: Found | FoundProof | Path, at: Place, options: Options) -> Entry:
+    """Check the model, proof or TLA+ module that is defined at ``at``, and return its entry."""
     start_s = time.monotonic()
     name = f"{at.file}/{found.stem}" if isinstance(found, Path) else found.identity
     try:
         if isinstance(found, Path):
-            entry = _module(name, found, at, options)
+            entry = _check_tla_module(name, found, at, options)
         elif isinstance(found, Found):
-            entry = _checked(found, at, options)
+            entry = _check_python_model(found, at, options)
         else:
-            entry = _proved(found, at, options)
+            entry = _run_proof(found, at, options)
     except BallotproofError as error:
-        entry = changed(mistaken(name, at, error)[0], text=str(error))
+        entry = changed(make_error_entries(name, at, error)[0], text=str(error))
     return changed(entry, seconds=time.monotonic() - start_s)
 
 
-def mistaken(name: str, at: Place, error: BallotproofError) -> list[Entry]:
-    """An entry for each mistake."""
+def make_error_entries(name: str, at: Place, error: BallotproofError) -> list[Entry]:
+    """Return an entry for each error in a specification, or one for any other error."""
     if not isinstance(error, SpecError):
         text, code = describe(error)
         first = text.partition("\n")[0]
@@ -56,14 +56,14 @@ def mistaken(name: str, at: Place, error: BallotproofError) -> list[Entry]:
             code=ExitCode.SPEC,
             headline=f"{one.message}; {one.advice}",
             text=str(one),
-            at=_place(one.span, at),
+            at=_locate_in_project(one.span, at),
             rule=one.code,
         )
         for one in error.each
     ]
 
 
-def _checked(found: Found, at: Place, options: Options) -> Entry:
+def _check_python_model(found: Found, at: Place, options: Options) -> Entry:
     result = searching(replace(options, quiet=True)).examine(found)
     if result.outcome is None:
         assert result.error is not None
@@ -80,16 +80,20 @@ def _checked(found: Found, at: Place, options: Options) -> Entry:
     if not result.code or not (broken := violations_of(verdict)):
         return entry
 
-    def written(method: str) -> Place:
-        return _place(span_of(getattr(protocol, method)), at) if hasattr(protocol, method) else at
+    def locate_method(method: str) -> Place:
+        return (
+            _locate_in_project(span_of(getattr(protocol, method)), at)
+            if hasattr(protocol, method)
+            else at
+        )
 
     run = broken[0].counterexample.behaviour
     taken: tuple[Step, ...] = () if run is None else run.steps
-    steps = tuple((step.call(), written(step.action)) for step in taken)
-    return changed(entry, rule=broken[0].name, at=written(broken[0].name), steps=steps)
+    steps = tuple((step.call(), locate_method(step.action)) for step in taken)
+    return changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
 
 
-def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
+def _check_tla_module(name: str, file: Path, at: Place, options: Options) -> Entry:
     if not has_configuration(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
     result = searching(replace(options, quiet=True)).examine(FoundModule(str(file), TlaModel(file)))
@@ -104,7 +108,9 @@ def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
     if not (broken := violations_of(verdict)):
         return changed(entry, unearned=unearned(verdict))
     run = broken[0].counterexample.behaviour
-    steps = tuple((s.call(), _place(s.place, at)) for s in (() if run is None else run.steps))
+    steps = tuple(
+        (s.call(), _locate_in_project(s.place, at)) for s in (() if run is None else run.steps)
+    )
     if stated := broken[0].counterexample.claim.place:
         home, line, column = stated.rsplit(":", 2)
         if Path(home).is_file():
@@ -112,7 +118,7 @@ def _module(name: str, file: Path, at: Place, options: Options) -> Entry:
     return changed(entry, rule=broken[0].name, at=at, steps=steps)
 
 
-def _proved(found: FoundProof, at: Place, options: Options) -> Entry:
+def _run_proof(found: FoundProof, at: Place, options: Options) -> Entry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
     from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise
@@ -129,9 +135,9 @@ def _proved(found: FoundProof, at: Place, options: Options) -> Entry:
     )
 
 
-def _place(span: Span | None, otherwise: Place) -> Place:
-    """A place in the project. A claim inherited from an installed package has none: no code host
-    and no editor would show a mark there."""
+def _locate_in_project(span: Span | None, otherwise: Place) -> Place:
+    """Convert a span to a place in the project, or return ``otherwise``. A property inherited from
+    an installed package has no such place: no code host or editor would show a mark there."""
     if span is None:
         return otherwise
     file = Path(shown_path(span.file))
