@@ -25,7 +25,7 @@ from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server, Timer
 from ...raft.step import step
 from ..simulator.application import KeyValueStore, decode_command, encode_command
-from ..simulator.simulator import Observed
+from ..simulator.results import Observed
 from ..transport.address import format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from .cluster_naming import make_naming_command, read_cluster_name

@@ -22,7 +22,7 @@ from typing import Any, Protocol
 import msgspec
 from msgspec import Struct
 
-from ..simulator.simulator import Observed
+from ..simulator.results import Observed
 
 __all__ = ["IncompleteLog", "Journal", "LogFormat", "TimestampedLines"]
 

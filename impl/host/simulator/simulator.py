@@ -23,8 +23,6 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any, Protocol
 
-from msgspec import Struct
-
 from ...core import Deliver, NodeId, Persist, ProtocolError, Receive, Send, SetTimer, TimerExpired
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.kept import Format
@@ -45,6 +43,7 @@ from .faults import (
     SyncFails,
     Volume,
 )
+from .results import DataLoss, Observed, Operation, Result, Violation
 
 __all__ = ["DataLoss", "Observed", "Operation", "Program", "Result", "Simulator", "Violation"]
 
@@ -58,44 +57,6 @@ PATIENCE_TICKS = 150
 
 MOST_ATTEMPTS = 12
 """The number of attempts after which a client gives up."""
-
-
-class Violation(Exception):
-    """The cluster violated a safety property."""
-
-
-class DataLoss(Violation):
-    """A disk does not hold what its store had acknowledged."""
-
-
-class Observed(Struct, frozen=True):
-    """A step of a server, reported when its effects are executed. ``given`` is the input, or None
-    for a crash between steps. ``effects`` are all that the step asked for.
-
-    If a crash interrupted the step, ``crashed`` is the number of executed effects, and ``after`` is
-    the server's state after recovery.
-    """
-
-    time: int
-    node: NodeId
-    given: Any
-    before: Any
-    after: Any
-    effects: tuple[Any, ...]
-    crashed: int | None = None
-
-
-class Operation(Struct):
-    """One operation as a client saw it; ``called`` and ``returned`` are positions in the
-    history."""
-
-    client: int
-    name: str
-    key: str
-    argument: Any
-    called: int
-    returned: int | None = None
-    result: Any = None
 
 
 class Program(Protocol):
@@ -137,21 +98,6 @@ class Program(Protocol):
     def watch(self, time: int, node: NodeId, before: Any, after: Any) -> None:
         """Check safety after a step has changed a server. **Errors** Violation."""
         ...
-
-
-class Result(Struct):
-    """The outcome of a run. ``events`` counts all events at servers and clients. ``violation``
-    describes the violated property, if any, and ``lost`` tells whether it was a :class:`DataLoss`.
-    ``faults`` counts the faults of real stores."""
-
-    events: int
-    time: int
-    history: list[Operation]
-    violation: str | None
-    applied: int
-    journal: list[str] | None = None
-    faults: dict[str, int] = {}
-    lost: bool = False
 
 
 class Host:

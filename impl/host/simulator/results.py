@@ -1,0 +1,64 @@
+"""What a simulated run reports: its steps, the clients' history, violations, and the result."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from msgspec import Struct
+
+from ...core import NodeId
+
+__all__ = ["DataLoss", "Observed", "Operation", "Result", "Violation"]
+
+
+class Violation(Exception):
+    """The cluster violated a safety property."""
+
+
+class DataLoss(Violation):
+    """A disk does not hold what its store had acknowledged."""
+
+
+class Observed(Struct, frozen=True):
+    """A step of a server, reported when its effects are executed. ``given`` is the input, or None
+    for a crash between steps. ``effects`` are all that the step asked for.
+
+    If a crash interrupted the step, ``crashed`` is the number of executed effects, and ``after`` is
+    the server's state after recovery.
+    """
+
+    time: int
+    node: NodeId
+    given: Any
+    before: Any
+    after: Any
+    effects: tuple[Any, ...]
+    crashed: int | None = None
+
+
+class Operation(Struct):
+    """One operation as a client saw it; ``called`` and ``returned`` are positions in the
+    history."""
+
+    client: int
+    name: str
+    key: str
+    argument: Any
+    called: int
+    returned: int | None = None
+    result: Any = None
+
+
+class Result(Struct):
+    """The outcome of a run. ``events`` counts all events at servers and clients. ``violation``
+    describes the violated property, if any, and ``lost`` tells whether it was a :class:`DataLoss`.
+    ``faults`` counts the faults of real stores."""
+
+    events: int
+    time: int
+    history: list[Operation]
+    violation: str | None
+    applied: int
+    journal: list[str] | None = None
+    faults: dict[str, int] = {}
+    lost: bool = False
