@@ -126,7 +126,9 @@ def _proved(model: Model, chance: Random) -> Iterator[str]:
     yield "attempted"
     try:
         # A long search of the instance would take time, and keep false claims from the solver.
-        with patch.multiple(witnesses, STATES=30, LEAST=STATES, FEW_WALKS=0, WALKS=0):
+        with patch.multiple(
+            witnesses, MAX_SEARCHED_STATES=30, MIN_SEARCHED_STATES=STATES, FEW_WALKS=0, WALKS=0
+        ):
             result = prove(proof, PROVING, cache=False)
     except (SpecError, Unsupported):
         yield "beyond the prover"

@@ -53,7 +53,7 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))
             stack.enter_context(patch.object(bounds, "LONG_LIST", 3))
         if seed % 5 < 2:
-            stack.enter_context(patch.multiple(inline, LARGE=0, SMALL=0))
+            stack.enter_context(patch.multiple(inline, LARGE_BODY_NODES=0, SMALL_HELPER_NODES=0))
             stack.enter_context(patch.multiple(helper_calls, TABLE_WORDS=8, FEW=1))
         if seed % 11 < 5:
             stack.enter_context(patch.object(scratch_areas, "LONG", seed % 11 // 2))

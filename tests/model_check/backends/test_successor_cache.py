@@ -19,7 +19,7 @@ from ...agree.two_engines import loaded
 
 @pytest.mark.parametrize("seed", range(8))
 def test_of_random_specifications(seed, monkeypatch):
-    for name, small in (("BEGINNING", 0), ("TRIAL", 16), ("MOST", 32)):
+    for name, small in (("WARM_UP_STATES", 0), ("HIT_RATE_WINDOW", 16), ("MAX_ENTRIES", 32)):
         monkeypatch.setattr(successor_cache, name, small)
     with loaded(from_seed(seed).text) as (model,), suppress(SpecError):
         system = Interpreter(read(model.protocol, model), model)

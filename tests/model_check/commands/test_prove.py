@@ -125,7 +125,7 @@ def test_an_instance_of_another_class_shows_nothing(tmp_path: Path) -> None:
     for options in ([], ["--bounded"]):
         result = CliRunner().invoke(main, ["prove", written(tmp_path, wrong), *options])
         assert result.exit_code == ExitCode.SPEC
-        assert "the instance down is one of Down" in result.output
+        assert "the instance down is a model of Down" in result.output
 
 
 @pytest.mark.parametrize("argument", [

@@ -97,7 +97,7 @@ def test_what_is_covered_is_not_warned_of():
         ("--size Gest=2", 64, "did you mean Guest?"),
         ("--size Guest=4 --size Guest=1", 64, "given more than once"),
         ("--restarts many", 64, "--restarts many: write 2 for"),
-        ("--network pigeons", 64, "is no network"),
+        ("--network pigeons", 64, "is not a network model"),
     ],
 )
 def test_what_is_not_green(options, code, said):

@@ -65,7 +65,11 @@ def test_a_billion_calls_are_thirty_functions():
 def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
     with loaded(from_seed(seed).text) as (model,):
         premises = Interpreter(read(model.protocol, model), model).premises()
-    for module, name in ((inline, "LARGE"), (inline, "SMALL"), (scratch_areas, "LONG")):
+    for module, name in (
+        (inline, "LARGE_BODY_NODES"),
+        (inline, "SMALL_HELPER_NODES"),
+        (scratch_areas, "LONG"),
+    ):
         monkeypatch.setattr(module, name, 0)
     monkeypatch.setattr(helper_calls, "TABLE_WORDS", 8)
     monkeypatch.setattr(room, "WALKS", 0)
