@@ -13,6 +13,7 @@ from ..spec.lang.errors import UsageError
 from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Violated
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
+from ..spec.lang.restriction import dropped_properties
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .answers.words import count
@@ -118,6 +119,8 @@ def check_bounded(
     if not made:
         return verdict
     verdict = _restrict_verdict(verdict, made[0], {solver: solver_version(using)})
+    if isinstance(verdict, Holds) and (dropped := dropped_properties(model.protocol)):
+        return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), Why.IMPORT)
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
         return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
     return _check_vacuity(verdict, loaded, system) if isinstance(verdict, Holds) else verdict

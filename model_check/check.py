@@ -25,7 +25,7 @@ from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import NO_LIMITS, Exploration, Limits, MistakeFound, Report, Walks, Why
 from .explore.system import Form
 from .languages.base import ABORTED, LoadedModel, Mistake, discard_checkpoint
-from .models import AnyModel, TlaModel
+from .models import AnyModel, TlaModel, run_on_suitable_stack
 from .plan import Order, Plan, resolve_plan
 
 __all__ = [
@@ -42,7 +42,6 @@ __all__ = [
 ]
 
 M = TypeVar("M", Model, TlaModel)
-T = TypeVar("T")
 Loaded = LoadedModel[Any]
 
 WORTH_WALKING = 500_000
@@ -84,7 +83,9 @@ def check(
         coverage=coverage,
     )
     plan = resolve_plan(model, plan)
-    verdict = _on_suitable_stack(model, lambda: run_stages(_load(model, plan), _search_all_states))
+    verdict = run_on_suitable_stack(
+        model, lambda: run_stages(_load(model, plan), _search_all_states)
+    )
     evidence = verdict.evidence
     if isinstance(verdict, Holds) and not (evidence.states or evidence.remarks.assumptions_only):
         return Unknown(evidence, Why.NOTHING)  # every property is vacuous
@@ -118,7 +119,7 @@ def simulate(
         report=report,
     )
     plan = resolve_plan(model, plan)
-    return _on_suitable_stack(model, lambda: run_stages(_load(model, plan), _take_random_walks))
+    return run_on_suitable_stack(model, lambda: run_stages(_load(model, plan), _take_random_walks))
 
 
 def sample(model: AnyModel, walks: Walks, *, engine: Engine = Engine.AUTO) -> Behaviour | None:
@@ -135,7 +136,7 @@ def sample(model: AnyModel, walks: Walks, *, engine: Engine = Engine.AUTO) -> Be
             ) from found
         return None if path is None else behaviour_of(system, path)
 
-    return _on_suitable_stack(model, take_walk)
+    return run_on_suitable_stack(model, take_walk)
 
 
 # ------------------------------------------------------------------------------------- stages
@@ -208,15 +209,6 @@ def _report(loaded: Loaded, found: Exploration) -> Verdict:
     if all(v.kind is Kind.DEADLOCK for v in violations):
         return Deadlocked(evidence, violations[0])
     return Violated(evidence, violations)
-
-
-def _on_suitable_stack(model: AnyModel, work: Callable[[], T]) -> T:
-    """Run ``work``; for TLA+, whose operators may recurse very deeply, on a large stack."""
-    if not isinstance(model, TlaModel):
-        return work()
-    from .tla.large_stack import with_large_stack  # noqa: PLC0415  # only for TLA+
-
-    return with_large_stack(work)
 
 
 def _require_model(given: object) -> None:

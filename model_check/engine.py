@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from enum import Enum
 from typing import TYPE_CHECKING, assert_never, overload
 
 from ..spec.lang.errors import ErrorCollector, SpecError
 from ..spec.lang.model import Model
 from ..spec.lang.values import Universe
+from .explore.claims import Claims
 from .explore.system import PythonSystem
 from .models import TlaModel
 
 if TYPE_CHECKING:
     from .tla.system import TlaSystem
 
-__all__ = ["Engine", "system_of", "universe_of"]
+__all__ = ["Engine", "load_with_properties", "system_of", "universe_of"]
 
 
 class Engine(Enum):
@@ -59,6 +61,16 @@ def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSyst
             return plain_python_system(model)
         case _:
             assert_never(engine)
+
+
+def load_with_properties(model: Model | TlaModel) -> tuple[PythonSystem | TlaSystem, Claims]:
+    """Return a model's interpreted system, without symmetry reduction, and its properties."""
+    if isinstance(model, Model):
+        system = system_of(model, Engine.INTERPRET)
+        return system, Claims(system, model.properties, deadlock=model.deadlock)
+    module = system_of(replace(model, symmetry=False), Engine.INTERPRET)
+    configured = module.machine.model.configuration.deadlock
+    return module, Claims(module, deadlock=configured if model.deadlock is None else model.deadlock)
 
 
 def universe_of(model: Model) -> Universe:

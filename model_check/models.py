@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from ..spec.lang.classes import dataclass
 from ..spec.lang.model import Expectation, Model
@@ -12,7 +13,9 @@ from ..spec.lang.model import Expectation, Model
 if TYPE_CHECKING:
     from .tla.model import Model as ParsedModel
 
-__all__ = ["AnyModel", "FoundModule", "TlaModel", "is_tla"]
+__all__ = ["AnyModel", "FoundModule", "TlaModel", "is_tla", "run_on_suitable_stack"]
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +90,15 @@ class FoundModule:
     def source(self) -> str:
         """The file name, as an ITF trace records it."""
         return self.model.path.name
+
+
+def run_on_suitable_stack(model: AnyModel, work: Callable[[], T]) -> T:
+    """Run ``work``; for TLA+, whose operators may recurse very deeply, on a large stack."""
+    if not isinstance(model, TlaModel):
+        return work()
+    from .tla.large_stack import with_large_stack  # noqa: PLC0415  # only for TLA+
+
+    return with_large_stack(work)
 
 
 def is_tla(target: str) -> bool:

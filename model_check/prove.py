@@ -15,6 +15,7 @@ from functools import cached_property
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported
 from ..spec.lang.proof import Proof
+from ..spec.lang.restriction import dropped_properties
 from .answers.verdict import ExitCode
 from .backends.fol.fragment import LogicFragment, fragment_of
 from .backends.fol.signature import EncodingOptions
@@ -101,12 +102,23 @@ class ProofResult:
     @cached_property
     def scope(self) -> ProofScope | None:
         """The instances that the proof covers; None unless everything is proved."""
-        closed = self.conditions.goals and self.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+        closed = self.conditions.goals and self._own_code in (ExitCode.HOLDS, ExitCode.VACUOUS)
         return scope_of(self.conditions) if closed else None
 
     @property
     def code(self) -> ExitCode:
         """The exit code of the command."""
+        code = self._own_code
+        passes = code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+        return ExitCode.INCONCLUSIVE if passes and self.dropped else code
+
+    @property
+    def dropped(self) -> tuple[str, ...]:
+        """The properties of a TLA+ module that its import has left out."""
+        return dropped_properties(self.conditions.proof.of)
+
+    @property
+    def _own_code(self) -> ExitCode:
         if self.witnesses.broken:
             return ExitCode.SAFETY
         if self.witnesses.false:

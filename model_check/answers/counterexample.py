@@ -19,7 +19,7 @@ from .difference import differences, initial_lines
 from .paint import PLAIN, Paint
 from .rendering import render, render_call
 
-__all__ = ["Behaviour", "Claim", "Counterexample", "Step", "behaviour_of"]
+__all__ = ["Behaviour", "Claim", "Counterexample", "Step", "behaviour_of", "notation_of"]
 
 State = Mapping[str, Any]
 
@@ -226,6 +226,11 @@ class Counterexample:
         if claim.place is not None:
             lines.append(f"  stated at {claim.place}")
         return lines
+
+
+def notation_of(system: System) -> Notation:
+    """Return the syntax in which the values of a system are printed."""
+    return system.notation if isinstance(system, Presentation) else PYTHON_NOTATION
 
 
 def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:

@@ -48,6 +48,7 @@ __all__ = [
     "error_of",
     "failed_answer",
     "first_trace",
+    "format_first_trace",
     "listed_answer",
     "model_answer",
     "violation_answer",
@@ -364,6 +365,19 @@ def first_trace(found: Found, verdict: Verdict) -> Document | None:
     """Return the first counterexample that has a behaviour, as an ITF document."""
     traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
     return next(filter(None, traces), None)
+
+
+def format_first_trace(found: Found | FoundModule, verdict: Verdict) -> str | None:
+    """Return the first counterexample that has a behaviour as the text of an ITF file."""
+    if not isinstance(found, FoundModule):
+        document = first_trace(found, verdict)
+        return None if document is None else document.text()
+    from .itf_tla import format_trace  # noqa: PLC0415  # only for TLA+
+
+    for each in (violation.counterexample for violation in violations_of(verdict)):
+        if each.behaviour is not None:
+            return format_trace(each.behaviour, found, each.claim)
+    return None
 
 
 def _encode_trace(

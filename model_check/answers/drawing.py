@@ -13,7 +13,6 @@ from html import escape
 
 from .chart import NOBODY, Chart, Event, Message
 from .counterexample import Behaviour
-from .difference import differences, initial_lines
 from .player import Story, element, script, style
 from .rendering import render
 
@@ -117,7 +116,8 @@ class _Drawing:
             name = NOBODY if node is None else render(node)
             self.put(self.x(i), y, name, "node", middle=True)
         top = y + LINE // 2
-        y = self.say(y, "initial state", initial_lines(self.behaviour.initial))
+        notation = self.behaviour.notation
+        y = self.say(y, "initial state", notation.initial_lines(self.behaviour.initial))
         before = self.behaviour.initial
         for number, (step, event) in enumerate(
             zip(self.behaviour.steps, self.events, strict=True), start=1
@@ -125,7 +125,9 @@ class _Drawing:
             y += LINE // 2
             self.put(MARGIN, y + LINE, str(number), "number")
             drawn = y if event is None else self.draw(event, y + LINE - 4)
-            y = max(drawn, self.say(y + LINE, step.call(), differences(before, step.state)))
+            y = max(
+                drawn, self.say(y + LINE, step.call(), notation.differences(before, step.state))
+            )
             before = step.state
         if self.behaviour.loop is not None:
             y = self.say(y + LINE, self.behaviour.for_ever(), ())

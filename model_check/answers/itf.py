@@ -81,6 +81,10 @@ class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
     description: str = ""
     source: str = ""
     """The protocol, as ``package.module::Class`` or ``path/to/file.py::Class``."""
+    module: str = ""
+    """For TLA+: the path of the module, with its ``configuration`` and selected ``properties``."""
+    configuration: str = ""
+    properties: list[str] = []
     model: str = ""
     sizes: dict[str, int] = {}
     quorums: dict[str, list[list[int]]] = {}

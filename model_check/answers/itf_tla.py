@@ -1,17 +1,21 @@
-"""Encode a behaviour of a TLA+ model in the Informal Trace Format (ITF).
+"""Convert between the values and behaviours of TLA+ and the Informal Trace Format (ITF).
 
 **Source** Apalache ADR-015, https://apalache-mc.org/docs/adr/015adr-trace.html
 """
 
 from __future__ import annotations
 
+import json
+from collections.abc import Mapping
 from typing import Any
 
-from ..tla.evaluate.values import Function, Value, in_order
+from ...spec.lang.errors import UsageError
+from ..models import FoundModule
+from ..tla.evaluate.values import Function, Value, function, in_order
 from ..tla.notation import forced
-from .counterexample import Behaviour
+from .counterexample import Behaviour, Claim
 
-__all__ = ["itf"]
+__all__ = ["decode_value", "encoded", "format_trace", "itf"]
 
 MOST_NUMBER = 2**53
 
@@ -34,6 +38,48 @@ def itf(behaviour: Behaviour, source: str) -> dict[str, Any]:
     if behaviour.loop is not None:
         document["loop"] = behaviour.loop
     return document
+
+
+def format_trace(behaviour: Behaviour, found: FoundModule, claim: Claim | None = None) -> str:
+    """Return the text of an ITF file, with all that ``ballotproof replay`` needs to know."""
+    document, model = itf(behaviour, found.source), found.model
+    assignments = (text.partition("=") for text in model.constants)
+    meta = {
+        "module": model.path.as_posix(),
+        "configuration": model.configuration and model.configuration.as_posix(),
+        "constants": {name.strip(): value.strip() for name, _, value in assignments},
+        "properties": list(model.properties),
+        "claim": claim and claim.name,
+        "kind": claim and claim.kind.value,
+    }
+    document["#meta"] |= {key: value for key, value in meta.items() if value}
+    return json.dumps(document, indent=1)
+
+
+def decode_value(raw: Any, where: str, model_values: Mapping[str, Value] | None = None) -> Value:
+    """Decode a value as we or Apalache write it. A string stays one, unless it is in
+    ``model_values``. **Errors** UsageError, which starts with ``where``."""
+
+    def decode(part: Any) -> Value:
+        match part:
+            case bool() | int():
+                return part
+            case str():
+                return (model_values or {}).get(part, part)
+            case list(items) | {"#tup": list(items)}:
+                return tuple(map(decode, items))
+            case {"#bigint": str(digits)} if digits.removeprefix("-").isdecimal():
+                return int(digits)
+            case {"#set": list(items)}:
+                return frozenset(map(decode, items))
+            case {"#map": list(pairs)} if all(isinstance(x, list) and len(x) == 2 for x in pairs):
+                return function({decode(key): decode(value) for key, value in pairs})
+            case dict() if not any(key.startswith("#") for key in part):
+                return function({key: decode(value) for key, value in part.items()})
+            case _:
+                raise UsageError(f"{where}: {json.dumps(part)[:60]} is not a TLA+ value")
+
+    return decode(raw)
 
 
 def encoded(value: Value) -> Any:

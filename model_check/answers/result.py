@@ -12,11 +12,11 @@ from ...spec.lang.model import Model
 from ...spec.lang.source import class_ast
 from ..files import write_text
 from ..frontend.discover import SPEC, Found
+from ..models import AnyModel, FoundModule, TlaModel
 from .counterexample import Behaviour, Counterexample
-from .document import first_trace, violations_of
+from .document import format_first_trace, violations_of
 from .drawing import page, part, svg
 from .expectation import outcome_of
-from .itf import write_document
 from .paint import PLAIN
 from .player import Story, story_of
 from .summary import Examined, told, warnings
@@ -33,7 +33,7 @@ class Result:
     ``print(result)`` gives what the command prints. A notebook draws it.
     """
 
-    def __init__(self, model: Model, verdict: Verdict) -> None:
+    def __init__(self, model: AnyModel, verdict: Verdict) -> None:
         self.model = model
         self.verdict = verdict
 
@@ -73,12 +73,12 @@ class Result:
         lines = [*unmet, *warnings(self.verdict)]
         if lines or not self.ok:  # the headline may say that no property is stated
             warn(
-                "\n".join([f"{self.model.protocol.__name__}: {self.headline}", *lines]),
+                "\n".join([f"{self._name}: {self.headline}", *lines]),
                 stacklevel=3,
             )
 
     def __repr__(self) -> str:
-        return f"<{self.model.protocol.__name__}: {self.headline}>"
+        return f"<{self._name}: {self.headline}>"
 
     def _repr_html_(self) -> str:
         return part(self.headline, self._behaviour, str(self), self._story())
@@ -100,9 +100,9 @@ class Result:
                 assert self._behaviour is not None
                 write_text(file, svg(self._behaviour))
             case ".json":
-                document = first_trace(self._found(), self.verdict)
-                assert document is not None
-                write_document(document, file)
+                text = format_first_trace(self._found(), self.verdict)
+                assert text is not None
+                write_text(file, text)
             case _:
                 raise UsageError(f"{file}: end the name in .html, .svg or .itf.json")
 
@@ -114,6 +114,10 @@ class Result:
         write_text(file, page(headline(self.verdict), self._behaviour, str(self), self._story()))
 
     @property
+    def _name(self) -> str:
+        return self.model.name if isinstance(self.model, TlaModel) else self.model.protocol.__name__
+
+    @property
     def _behaviour(self) -> Behaviour | None:
         return None if self.counterexample is None else self.counterexample.behaviour
 
@@ -121,10 +125,13 @@ class Result:
         found = self.counterexample
         if found is None or found.behaviour is None:
             return None
-        return story_of(headline(self.verdict), found.behaviour, self.model.protocol, found.claim)
+        protocol = self.model.protocol if isinstance(self.model, Model) else None
+        return story_of(headline(self.verdict), found.behaviour, protocol, found.claim)
 
-    def _found(self) -> Found:
+    def _found(self) -> Found | FoundModule:
         """The model with where its protocol is written."""
+        if isinstance(self.model, TlaModel):
+            return FoundModule(str(self.model.path), self.model)
         protocol = self.model.protocol
         module = protocol.__module__
         if module.startswith(f"{SPEC}."):

@@ -272,6 +272,8 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
                     return ExitCode.LIMIT
                 case Why.DEPTH | Why.SAMPLED | Why.SOLVER | Why.CONSTRAINT | Why.VIEW | Why.NOTHING:
                     return ExitCode.INCONCLUSIVE
+                case Why.IMPORT:
+                    return ExitCode.INCONCLUSIVE
                 case Why.INTERRUPTED:
                     return ExitCode.INTERRUPTED
 

@@ -57,6 +57,8 @@ def describe_stop_reason(why: Why, evidence: Evidence) -> str:
             if evidence.gates is not None and not evidence.properties:
                 return "no property is of a kind that a bounded check supports"
             return "there was no state to check"
+        case Why.IMPORT:
+            return f"nothing violated, but the import leaves out {evidence.stopped_by}"
         case Why.SAMPLED:
             return f"nothing violated in {count(evidence.walks, 'random walk')}"
         case _:

@@ -13,7 +13,7 @@ from .shell import Ballotproof
 __all__ = [
     "CLAIMS", "DEBUG", "EVERY", "INSTANCE", "LIMITS", "MACHINE", "OUTPUT", "POSITIVE",
     "RESOURCES", "SOLVER", "TARGETS", "Duration", "Memory", "options", "ANEW", "JOBS",
-    "JSON", "PROPERTIES", "file_to_write", "typed",
+    "JSON", "PROPERTIES", "file_to_write", "typed", "CONFIG", "TLA_CONSTANTS",
 ]  # fmt: skip
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -149,7 +149,8 @@ INSTANCE = options(
         metavar="NAME=VALUE",
         callback=with_value,
         multiple=True,
-        help="Value of a constant; give elements by number, and separate several by commas.",
+        help="Value of a constant; give elements by number, and separate several by commas. "
+        "For a TLA+ module, any TLA+ expression.",
     ),
     click.option(
         "--network",
@@ -160,6 +161,21 @@ INSTANCE = options(
     click.option(
         "--restarts", type=click.IntRange(min=0), help="How often nodes may crash and restart."
     ),
+)
+
+CONFIG = click.option(
+    "--config",
+    type=click.Path(dir_okay=False),
+    metavar="FILE",
+    help="The configuration of a TLA+ module. [default: the .cfg of the same name]",
+)
+
+TLA_CONSTANTS = click.option(
+    "--const",
+    "constants",
+    metavar="NAME=VALUE",
+    multiple=True,
+    help="Value of a constant of a TLA+ module: any TLA+ expression. May be repeated.",
 )
 
 PROPERTIES = click.option(

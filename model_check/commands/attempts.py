@@ -4,18 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Generic, TypeVar
 
-from ...spec.lang.errors import BallotproofError
+from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
+from ..models import FoundModule, TlaModel, is_tla
 from .common import complain
+from .options import Options, ProveOptions
 from .targets import found_by
 
-__all__ = ["Attempt", "attempted", "named_proofs", "selected_proofs"]
+__all__ = ["Attempt", "attempted", "lookup_with_import", "named_proofs", "selected_proofs"]
 
 T = TypeVar("T")
+Lookup = Callable[[str], list[FoundProof]]
 
 
 @dataclass(frozen=True)
@@ -28,23 +32,48 @@ class Attempt(Generic[T]):
     error: BallotproofError | None = None
 
 
-def named_proofs(targets: Sequence[str], *, slow: bool = False) -> list[FoundProof]:
+def lookup_with_import(options: Options | ProveOptions) -> Lookup:
+    """Return a function that finds the proofs of a target, and imports a TLA+ module as one.
+
+    **Errors** UsageError for options of TLA+ with another target.
+    """
+    if options.config or options.constants:
+        if len(options.targets) != 1 or not is_tla(options.targets[0]):
+            raise UsageError("--config and --const are for one TLA+ module; name Foo.tla")
+
+    def lookup(target: str) -> list[FoundProof]:
+        if not is_tla(target):
+            return find_proofs(target)
+        from .tla_import import import_proof  # noqa: PLC0415  # loads the parser
+
+        configuration = Path(options.config) if options.config else None
+        model = TlaModel(Path(target), configuration, options.constants)
+        return [import_proof(FoundModule(target, model))]
+
+    return lookup
+
+
+def named_proofs(
+    targets: Sequence[str], *, slow: bool = False, lookup: Lookup = find_proofs
+) -> list[FoundProof]:
     """Return each proof that the targets name once. Without targets, return the shipped proofs,
     including the slow ones only if ``slow`` is set. **Errors** UsageError."""
     if not targets:
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
-    named = found_by(find_proofs, targets).values()
+    named = found_by(lookup, targets).values()
     return list({f.identity: f for some in named for f in some}.values())
 
 
-def selected_proofs(targets: Sequence[str], *, slow: bool) -> tuple[list[FoundProof], int]:
+def selected_proofs(
+    targets: Sequence[str], *, slow: bool, lookup: Lookup = find_proofs
+) -> tuple[list[FoundProof], int]:
     """Return the named proofs and the number of slow ones omitted. Unless ``slow`` is set, a slow
     proof is omitted if its target also names quick ones. **Errors** UsageError."""
     if not targets:
         return named_proofs(targets, slow=slow), 0
     chosen: dict[str, FoundProof] = {}
     named: set[str] = set()
-    for found in found_by(find_proofs, targets).values():
+    for found in found_by(lookup, targets).values():
         taken = [f for f in found if slow or not f.proof.slow] or found
         chosen |= {f.identity: f for f in taken}
         named |= {f.identity for f in found}

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 import click
 import msgspec
 
 from ...spec.lang.errors import BallotproofError, UsageError
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
+from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import claims_of_long_run
 from ..answers.comparison import Compared, Comparison, Difference, Side, Standing, side_of
 from ..answers.counterexample import Behaviour
@@ -22,17 +24,22 @@ from ..answers.replay import replay
 from ..answers.verdict import ExitCode, code_of
 from ..cache_keys import CacheKeys, verdict_cache
 from ..check import Mistake, check, property_names
-from ..compare import Direction, Pair, in_place_of
+from ..compare import Pair, in_place_of
 from ..explore.search import Limits
 from ..frontend.discover import Found, find
+from ..inclusion import Direction
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
+from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import describe, say
 from .options import Options
 from .run import instance
 from .targets import models_of
+from .tla import refuse_misplaced_options
 
 __all__ = ["run_compare"]
+
+Task = Callable[[], Compared | Standing]
 
 Failure = tuple[str, int]
 """An error as text and exit code."""
@@ -45,18 +52,15 @@ violations stops after this many states more than the base has."""
 def run_compare(options: Options, proof_s: float | None) -> int:
     """Compare in every instance of the variant, and try the base's proof for ``proof_s``
     seconds."""
-    *first, last = options.targets
-    found = variant(last, options)
-    mine = found[0].model.protocol
-    base = base_of(mine, first[0]) if first else parent_of(mine, last)
     paint = PLAIN if options.json else paint_for(sys.stdout)
-    # Files list their large models last; begun first, they leave no processor idle at the end.
-    tasks: list[Callable[[], Compared | Standing]] = [
-        partial(compared, base, one.model, options, paint) for one in reversed(found)
-    ]
-    if proof_s is not None:
-        tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
-    whole = Comparison(base=base.__name__, mine=mine.__name__)
+    if options.config is not None and not any(map(is_tla, options.targets)):
+        raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
+    if all(map(is_tla, options.targets)):
+        whole, tasks = plan_module_comparison(options, paint)
+        if proof_s is not None:
+            whole.proof = Standing(reason="a TLA+ module has no proof to reuse")
+    else:
+        whole, tasks = plan_protocol_comparison(options, paint, proof_s)
     progress = Progress(sys.stderr, quiet=options.json)
     progress.start_phase(f"comparing {whole.mine} with {whole.base}")
     results = list(run_in_parallel([partial(tried, t) for t in tasks], options.jobs))
@@ -74,7 +78,80 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     return whole.code
 
 
-def tried(task: Callable[[], Compared | Standing]) -> Compared | Standing | Failure:
+def plan_protocol_comparison(
+    options: Options, paint: Paint, proof_s: float | None
+) -> tuple[Comparison, list[Task]]:
+    """Prepare the comparison of two protocols, of which one may be imported from TLA+."""
+    *first, last = options.targets
+    found = [import_comparable(last, options)] if is_tla(last) else variant(last, options)
+    mine = found[0].model.protocol
+    if first and is_tla(first[0]):
+        base = import_comparable(first[0], options).model.protocol
+    else:
+        base = base_of(mine, first[0]) if first else parent_of(mine, last)
+    # Files list their large models last; started first, they leave no processor idle at the end.
+    tasks: list[Task] = [
+        partial(compared, base, one.model, options, paint) for one in reversed(found)
+    ]
+    if proof_s is not None:
+        tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
+    return Comparison(base=base.__name__, mine=mine.__name__), tasks
+
+
+def import_comparable(target: str, options: Options) -> Found:
+    """Import a module to compare it with Python. **Errors** UsageError unless that is exact."""
+    from .tla_import import import_model  # noqa: PLC0415  # loads the parser
+
+    found = import_model(select_module(target, options))
+    protocol, reason = found.model.protocol, ""
+    if dropped := dropped_properties(protocol):
+        reason = f"its import leaves out {', '.join(dropped)}"
+    elif sorts := sorts_of(protocol):
+        reason = f"nothing in Python corresponds to its set {sorts[0].__name__}"
+    if reason:
+        raise UsageError(
+            f"{target} cannot be compared with a specification in Python, because {reason}; "
+            f"compare it with another module, or extend the output of `ballotproof import {target}`"
+        )
+    return found
+
+
+def select_module(target: str, options: Options) -> FoundModule:
+    refuse_misplaced_options(options, 1, 0)
+    return instance(FoundModule(target, TlaModel(Path(target))), options)
+
+
+def plan_module_comparison(options: Options, paint: Paint) -> tuple[Comparison, list[Task]]:
+    """Prepare the comparison of two TLA+ modules. **Errors** UsageError if there is only one."""
+    if len(options.targets) == 1:
+        raise UsageError(
+            f"name the module to compare it with: ballotproof compare BASE.tla {options.targets[0]}"
+        )
+    base, mine = (select_module(target, options).model for target in options.targets)
+    names = options.targets if base.name == mine.name else (base.name, mine.name)
+    work = partial(compare_modules, base, mine, options, paint)
+    return Comparison(base=names[0], mine=names[1]), [partial(run_on_suitable_stack, mine, work)]
+
+
+def compare_modules(base: TlaModel, mine: TlaModel, options: Options, paint: Paint) -> Compared:
+    from ..compare_tla import ModulePair  # noqa: PLC0415  # loads the parser
+
+    pair = ModulePair(base, mine)
+    found = pair.differences(options.time_s)
+    there_names, here_names = pair.property_names()
+    there = check_every_property(base, there_names, options)
+    return Compared(
+        name=mine.name,
+        base=there,
+        mine=check_variant(partial(check_every_property, mine, here_names, options), there),
+        gained=difference(found.gained, base, paint),
+        lost=difference(found.lost, mine, paint),
+        reworded=tuple(pair.reworded),
+        narrowing=tuple(pair.narrowing),
+    )
+
+
+def tried(task: Task) -> Compared | Standing | Failure:
     try:
         return task()
     except BallotproofError as error:
@@ -128,10 +205,7 @@ def compared(base: type[Protocol], model: Model, options: Options, paint: Paint)
     if found.identical:  # by their translations, so that of the variant is validated all the same
         check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
     else:
-        most = there.states + FEW_STATES
-        here = side(replace(ours, symmetry=orbits), options, most)
-        if not here.complete and here.states >= most and not here.loses(there):
-            here = side(replace(ours, symmetry=orbits), options)
+        here = check_variant(partial(side, replace(ours, symmetry=orbits), options), there)
     return Compared(
         name=model.name,
         base=there,
@@ -144,6 +218,15 @@ def compared(base: type[Protocol], model: Model, options: Options, paint: Paint)
     )
 
 
+def check_variant(check_up_to: Callable[[int | None], Side], base: Side) -> Side:
+    """Check the variant, but stop early if it has many more states and a new violation."""
+    most = base.states + FEW_STATES
+    result = check_up_to(most)
+    if not result.complete and result.states >= most and not result.loses(base):
+        return check_up_to(None)
+    return result
+
+
 def kind_of(protocol: type[Protocol], name: str) -> str | None:
     """The kind of property or action that a method is decorated as."""
     return getattr(getattr(protocol, name, None), "__kind__", None)
@@ -154,6 +237,15 @@ def side(model: Model, options: Options, most: int | None = None) -> Side:
     kept, name = verdict_cache(enabled=options.cache), CacheKeys().key_for(model, "compare")
     if (known := kept.get(name)) is not None:
         return msgspec.json.decode(known, type=Side)
+    made = check_every_property(model, property_names(model), options, most)
+    if made.complete:
+        kept.put(name, msgspec.json.encode(made))
+    return made
+
+
+def check_every_property(
+    model: AnyModel, names: Sequence[str], options: Options, most: int | None = None
+) -> Side:
     limits = Limits(states=most, seconds=options.time_s)
     try:
         verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
@@ -161,16 +253,14 @@ def side(model: Model, options: Options, most: int | None = None) -> Side:
         verdict = check(model, limits=limits, cache=options.cache)
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    made = side_of(verdict, property_names(model))
-    if made.complete:
-        kept.put(name, msgspec.json.encode(made))
-    return made
+    return side_of(verdict, names)
 
 
-def difference(found: Direction, other: Model, paint: Paint) -> Difference:
+def difference(found: Direction, other: AnyModel, paint: Paint) -> Difference:
     if found.run is None:
         return Difference(found=False, complete=found.complete, steps=found.steps)
-    text = [*found.run.text(paint), *reasons(other, found.run)]
+    text = found.run.text(paint)
+    text += reasons(other, found.run) if isinstance(other, Model) else ()
     return Difference(found=True, complete=True, steps=len(found.run.steps), text=text)
 
 

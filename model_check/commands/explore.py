@@ -12,13 +12,14 @@ from threading import Lock
 
 import click
 
-from ...spec.lang.errors import UsageError
+from ...spec.lang.errors import SpecError, UsageError
 from ..answers.drawing import document
 from ..answers.player import Explorer, World, element, script, style
 from ..answers.verdict import ExitCode
 from ..files import write_text
+from ..models import run_on_suitable_stack
 from .options import Options
-from .run import selected
+from .run import instance, selected_in_any_language
 
 __all__ = ["run_explore"]
 
@@ -30,18 +31,19 @@ HERE = "127.0.0.1"
 
 def run_explore(options: Options, html: str | None, port: int) -> int:
     """Write the page, or serve it until interrupted."""
-    found, _ = selected(options)
+    found, _ = selected_in_any_language(options)
     if len(found) > 1:
         names = ", ".join(one.identity for one in found[:4])
         raise UsageError(f"one model at a time can be explored; name one, such as {names}")
-    explorer = Explorer(found[0].identity, found[0].model)
+    model = instance(found[0], options).model
+    explorer = run_on_suitable_stack(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
-    world = explorer.world(MOST)
+    world = run_on_suitable_stack(model, lambda: explorer.world(MOST))
     if world is None:
         raise UsageError(
             f"the model has more than {MOST:,} states, too many for a page; leave --html out, or "
-            "make it smaller with --size or --network"
+            "make it smaller with --size, --const or --network"
         )
     write_text(Path(html), page(world))
     click.echo(f"{html} is written: {len(world['places']):,} states; open it in a browser")
@@ -95,13 +97,20 @@ class Answer(BaseHTTPRequestHandler):
             return
         asked = re.fullmatch(r"/places/(\d{1,9})", self.path)
         with self.lock:
-            if self.path == "/":
-                self.answer("text/html; charset=utf-8", page(self.explorer.begun()))
-            elif asked is not None and int(asked[1]) < len(self.explorer.states):
-                place = self.explorer.place(int(asked[1]))
-                self.answer("application/json", json.dumps(place, ensure_ascii=False))
-            else:
-                self.send_error(HTTPStatus.NOT_FOUND)
+            try:
+                run_on_suitable_stack(self.explorer.model, lambda: self.respond(asked))
+            except SpecError as error:
+                click.echo(str(error), err=True)
+                self.send_error(HTTPStatus.UNPROCESSABLE_ENTITY, explain=str(error))
+
+    def respond(self, asked: re.Match[str] | None) -> None:
+        if self.path == "/":
+            self.answer("text/html; charset=utf-8", page(self.explorer.begun()))
+        elif asked is not None and int(asked[1]) < len(self.explorer.states):
+            place = self.explorer.place(int(asked[1]))
+            self.answer("application/json", json.dumps(place, ensure_ascii=False))
+        else:
+            self.send_error(HTTPStatus.NOT_FOUND)
 
     def answer(self, kind: str, text: str) -> None:
         body = text.encode()

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
-from ..answers.document import first_trace
+from ..answers.document import format_first_trace
 from ..answers.itf import document_of
 from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
 from ..check import Walks, check, sample
@@ -17,10 +18,12 @@ from ..export.dot import MOST_STATES, dot
 from ..export.latex import latex
 from ..frontend.discover import Found
 from ..frontend.read import read
+from ..models import FoundModule, is_tla, run_on_suitable_stack
 from .common import say
 from .options import Options
-from .run import instance
+from .run import instance, selected_in_any_language
 from .targets import models_of
+from .tla import itf_text
 
 __all__ = ["run_export"]
 
@@ -34,7 +37,7 @@ SEARCHED = 1_000_000
 def run_export(options: Options, to: str, folder: Path, steps: int | None, *, force: bool) -> int:
     if to not in ("dot", "itf") and (steps is not None or options.max_states):
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
-    first, *others = models_of(options.targets[0])
+    first, *others = _find_models(options, to)
     found = instance(first, options)
     texts, notes = written(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
@@ -54,18 +57,38 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
     return ExitCode.HOLDS
 
 
-def written(found: Found, to: str, steps: int | None, options: Options) -> Written:
-    model, name = found.model, found.model.protocol.__name__
+def _find_models(options: Options, to: str) -> Sequence[Found | FoundModule]:
+    target = options.targets[0]
+    if not is_tla(target):
+        if options.config is not None:
+            raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
+        return models_of(target)
+    if to not in ("dot", "itf"):
+        raise UsageError(
+            f"--to {to} is for specifications in Python; write --to dot or --to itf, or translate "
+            f"the module with `ballotproof import {target}`"
+        )
+    return selected_in_any_language(options)[0]
+
+
+def _file_stem(found: Found | FoundModule) -> str:
+    return found.model.name if isinstance(found, FoundModule) else found.model.protocol.__name__
+
+
+def written(found: Found | FoundModule, to: str, steps: int | None, options: Options) -> Written:
+    name = _file_stem(found)
+    if to == "dot":
+        draw = partial(dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
+        return {f"{name}.dot": run_on_suitable_stack(found.model, draw)}, []
+    if to == "itf":
+        return trace(found, steps, options.max_states or SEARCHED)
+    assert isinstance(found, Found)
+    model = found.model
     match to:
-        case "dot":
-            most = options.max_states or MOST_STATES
-            return {f"{name}.dot": dot(model, steps=steps, most=most)}, []
         case "latex":
             return {f"{name}.tex": latex(read(model.protocol, model))}, []
         case "smt2":
             return conditions(found, options)
-        case "itf":
-            return trace(found, steps, options.max_states or SEARCHED)
         case _:
             from ..tla.export.module import export  # noqa: PLC0415  # brings the parser
 
@@ -91,17 +114,21 @@ def conditions(found: Found, options: Options) -> Written:
     return {f"{protocol.__name__}.smt2": smt2(proof)}, [said]
 
 
-def trace(found: Found, steps: int | None, most: int) -> Written:
+def trace(found: Found | FoundModule, steps: int | None, most: int) -> Written:
     """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    document, said = first_trace(found, verdict), headline(verdict)
-    if document is None:
-        run = sample(model, Walks(seed=0, steps=30 if steps is None else steps))
-        if run is None or isinstance(verdict, AssumptionFalse):
-            raise UsageError(f"{model.name} has no behaviour: {said}")
-        document = document_of(model, run, found.source, seed=0)
-        said = f"a sample behaviour, since no counterexample was found ({said})"
-    return {f"{model.protocol.__name__}.itf.json": document.text()}, [said]
+    said, file = headline(verdict), f"{_file_stem(found)}.itf.json"
+    if (text := format_first_trace(found, verdict)) is not None:
+        return {file: text}, [said]
+    walks = Walks(seed=0, steps=30 if steps is None else steps)
+    run = None if isinstance(verdict, AssumptionFalse) else sample(model, walks)
+    if run is None:
+        raise UsageError(f"{model.name} has no behaviour: {said}")
+    if isinstance(found, FoundModule):
+        text = itf_text(run, found)
+    else:
+        text = document_of(found.model, run, found.source, seed=0).text()
+    return {file: text}, [f"a sample behaviour, since no counterexample was found ({said})"]

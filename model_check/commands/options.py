@@ -82,6 +82,8 @@ class ProveOptions:
     """The options of ``prove``. ``jobs`` 0 means one for each processor."""
 
     targets: tuple[str, ...] = ()
+    config: str | None = None
+    constants: tuple[str, ...] = ()
     every_model: bool = False
     cells: tuple[str, ...] = ()
     solver: str = "z3"

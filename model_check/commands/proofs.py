@@ -9,7 +9,17 @@ from typing import Any
 
 import click
 
-from .arguments import DEBUG, JOBS, JSON, POSITIVE, RESOURCES, file_to_write, typed
+from .arguments import (
+    CONFIG,
+    DEBUG,
+    JOBS,
+    JSON,
+    POSITIVE,
+    RESOURCES,
+    TLA_CONSTANTS,
+    file_to_write,
+    typed,
+)
 from .options import Options, ProveOptions
 from .shell import main
 
@@ -118,6 +128,8 @@ from .shell import main
     is_flag=True,
     help="Not with --bounded: show each obligation's strategy, lemmas and time.",
 )
+@CONFIG
+@TLA_CONSTANTS
 @JSON
 @click.option("--quiet", "-q", is_flag=True, help="One line for each proof or instance.")
 @DEBUG
@@ -137,6 +149,9 @@ def prove(**given: Any) -> int:
     A TARGET is a module or folder of proofs, a protocol class, or a file with or without ::Class.
     The default is all shipped proofs that are not slow.
 
+    A TLA+ module is imported, and its invariants must be inductive together. The verdict names
+    what the import fixes or leaves out, and is inconclusive (14) if that includes a property.
+
     With --json, the output is one document, with the status of each obligation and every behaviour
     as an ITF trace.
 
@@ -152,6 +167,7 @@ def prove(**given: Any) -> int:
       ballotproof prove mine.py::MyProof --cell accept
       ballotproof prove --bounded mine.py --cell accept/agreement
       ballotproof prove voting --smtlib queries
+      ballotproof prove Foo.tla
       ballotproof prove paxos.single_decree --certify certificates
       ballotproof prove raft.election --minimise --graph election.svg
     """

@@ -27,7 +27,7 @@ from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
 from ..induction.minimise import MinimalProof
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
 from ..prove import ProofResult, prove
-from .attempts import Attempt, attempted, selected_proofs
+from .attempts import Attempt, attempted, lookup_with_import, selected_proofs
 from .certify import CertificateAnswer, Certifier
 from .common import note_slow, say, say_json, warn
 from .options import ProveOptions
@@ -40,7 +40,9 @@ SLOW = 5
 
 def run_prove(options: ProveOptions) -> int:
     """Prove everything that the targets name, and return the exit code."""
-    found, slow = selected_proofs(options.targets, slow=options.every_model)
+    found, slow = selected_proofs(
+        options.targets, slow=options.every_model, lookup=lookup_with_import(options)
+    )
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -224,6 +226,9 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
             what = paint("open", "no properties, so nothing is proved")
         case ExitCode.VACUOUS:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
+        case _ if p.dropped and not (p.unproved or p.partial):
+            rest = "" if p.scope is None else f"; the rest is proved for {p.scope}"
+            what = paint("open", f"in part: the import leaves out {', '.join(p.dropped)}{rest}")
         case _ if not p.unproved:
             what = paint("open", "in part: the selected proof obligations are proved")
         case _:

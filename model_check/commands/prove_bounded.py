@@ -38,7 +38,7 @@ from ..induction.bounded_json import (
 from ..induction.conditions import VerificationConditions, conditions_of
 from ..induction.reachability import InstanceExploration
 from ..induction.worker_pool import run_in_parallel
-from .attempts import named_proofs
+from .attempts import lookup_with_import, named_proofs
 from .common import complain, describe, note_slow, say_json
 from .options import Options
 
@@ -73,7 +73,8 @@ def run_bounded(options: Options) -> int:
     """``ballotproof prove --bounded``."""
     proofs: list[tuple[FoundProof, VerificationConditions]] = []
     errors: list[FailedAnswer] = []
-    for found in named_proofs(options.targets, slow=options.every_model):
+    lookup = lookup_with_import(options)
+    for found in named_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
             proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:

@@ -18,6 +18,7 @@ from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, code_of_kind, worst
 from ..explore.claims import Kind
 from ..frontend.discover import Found, find_protocol, models_for
+from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import say
 from .options import Options
 from .run import tell_chart
@@ -28,14 +29,31 @@ __all__ = ["run_replay"]
 def run_replay(file: str, protocol: str | None, options: Options) -> int:
     """``ballotproof replay``."""
     document = read_document(Path(file))
-    source = protocol or document.meta.source
-    if "::" not in source:
+    source = protocol or document.meta.module or document.meta.source
+    module = source.partition("::")[0]
+    if not is_tla(module) and (options.config or options.constants):
+        raise UsageError("--config and --const are for TLA+ modules; name one with --protocol")
+    is_known = "::" in source or is_tla(source)
+    if is_tla(module) and protocol is None:
+        module = str(_locate(module, file))
+        is_known = Path(module).is_file()
+    if not is_known:
         raise UsageError(
             f"{file} does not say of which protocol it is a behaviour; "
-            "name it with --protocol file.py::Class"
+            "name it with --protocol file.py::Class or --protocol Foo.tla"
         )
+    model, behaviour = None, None
     try:
-        model, behaviour, taken = _taken(document, find_protocol(source))
+        if is_tla(source):
+            taken = _replay_module(document, _recorded_module(document, module, file, options))
+        elif is_tla(module):  # written by `bound`, in the terms of the imported protocol
+            from .tla_import import import_model  # noqa: PLC0415  # loads the parser
+
+            settings = _recorded_module(Document(vars=[], states=[]), module, file, options)
+            imported = import_model(FoundModule(module, settings)).model.protocol
+            model, behaviour, taken = _taken(document, imported)
+        else:
+            model, behaviour, taken = _taken(document, find_protocol(source))
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
     code = worst(code_of_kind(b.kind) for b in taken.broken)
@@ -57,21 +75,22 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             exit_code=int(code),
             real=taken.real,
             states=states,
-            loop=behaviour.loop,
+            loop=document.loop if behaviour is None else behaviour.loop,
             long_run=[b.name for b in taken.long_run],
             unfair=list(taken.unfair),
         )
         say(answer.encode().decode())
         return int(code)
     paint = paint_for(sys.stdout)
-    if is_of_others(document):
+    if model is not None and is_of_others(document):
         sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
         say(
             f"{file} names no actions; those that explain it, of {source}{sizes and f', {sizes}'}\n"
         )
     say(taken.text(paint))
-    tell_chart(behaviour, options)
-    steps = len(behaviour.steps)
+    if behaviour is not None:
+        tell_chart(behaviour, options)
+    steps = len(taken.states) - 1
     every = "the one step is real" if steps == 1 else f"all {steps} steps are real"
     real = every if taken.real else "not every step is real"
     real += ", but the behaviour is not fair" * bool(taken.unfair)
@@ -79,6 +98,32 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     said = f"{real}; broken: {broken}" if broken else f"{real}; nothing is broken"
     say(paint("good" if code is ExitCode.HOLDS else "bad", said))
     return int(code)
+
+
+def _locate(recorded: str, trace: str) -> Path:
+    """Find a file that a trace names: from the working directory, or else beside the trace."""
+    beside = Path(trace).with_name(Path(recorded).name)
+    return beside if beside.is_file() and not Path(recorded).is_file() else Path(recorded)
+
+
+def _recorded_module(document: Document, module: str, trace: str, options: Options) -> TlaModel:
+    """Combine the settings that a trace records with those of the command line."""
+    meta = document.meta
+    recorded = _locate(meta.configuration, trace) if meta.configuration else None
+    constants = [f"{name} = {value}" for name, value in meta.constants.items() if meta.module]
+    return TlaModel(
+        Path(module),
+        Path(options.config) if options.config else recorded,
+        (*constants, *options.constants),
+        tuple(meta.properties),
+        deadlock=(meta.kind == Kind.DEADLOCK.value) if meta.kind else None,
+    )
+
+
+def _replay_module(document: Document, model: TlaModel) -> Replay:
+    from ..answers.replay_tla import replay_tla_trace  # noqa: PLC0415  # loads the parser
+
+    return run_on_suitable_stack(model, lambda: replay_tla_trace(model, document))
 
 
 def _taken(document: Document, protocol: type[Protocol]) -> tuple[Model, Behaviour, Replay]:

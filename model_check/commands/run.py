@@ -46,7 +46,7 @@ from ..explore.resources import Resources
 from ..models import AnyModel, FoundModule, TlaModel, is_tla
 from .common import describe, limits, note_slow, say, walks_of
 from .options import Options
-from .tla import itf_text, refuse_misplaced_options, write_counterexample_files
+from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_counterexample_files
 
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
@@ -79,11 +79,12 @@ def marks(options: Options) -> Marks | None:
 
 
 # ------------------------------------------------------------------------------------- models
-def selected(options: Options) -> tuple[list[Found], int]:
+def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[Found], int]:
     """Return the Python models that the targets name, each once, and the number of skipped slow
     ones.
 
     A slow model is included if it is named itself, if the target has no other, or with ``--all``.
+    With ``skips_tla``, there is a warning for a folder that has TLA+ modules.
     """
     from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
     from .targets import found_by  # noqa: PLC0415  # likewise
@@ -98,7 +99,7 @@ def selected(options: Options) -> tuple[list[Found], int]:
 
     chosen: dict[tuple[str, str, type], Found] = {}
     left_out: set[tuple[str, str, type]] = set()
-    for target, found in found_by(find, options.targets).items():
+    for target, found in found_by(find, options.targets, skips_tla=skips_tla).items():
         quick = [f for f in found if not f.model.slow]
         named = [f for f in found if target.lower() in (f.model.name.lower(), f.slug, f.identity)]
         taken = found if options.every_model or named or not quick else quick
@@ -112,14 +113,29 @@ def selected(options: Options) -> tuple[list[Found], int]:
     return models, len(left_out - chosen.keys())
 
 
-def selected_in_any_language(options: Options) -> tuple[list[Found | FoundModule], int]:
-    """Like :func:`selected`, but the targets may include TLA+ modules, which come last."""
+def selected_in_any_language(
+    options: Options, *, in_folders: bool = True
+) -> tuple[list[Found | FoundModule], int]:
+    """Like :func:`selected`, but the targets may include TLA+ modules, which come last.
+
+    With ``in_folders``, a folder also stands for its configured modules, unless an option is given
+    that only Python has. **Errors** UsageError, SpecError.
+    """
+    in_folders &= not python_only_flags(options)
+    if in_folders and any(Path(target).is_dir() for target in options.targets):
+        from .targets import expand_tla_folders  # noqa: PLC0415  # loads the Python front end
+
+        options = replace(options, targets=expand_tla_folders(options.targets))
     files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla(target)]
     others = tuple(target for target in options.targets if not is_tla(target))
     if files:
         refuse_misplaced_options(options, len(files), len(others))
+    elif options.config is not None:
+        raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     found, left_out = (
-        ([], 0) if files and not others else selected(replace(options, targets=others))
+        ([], 0)
+        if files and not others
+        else selected(replace(options, targets=others), skips_tla=not in_folders)
     )
     return [*found, *(FoundModule(str(file), TlaModel(file)) for file in files)], left_out
 
@@ -318,9 +334,7 @@ def bounding(options: Options) -> Run:
     steps = options.steps
 
     def verdict(model: AnyModel, progress: Progress) -> Verdict:
-        if isinstance(model, TlaModel):
-            advice = f"`ballotproof import {model.path}` writes one"
-            raise UsageError(f"this takes a specification in Python; {advice}")
+        assert isinstance(model, Model), "a TLA+ module has been imported"
         return check_bounded(
             model,
             steps,
@@ -364,7 +378,7 @@ class Run:
         try:
             options = located(self.options)
             self.options = replace(self.options, config=options.config)
-            found, left_out = selected_in_any_language(options)
+            found, left_out = selected_in_any_language(options, in_folders=self.command != "bound")
             for option in ("itf", "html", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
@@ -406,14 +420,17 @@ class Run:
 
     def examine(self, found: Found | FoundModule) -> Examined:
         """Check one model. An error in its specification is its result, and the others go on."""
+        is_module = isinstance(found, FoundModule)
         try:
             name, found = found.model.name, instance(found, self.options)
+            if self.command == "bound" and isinstance(found, FoundModule):
+                from .tla_import import import_model  # noqa: PLC0415  # loads both front ends
+
+                found = import_model(found)
             known = self.known(found) if found.model.name != name else None  # overrides rename
             same_as, verdict = known or (None, self.verdict(found.model, self.progress))
         except BallotproofError as error:
-            if not isinstance(error, SpecError | Unsupported) and not isinstance(
-                found, FoundModule
-            ):
+            if not isinstance(error, SpecError | Unsupported) and not is_module:
                 raise  # a module is only read here, so even a missing file is its own result
             if self.options.json:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
@@ -512,8 +529,6 @@ class Run:
         if self.options.html is not None:
             from ..answers.result import Result  # noqa: PLC0415  # loads the player
 
-            if isinstance(found, FoundModule):
-                raise UsageError("--html is for specifications in Python, and not for TLA+ modules")
             Result(found.model, verdict).write_page(Path(self.options.html))
 
 

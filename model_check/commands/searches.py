@@ -12,6 +12,7 @@ import click
 from .arguments import (
     ANEW,
     CLAIMS,
+    CONFIG,
     DEBUG,
     EVERY,
     INSTANCE,
@@ -24,6 +25,7 @@ from .arguments import (
     RESOURCES,
     SOLVER,
     TARGETS,
+    TLA_CONSTANTS,
     Duration,
     Memory,
     file_to_write,
@@ -31,13 +33,6 @@ from .arguments import (
 )
 from .options import Options
 from .shell import EXIT_CODES, main
-
-CONFIG = click.option(
-    "--config",
-    type=click.Path(dir_okay=False),
-    metavar="FILE",
-    help="The configuration of a TLA+ module. [default: the .cfg of the same name]",
-)
 
 
 @main.command(epilog=EXIT_CODES, short_help="Model-check every reachable state.")
@@ -171,6 +166,7 @@ def check(**given: Any) -> int:
     help="Check behaviours of at most K steps.",
 )
 @INSTANCE
+@CONFIG
 @PROPERTIES
 @SOLVER
 @RESOURCES
@@ -203,13 +199,15 @@ def bound(**given: Any) -> int:
 
     All behaviours are encoded as one formula for Z3, so no state is enumerated. A counterexample is
     a shortest one, and is replayed before it is reported. Liveness, refinement, deadlock and
-    reachability are left to `check`.
+    reachability are left to `check`. A TLA+ module is imported first; the verdict names what the
+    import fixes or leaves out, and is unknown (14) if that includes a property.
 
     \b
     Examples:
       ballotproof bound single_decree --depth 17
       ballotproof bound mine.py::MyPaxos --size Acceptor=5 --depth 10
       ballotproof bound broken.paxos_own_value --depth 12
+      ballotproof bound Foo.tla --depth 10
     """
     from .run import run_bound  # noqa: PLC0415  # keeps --help quick
 
@@ -342,8 +340,10 @@ def resume(folder: str, **given: Any) -> int:
 @click.option(
     "--protocol",
     metavar="TARGET",
-    help="The protocol to replay in, as file.py::Class. [default: as the file says]",
+    help="The protocol to replay in, as file.py::Class or Foo.tla. [default: as the file says]",
 )
+@CONFIG
+@TLA_CONSTANTS
 @OUTPUT
 @DEBUG
 def replay(file: str, protocol: str | None, **given: Any) -> int:
@@ -359,6 +359,7 @@ def replay(file: str, protocol: str | None, **given: Any) -> int:
     Examples:
       ballotproof replay bug.itf.json
       ballotproof replay bug.itf.json --protocol mine.py::Repaired
+      ballotproof replay bug.itf.json --protocol Foo.tla --config Small.cfg
     """
     from .replay import run_replay  # noqa: PLC0415  # keeps --help quick
 

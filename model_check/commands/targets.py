@@ -11,19 +11,20 @@ import click
 from ..frontend.discover import Found, FoundProof, find, is_shipped, module_of
 from ..frontend.specifications import (
     files_in,
-    has_configuration,
     has_models,
     is_ours,
     is_specification,
     skipped_files,
 )
 
-__all__ = ["found_by", "models_of"]
+__all__ = ["expand_tla_folders", "found_by", "models_of"]
 
 T = TypeVar("T", Found, FoundProof)
 
 
-def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str, list[T]]:
+def found_by(
+    look: Callable[[str], list[T]], targets: Sequence[str], *, skips_tla: bool = True
+) -> dict[str, list[T]]:
     """Resolve each target, with a warning for the user's files that are skipped.
 
     **Errors** SpecError; UsageError, also if Python confuses two files of the same name.
@@ -36,15 +37,38 @@ def found_by(look: Callable[[str], list[T]], targets: Sequence[str]) -> dict[str
             module_of(file)
         if own := _hidden_by(target):
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
-        elif Path(target).is_dir() and any(map(has_configuration, files_in(target, ".tla"))):
+        elif skips_tla and _tla_modules_in(target):
             _warn(f"the TLA+ modules there are left out; `ballotproof check {target}` checks them")
+    _warn_of_skipped_files(targets)
+    return named
+
+
+def expand_tla_folders(targets: Sequence[str]) -> tuple[str, ...]:
+    """Add the configured TLA+ modules of each folder, and drop a folder that has nothing else."""
+    expanded: list[str] = []
+    for target in targets:
+        modules = _tla_modules_in(target)
+        if not modules or any(map(has_models, files_in(target))):
+            expanded.append(target)
+        else:
+            _warn_of_skipped_files([target])
+        expanded += map(str, modules)
+    return tuple(expanded)
+
+
+def _tla_modules_in(target: str) -> list[Path]:
+    if not Path(target).is_dir() or is_shipped(target):
+        return []
+    return list(filter(is_specification, files_in(target, ".tla")))
+
+
+def _warn_of_skipped_files(targets: Sequence[str]) -> None:
     folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
     files = [file for name in folders for end in (".py", ".tla") for file in files_in(name, end)]
-    taken = list(filter(is_specification, files))
-    taken += [Path(target.partition("::")[0]) for target in targets if target not in folders]
-    for reason in skipped_files(folders, taken):
+    checked = list(filter(is_specification, files))
+    checked += [Path(target.partition("::")[0]) for target in targets if target not in folders]
+    for reason in skipped_files(folders, checked):
         _warn(f"{reason}, so it was not checked")
-    return named
 
 
 def models_of(target: str) -> list[Found]:
@@ -59,7 +83,8 @@ def _hidden_by(target: str) -> str | None:
         return None
     if is_ours(Path(f"{name}.py")):
         return target.replace(name, f"{name}.py", 1)
-    return f"./{name}" if Path(name).is_dir() and any(map(has_models, files_in(name))) else None
+    files = [*files_in(name), *files_in(name, ".tla")] if Path(name).is_dir() else []
+    return f"./{name}" if any(map(is_specification, files)) else None
 
 
 def _warn(text: str) -> None:

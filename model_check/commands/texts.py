@@ -12,12 +12,14 @@ import click
 
 from .arguments import (
     ANEW,
+    CONFIG,
     DEBUG,
     INSTANCE,
     JOBS,
     JSON,
     POSITIVE,
     TARGETS,
+    TLA_CONSTANTS,
     Duration,
 )
 from .options import Options
@@ -53,6 +55,7 @@ def new(name: str, base: str | None, change: str | None) -> int:
 @main.command(short_help="Show how a variant differs from its base protocol.")
 @click.argument("targets", nargs=-1, required=True, metavar="[BASE] MINE")
 @INSTANCE
+@CONFIG
 @click.option("--all", "every_model", is_flag=True, help="Include slow instances.")
 @click.option(
     "--time",
@@ -80,7 +83,8 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     Shows state counts and coverage, properties gained and lost, whether either refines the other,
     the shortest runs that only one of them allows, and which proof obligations still hold.
 
-    With --size or a similar option, only the first instance is used, with these changes.
+    With --size or a similar option, only the first instance is used, with these changes. Two TLA+
+    modules are compared on the variables of BASE, each with its own configuration.
 
     \b
     Exit codes: 0 the variant satisfies every property, as it defines it; 10 to 13 it violates one
@@ -90,6 +94,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     Examples:
       ballotproof compare examples.my_paxos
       ballotproof compare raft.election mine.py::MyElection --size Server=4
+      ballotproof compare Base.tla Mine.tla
     """
     if len(given["targets"]) > 2:
         raise click.UsageError("two protocols are compared: BASE and MINE, or MINE alone")
@@ -186,6 +191,7 @@ def show(target: str, form: str | None, **given: Any) -> int:
 @click.option("--html", metavar="FILE", help="Write one page with all states instead of serving.")
 @click.option("--port", type=click.IntRange(0, 65535), default=0, help="The port to serve on.")
 @INSTANCE
+@CONFIG
 @DEBUG
 def explore(target: str, html: str | None, port: int, **given: Any) -> int:
     """Step through a model interactively: choose among the enabled steps, stop and restart
@@ -196,6 +202,7 @@ def explore(target: str, html: str | None, port: int, **given: Any) -> int:
       ballotproof explore raft.election/3-servers-1-term
       ballotproof explore mine.py::MyPaxos --size Acceptor=3
       ballotproof explore examples.seat::OneKey --html seat.html
+      ballotproof explore Foo.tla
     """
     from .explore import run_explore  # noqa: PLC0415  # keeps --help quick
 
@@ -204,19 +211,8 @@ def explore(target: str, html: str | None, port: int, **given: Any) -> int:
 
 @main.command("import", short_help="Translate a TLA+ module to a Python specification.")
 @click.argument("file", type=click.Path(dir_okay=False))
-@click.option(
-    "--config",
-    type=click.Path(dir_okay=False),
-    metavar="FILE",
-    help="The module's configuration. [default: the .cfg of the same name]",
-)
-@click.option(
-    "--const",
-    "constants",
-    metavar="NAME=VALUE",
-    multiple=True,
-    help="Value of a constant: any expression of TLA+. May be repeated.",
-)
+@CONFIG
+@TLA_CONSTANTS
 @DEBUG
 def import_(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """Translate a TLA+ module to a Python specification with the same states.
@@ -281,9 +277,10 @@ def example(name: str | None, save: bool) -> int:
     help="The limit of states to draw (dot: 2,000) or to search (itf: 1,000,000).",
 )
 @INSTANCE
+@CONFIG
 @DEBUG
 def export(target: str, to: str, folder: str, force: bool, steps: int | None, **given: Any) -> int:
-    """Write a specification for another tool.
+    """Write a specification for another tool. A TLA+ module can be written as dot or itf.
 
     \b
     tla    a module, and the configuration of one instance: TLC finds the same states
@@ -297,6 +294,7 @@ def export(target: str, to: str, folder: str, force: bool, steps: int | None, **
       ballotproof export single_decree --to tla
       ballotproof export mine.py::MyPaxos --size Acceptor=5 --output tla
       ballotproof export raft.election --to dot --steps 2
+      ballotproof export Foo.tla --to dot
     """
     from .export import run_export  # noqa: PLC0415  # keeps --help quick
 

@@ -7,13 +7,30 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import UsageError
-from ..answers.counterexample import Behaviour
+from ..answers.counterexample import Behaviour, Claim
 from ..answers.verdict import ExitCode, Verdict, violations_of
 from ..models import FoundModule
 from .common import say
 from .options import Options
 
-__all__ = ["itf_text", "refuse_misplaced_options", "run_import", "write_counterexample_files"]
+__all__ = [
+    "itf_text",
+    "python_only_flags",
+    "refuse_misplaced_options",
+    "run_import",
+    "write_counterexample_files",
+]
+
+
+def python_only_flags(options: Options) -> list[str]:
+    """Return the given flags that describe an instance in a way that only Python has."""
+    for_python = {
+        "--size": options.sizes,
+        "--quorum": options.quorums,
+        "--network": options.network is not None,
+        "--restarts": options.restarts is not None,
+    }
+    return [flag for flag, is_given in for_python.items() if is_given]
 
 
 def refuse_misplaced_options(options: Options, modules: int, others: int) -> None:
@@ -21,39 +38,32 @@ def refuse_misplaced_options(options: Options, modules: int, others: int) -> Non
 
     **Errors** UsageError.
     """
-    for_python = {
-        "--size": options.sizes,
-        "--quorum": options.quorums,
-        "--network": options.network is not None,
-        "--restarts": options.restarts is not None,
-    }
-    if flags := ", ".join(flag for flag, is_given in for_python.items() if is_given):
+    if flags := ", ".join(python_only_flags(options)):
         raise UsageError(f"{flags} is for specifications in Python, and not for TLA+ modules")
     if modules + others > 1 and (options.itf or options.config or options.replay_module):
         raise UsageError("--config, --itf and --replay-module are for one module")
 
 
-def itf_text(behaviour: Behaviour, found: FoundModule) -> str:
+def itf_text(behaviour: Behaviour, found: FoundModule, claim: Claim | None = None) -> str:
     """Return a behaviour as the text of an ITF file."""
-    import json  # noqa: PLC0415  # only on request
+    from ..answers.itf_tla import format_trace  # noqa: PLC0415  # only on request
 
-    from ..answers.itf_tla import itf  # noqa: PLC0415  # likewise
-
-    return json.dumps(itf(behaviour, found.source), indent=1)
+    return format_trace(behaviour, found, claim)
 
 
 def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Options) -> None:
     """Write the first counterexample to the files of ``--itf`` and ``--replay-module``."""
-    behaviours = (v.counterexample.behaviour for v in violations_of(verdict))
-    behaviour = next(filter(None, behaviours), None)
-    if behaviour is None or not (options.itf or options.replay_module):
+    counterexamples = (v.counterexample for v in violations_of(verdict))
+    first = next((each for each in counterexamples if each.behaviour is not None), None)
+    if first is None or first.behaviour is None or not (options.itf or options.replay_module):
         return
+    behaviour = first.behaviour
     from ..files import write_text  # noqa: PLC0415  # only on request
     from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # likewise
     from ..tla.replay import replaying  # noqa: PLC0415  # likewise
 
     if options.itf is not None:
-        write_text(Path(options.itf), itf_text(behaviour, found))
+        write_text(Path(options.itf), itf_text(behaviour, found, first.claim))
     if options.replay_module is not None:
         file = Path(options.replay_module)
         module, configuration = with_large_stack(

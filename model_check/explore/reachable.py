@@ -10,9 +10,18 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from .search import Path
-from .system import State, Transition
+from .system import State, StepConstraint, System, Transition
 
-__all__ = ["ReachableStates", "Visit"]
+__all__ = ["ReachableStates", "Visit", "without_cut_steps"]
+
+
+def without_cut_steps(
+    system: System, state: State, steps: Sequence[Transition]
+) -> Sequence[Transition]:
+    """Drop the steps that the system's step constraint (ACTION_CONSTRAINT) excludes."""
+    if not isinstance(system, StepConstraint):
+        return steps
+    return [step for step in steps if system.allows(state, step.target)]
 
 
 class Visit(NamedTuple):

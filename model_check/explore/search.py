@@ -49,6 +49,7 @@ class Why(Enum):
     CONSTRAINT = "cut off by a constraint"
     VIEW = "merged by a view"
     NOTHING = "nothing was explored"
+    IMPORT = "left out by the import"
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,16 +7,15 @@ state.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
-from ..answers.difference import differences, initial_lines
-from ..answers.rendering import render_call
-from ..engine import Engine, system_of
-from ..explore.claims import Claims
-from ..explore.reachable import ReachableStates, Visit
-from ..explore.system import State
+from ..answers.counterexample import notation_of
+from ..engine import load_with_properties
+from ..explore.reachable import ReachableStates, Visit, without_cut_steps
+from ..explore.system import State, Transition
+from ..models import AnyModel
 
 __all__ = ["MOST_STATES", "dot"]
 
@@ -24,15 +23,16 @@ MOST_STATES = 2_000
 """Graphviz takes minutes to lay out more states, and the result is unreadable."""
 
 
-def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> str:
+def dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -> str:
     """Draw the states within ``steps`` steps. Violations are red, and unexpanded states are dotted.
 
     **Errors** UsageError for more than ``most`` states; SpecError.
     """
-    system = system_of(model, Engine.INTERPRET)
-    claims = Claims(system, None if model.properties is None else set(model.properties))
+    system, claims = load_with_properties(model)
+    notation = notation_of(system)
+    name = model.protocol.__name__ if isinstance(model, Model) else model.name
     lines = [
-        f"digraph {_quoted([model.protocol.__name__], '')} {{",
+        f"digraph {_quoted([name], '')} {{",
         f"  label={_quoted([model.name])}; labelloc=t;",
         '  node [shape=box, fontname="monospace", fontsize=10];',
         '  edge [fontname="monospace", fontsize=10];',
@@ -41,8 +41,11 @@ def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> s
     def is_expanded(state: State) -> bool:
         return system.within(state) and states.visit_of(state).depth != steps
 
+    def successors(state: State) -> Sequence[Transition]:
+        return without_cut_steps(system, state, system.successors(state))
+
     states: ReachableStates = ReachableStates(
-        system.initial(), system.successors, within=is_expanded
+        system.initial(), successors, within=is_expanded, key=system.key
     )
     declared = 0
 
@@ -51,27 +54,29 @@ def dot(model: Model, *, steps: int | None = None, most: int = MOST_STATES) -> s
         if declared == most:
             raise UsageError(
                 f"{model.name} has more than {most:,} states; draw its beginning with --steps "
-                f"{max(0, visit.depth - 1)}, take a smaller --size, or raise --max-states"
+                f"{max(0, visit.depth - 1)}, take a smaller instance, or raise --max-states"
             )
         declared += 1
         broken = [f"breaks {b.name}" for b in claims.state(visit.state)]
         look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
         look += ", style=dotted" * (not is_expanded(visit.state))
-        whole = _quoted(initial_lines(system.show(visit.state)), r"\n")
+        whole = _quoted(notation.initial_lines(system.show(visit.state)), r"\n")
         lines.append(f"  {visit.number} [label={_quoted(label + broken)}, tooltip={whole}{look}];")
 
     for visit in states.visits:
-        declare(visit, initial_lines(system.show(visit.state)))
+        declare(visit, notation.initial_lines(system.show(visit.state)))
     for source in states:
-        calls: dict[Visit, list[str]] = {}
+        calls: dict[tuple[int, State], list[str]] = {}
         for step in states.expand(source):
-            call = render_call(step.action, system.show_arguments(step).values())
-            calls.setdefault(states.visit_of(step.target), []).append(call)
-        for target, label in calls.items():
-            broken = [f"breaks {b.name}" for b in claims.step(source.state, target.state)]
+            call = notation.call(step.action, system.show_arguments(step).values())
+            calls.setdefault((states.visit_of(step.target).number, step.target), []).append(call)
+        for (number, reached), label in calls.items():
+            target = states.visits[number]  # under a VIEW, it may differ from the state reached
+            broken = [f"breaks {b.name}" for b in claims.step(source.state, reached)]
             look = ", color=red" * bool(broken) + ", style=dashed" * (target.number < declared)
             if target.number == declared:
-                declare(target, differences(system.show(source.state), system.show(target.state)))
+                before, after = system.show(source.state), system.show(target.state)
+                declare(target, notation.differences(before, after))
             if target is not source or broken:
                 edge = f"{source.number} -> {target.number}"
                 lines.append(f"  {edge} [label={_quoted(label + broken)}{look}];")

@@ -15,6 +15,7 @@ from enum import Enum
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, evaluate_assumptions
+from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
 from ..answers.words import count
@@ -104,7 +105,7 @@ class BoundedProof:
             return InstanceOutcome.NOT_INDUCTIVE
         if self.matrix.with_status(ObligationStatus.UNKNOWN):
             return InstanceOutcome.UNKNOWN
-        if self.partial:
+        if self.partial or dropped_properties(self.model.protocol):
             return InstanceOutcome.IN_PART
         if self.vacuity is not None and self.vacuity.laws:
             return InstanceOutcome.FALSE_LAW
@@ -114,7 +115,9 @@ class BoundedProof:
 
     @property
     def verdict_qualification(self) -> str:
-        """The qualification that follows an inductive verdict if the pre-states were limited."""
+        """The qualification that follows the verdict: omitted properties, or limited pre-states."""
+        if dropped := dropped_properties(self.model.protocol):
+            return f"; the import leaves out {', '.join(dropped)}"
         limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 

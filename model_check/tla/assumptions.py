@@ -82,4 +82,4 @@ def load_system(model: Model) -> TlaSystem:
     if model.next is None:
         raise no_behaviours_error(model)
     with machine.explained():
-        return TlaSystem(machine)
+        return TlaSystem(machine, reports_all=True, skips_undefined=True)

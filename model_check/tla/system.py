@@ -78,6 +78,7 @@ class TlaSystem:
     invariants of each PROPERTY are kept. ``reports_all`` makes a state report all the invariants
     that it violates; by default evaluation stops at the first, because a later one may have no
     value there. ``sampling`` is for random walks, which draw random values again at every visit.
+    ``skips_undefined`` ignores an invariant without a value if an earlier one is violated.
 
     **Errors** TlaError for a formula that cannot be compiled.
     """
@@ -91,6 +92,7 @@ class TlaSystem:
         symmetry: bool = True,
         safety_only: bool = False,
         reports_all: bool = False,
+        skips_undefined: bool = False,
         sampling: bool = False,
     ) -> None:
         self.machine = machine
@@ -114,7 +116,7 @@ class TlaSystem:
         self.liveness = tuple(name for name, parts in self.parts.items() if parts.long_run)
         reduces = self.formulas.view is not None or self.formulas.group
         self.key: Callable[[State], Hashable] | None = self._compute_key if reduces else None
-        self._reports_all = reports_all
+        self._reports_all, self._skips_undefined = reports_all, skips_undefined
         self._representatives: dict[TlaState, TlaState] = {}
         self._initial: list[State] | None = None
         # Paths and the liveness graph ask for the steps of a state again. Random values and side
@@ -295,7 +297,13 @@ class TlaSystem:
         names: dict[str, None] = {}
         for claim in claims:
             formula = self.machine.claims([claim], steps=len(states) > 1)
-            if self.evaluate(formula, level, *values) is not True:
+            try:
+                holds = self.evaluate(formula, level, *values) is True
+            except SpecError:
+                if not (names and self._skips_undefined):
+                    raise
+                continue
+            if not holds:
                 names[claim.name] = None
                 if not self._reports_all:
                     break

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from numbers import Real
-from os import PathLike
+from os import PathLike, fspath
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Literal, get_args
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from .model_check.answers.result import Result
     from .model_check.explore.resources import Resources
     from .model_check.explore.search import Exploration
+    from .model_check.models import TlaModel
     from .model_check.observed.history.operation import History
     from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
@@ -36,7 +37,7 @@ Consistency = Literal[
 
 
 def check(
-    what: Model | type[Protocol],
+    what: Model | type[Protocol] | str | PathLike[str],
     /,
     sizes: Mapping[type[Sort], int] | None = None,
     *,
@@ -52,8 +53,9 @@ def check(
     threads: int | None = None,
     memory: int | str | None = None,
     forget_outside: bool = False,
+    config: str | PathLike[str] | None = None,
 ) -> Result:
-    """Explore every state of a protocol, and judge all that it claims.
+    """Model-check a protocol or a TLA+ module: explore every state, and check every property.
 
     ``sizes`` says how many elements each sort has: ``check(Lease, {Client: 2})``. The other
     arguments are those of :class:`~ballotproof.spec.lang.model.Model`; of a model that is given,
@@ -61,7 +63,10 @@ def check(
     ``threads``, ``memory`` (bytes, or ``"4GiB"``) and ``forget_outside`` are as on the command
     line. Ctrl-C raises KeyboardInterrupt.
 
-    **Errors** UsageError when something is missing; SpecError for a mistake in the specification.
+    ``check("Foo.tla")`` takes the instance from ``Foo.cfg``, or from the file ``config``. Its
+    ``constants`` are ints, bools or TLA+ expressions: ``{"Server": "{s1, s2}"}``.
+
+    **Errors** UsageError when something is missing; SpecError for an error in the specification.
     """
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .model_check.answers.result import Result  # noqa: PLC0415  # keeps the import light
@@ -82,7 +87,14 @@ def check(
         "fairness": fairness,
         "properties": tuple(properties) if isinstance(properties, Iterable) else properties,
     }
-    model = _model(what, {name: value for name, value in given.items() if value is not None})
+    given = {name: value for name, value in given.items() if value is not None}
+    model: Model | TlaModel
+    if isinstance(what, str | PathLike) and str(fspath(what)).lower().endswith(".tla"):
+        model = _resolve_tla_model(Path(what), config, given)
+    elif config is not None:
+        raise UsageError('config= is for TLA+ modules: check("Foo.tla", config="Small.cfg")')
+    else:
+        model = _model(what, given)
     try:
         verdict = examine(
             model,
@@ -93,7 +105,7 @@ def check(
         )
     except InternalError:
         raise
-    except BallotproofError as error:  # of the author's: how we noticed is no news
+    except BallotproofError as error:  # the author's error: our traceback would not help
         raise error.with_traceback(None) from None
     if isinstance(verdict, Unknown) and verdict.why is Why.INTERRUPTED:
         raise KeyboardInterrupt
@@ -101,7 +113,7 @@ def check(
 
 
 def verify(
-    what: Model | type[Protocol],
+    what: Model | type[Protocol] | str | PathLike[str],
     /,
     sizes: Mapping[type[Sort], int] | None = None,
     *,
@@ -117,12 +129,13 @@ def verify(
     threads: int | None = None,
     memory: int | str | None = None,
     forget_outside: bool = False,
+    config: str | PathLike[str] | None = None,
 ) -> Result:
-    """:func:`check`, for tests: the result if everything that is claimed holds. What was written
-    and had no effect is told by a ``UserWarning``, which pytest shows.
+    """:func:`check` for tests: return the result only if every property holds. Vacuity, such as a
+    dead action, raises a ``UserWarning``, which pytest shows.
 
-    **Errors** AssertionError with the counterexample if a claim is broken, or with how far the
-    search came if it ended early; and those of :func:`check`.
+    **Errors** AssertionError with the counterexample if a property is violated, or with the
+    progress of the search if it ended early; and those of :func:`check`.
     """
     __tracebackhide__ = True  # as above
     result = check(
@@ -140,6 +153,7 @@ def verify(
         threads=threads,
         memory=memory,
         forget_outside=forget_outside,
+        config=config,
     )
     if not result:
         raise AssertionError(f"{result.headline}\n\n{result}")
@@ -159,7 +173,40 @@ class _Watch:
             print("warning: " + "\n  ".join(so_far.growing), file=sys.stderr)
 
 
-def _model(what: Model | type[Protocol], given: Mapping[str, Any]) -> Model:
+def _resolve_tla_model(
+    path: Path, config: str | PathLike[str] | None, given: Mapping[str, Any]
+) -> TlaModel:
+    """Build the model of a TLA+ module. **Errors** UsageError for an argument that it lacks."""
+    from .model_check.models import TlaModel  # noqa: PLC0415  # keeps the import light
+
+    if others := [name for name in given if name not in ("constants", "properties", "symmetry")]:
+        raise UsageError(
+            f"{others[0]}= is for specifications in Python; a TLA+ module takes its instance from "
+            "its .cfg, from config= and from constants="
+        )
+    constants, properties = given.get("constants", {}), given.get("properties", ())
+    if not isinstance(constants, Mapping) or not all(
+        isinstance(value, int | str) for value in constants.values()
+    ):
+        raise UsageError(
+            "the constants of a TLA+ module are ints, bools or TLA+ expressions in strings; "
+            'write constants={"N": 3, "Server": "{s1, s2}"}'
+        )
+    if "properties" in given and not (
+        isinstance(properties, tuple) and properties and all(isinstance(x, str) for x in properties)
+    ):
+        raise UsageError('properties= names one or more definitions: properties=["TypeOK"]')
+    if not isinstance(config, str | PathLike | None):
+        raise UsageError(f'config={config!r} is not a path; write config="Small.cfg"')
+    assignments = tuple(
+        f"{name} = {str(value).upper() if isinstance(value, bool) else value}"
+        for name, value in constants.items()
+    )
+    configuration = None if config is None else Path(config)
+    return TlaModel(path, configuration, assignments, properties, symmetry=given.get("symmetry"))
+
+
+def _model(what: Any, given: Mapping[str, Any]) -> Model:
     """Build the model that the arguments describe. **Errors** UsageError, with what to type."""
     if isinstance(what, Model):
         if not given:

@@ -7,8 +7,9 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.examples.my_paxos import MODELS
-from ballotproof.model_check.compare import Direction, Pair, in_place_of
+from ballotproof.model_check.compare import Pair, in_place_of
 from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.inclusion import Direction
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Set, Sort, action, fill, require
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.paxos.single_decree import SingleDecree

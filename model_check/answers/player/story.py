@@ -7,17 +7,21 @@ the whole state as pairs of a name and a value, so the player does not depend on
 from __future__ import annotations
 
 import inspect
+import linecache
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
 from typing import Any, TypedDict
 
+from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
+from ...explore.system import Notation
 from ..chart import NOBODY, Chart, Event, Message
-from ..counterexample import Behaviour, Claim
+from ..counterexample import PYTHON_NOTATION, Behaviour, Claim
 from ..rendering import (
     is_record,
     parts_of,
@@ -102,7 +106,7 @@ def story_of(
         (s.call(), s.action, e, s.state) for s, e in zip(behaviour.steps, events, strict=True)
     ]
     moments: list[Moment] = [
-        {**happening(call, action, event, nodes), **scene(state, nodes)}
+        {**happening(call, action, event, nodes), **scene(state, nodes, behaviour.notation)}
         for call, action, event, state in steps
     ]
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
@@ -114,7 +118,8 @@ def story_of(
         "nodes": names_of(nodes),
         "hub": None in nodes,
         "moments": moments,
-        "rules": dict(rules_of(protocol, {step.action for step in behaviour.steps})),
+        "rules": dict(rules_of(protocol, {step.action for step in behaviour.steps}))
+        | {s.action: tla_action_source(s.place) for s in behaviour.steps if s.place is not None},
         "end": end,
         "good": False,
     }
@@ -148,10 +153,11 @@ def happening(
     }
 
 
-def scene(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> Scene:
+def scene(state: Mapping[str, Any], nodes: Sequence[Sort | None], notation: Notation) -> Scene:
     """Convert a state for the player."""
+    format_field = _lines if notation is PYTHON_NOTATION else _tla_variable_lines
     return {
-        "state": [line for name, value in state.items() for line in _lines(name, value)],
+        "state": [line for name, value in state.items() for line in format_field(name, value)],
         "own": [[] if node is None else list(_own(state, node)) for node in nodes],
     }
 
@@ -171,6 +177,26 @@ def _lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
             yield name, render_elements(value)
         case _:
             yield name, render(value)
+
+
+def _tla_variable_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
+    """Format a TLA+ variable; a function or record gets one line per entry."""
+    from ...tla.evaluate.values import Function, in_order, show  # noqa: PLC0415  # only for TLA+
+    from ...tla.notation import format_selector  # noqa: PLC0415  # likewise
+
+    if isinstance(value, Function):
+        yield from ((name + format_selector(key), show(value[key])) for key in in_order(value))
+    elif isinstance(value, frozenset):
+        yield name, [show(element) for element in in_order(value)]
+    else:
+        yield name, show(value)
+
+
+def tla_action_source(place: Span) -> Rule:
+    """Quote a TLA+ definition: its first line, and the indented or bulleted lines that follow."""
+    first, *rest = linecache.getlines(place.file)[place.line - 1 :] or [""]
+    body = takewhile(lambda line: line.startswith((" ", "\t", "\n", "/\\", "\\/")), rest)
+    return {"place": str(place), "text": "".join([first, *body]).rstrip()}
 
 
 def _own(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:

@@ -9,19 +9,34 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.values import Sort
-from ...engine import Engine, system_of
-from ...explore.claims import Broken, Claims, Kind
+from ...engine import load_with_properties
+from ...explore.claims import Broken, Kind
+from ...explore.reachable import without_cut_steps
 from ...explore.search import Path
 from ...explore.system import State
+from ...models import AnyModel
 from ..chart import FAULTS, Chart, Event
-from ..counterexample import Behaviour, behaviour_of
+from ..counterexample import Behaviour, behaviour_of, notation_of
 from ..rendering import in_order
-from .story import Cast, Happening, Scene, happening, names_of, rules_of, scene
+from .story import (
+    Cast,
+    Happening,
+    Rule,
+    Scene,
+    happening,
+    names_of,
+    rules_of,
+    scene,
+    tla_action_source,
+)
+
+if TYPE_CHECKING:
+    from ...tla.system import TlaSystem
 
 __all__ = ["Explorer", "Place", "World"]
 
@@ -61,23 +76,23 @@ OF_HERE = ("to", "broken")
 
 
 class Explorer:
-    """A model that is explored interactively."""
+    """A model that is explored interactively. For TLA+, use it on a large stack."""
 
-    def __init__(self, title: str, model: Model) -> None:
+    def __init__(self, title: str, model: AnyModel) -> None:
         self.title = title
         self.model = model
-        self.system = system_of(model, Engine.INTERPRET)
-        self.claims = Claims(self.system, model.properties, deadlock=model.deadlock)
+        self.system, self.claims = load_with_properties(model)
+        self.protocol = model.protocol if isinstance(model, Model) else None
         self.docs = {
             name: (method.__doc__ or "").strip().partition("\n")[0]
             for kind in ("invariant", "step_invariant", "refines")
-            for name, method in methods_of(model.protocol, kind).items()
+            for name, method in (methods_of(self.protocol, kind) if self.protocol else {}).items()
         }
         self.states: list[State] = []
         self.numbers: dict[State, int] = {}
         self.senders: dict[Any, Sort | None] = {}  # of messages that do not say it
         self.first = [self.number(state) for state in self.system.initial()]
-        self.nodes = self.taking_part()
+        self.nodes = self.taking_part() if self.protocol else ()
 
     def number(self, state: State) -> int:
         if state not in self.numbers:
@@ -91,7 +106,7 @@ class Explorer:
         seen = 0
         while seen < min(SAMPLE, len(self.states)):
             state = self.states[seen]
-            for step in self.system.successors(state):
+            for step in self.system.successors(state) if self.system.within(state) else ():
                 self.number(step.target)
                 nodes, event = self.seen(behaviour_of(self.system, Path(state, (step,))))
                 found |= dict.fromkeys(node for node in nodes if node is not None)
@@ -126,7 +141,7 @@ class Explorer:
         broken = self.claims.initial(state) if number in self.first else self.claims.state(state)
         broken += self.claims.stuck(state, len(steps)) if inside else []
         choices: list[Choice] = []
-        for step in steps:
+        for step in without_cut_steps(self.system, state, steps):
             breaks = [self.told(b) for b in self.claims.step(state, step.target)]
             if step.target == state and not breaks:
                 continue  # it would only be in the way of the others
@@ -141,7 +156,7 @@ class Explorer:
                 }
             )
         return {
-            **scene(self.system.show(state), self.nodes),
+            **scene(self.system.show(state), self.nodes, notation_of(self.system)),
             "broken": [self.told(b) for b in broken],
             "choices": choices,
         }
@@ -152,6 +167,12 @@ class Explorer:
             return "Nothing can happen any more."
         said = self.docs.get(broken.name)
         return f"{broken.name} is false" + (f": {said}" if said else "")
+
+    def action_sources(self) -> dict[str, Rule]:
+        if isinstance(self.model, Model):
+            return dict(rules_of(self.protocol, set(self.system.actions)))
+        _, labels = cast("TlaSystem", self.system).machine.successors()
+        return {x.name: tla_action_source(x.at) for x in labels if not x.at.file.startswith("<")}
 
     def world(self, most: int) -> World | None:
         """Return every state and step, or None if there are more than ``most`` states."""
@@ -173,7 +194,7 @@ class Explorer:
             "title": self.title,
             "nodes": names_of(self.nodes),
             "hub": None in self.nodes,
-            "rules": dict(rules_of(self.model.protocol, set(self.system.actions))),
+            "rules": self.action_sources(),
             "first": self.first,
             "places": {
                 number: (

@@ -41,11 +41,15 @@ def test_a_file_without_its_ending() -> None:
 
 def test_tla_is_sent_to_the_command_that_takes_it() -> None:
     write(MODULES)
-    assert "`ballotproof import specs/Up.tla`" in afresh("prove", "specs/Up.tla")[1]
+    assert "`ballotproof import specs/Up.tla`" in afresh("mutate", "specs/Up.tla")[1]
     assert "--config specs/Up.cfg" in afresh("check", "specs/Up.cfg")[1]
     assert "`ballotproof check specs` checks them" in afresh("bound", "specs")[1]
     write({"specs/c.py": counter("MOST = 2")})
-    assert "the TLA+ modules there are left out" in afresh("check", "specs")[1]
+    assert "the TLA+ modules there are left out" in afresh("bound", "specs")[1]
+    said = afresh("check", "specs")[1]
+    assert "left out" not in said
+    assert "specs/Up.tla" in said
+    assert "specs/c.py" in said
 
 
 @pytest.mark.parametrize("end", ["MODELS", "PROOFS"])

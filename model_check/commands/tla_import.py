@@ -1,0 +1,116 @@
+"""Import a TLA+ module on the fly, for the commands that need types: ``bound`` and ``prove``.
+
+The module is translated as by ``ballotproof import``, into a temporary file that lives as long as
+the process. A verdict on the result is never wider than the translation: what it fixes or omits
+is declared as a restriction, which every headline shows, and an omitted property makes a passing
+verdict inconclusive. A source map lets messages point at the TLA+ definitions.
+"""
+
+from __future__ import annotations
+
+import ast
+import atexit
+import re
+import shutil
+import tempfile
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+import click
+
+from ...spec.lang.errors import SOURCE_MAPS, Span, UsageError
+from ...spec.lang.model import Model
+from ...spec.lang.proof import Proof
+from ...spec.lang.restriction import drop_properties, restrict
+from ..answers.verdict import AssumptionFalse
+from ..check import check
+from ..explore.search import Limits
+from ..frontend.discover import Found, FoundProof, find
+from ..models import FoundModule, TlaModel
+from ..tla import model as tla
+from ..tla.large_stack import with_large_stack
+from ..tla.names import Defined
+from ..tla.translate import module as translator
+from ..tla.translate.comparison import NOT_COMPARED
+
+__all__ = ["import_model", "import_proof"]
+
+
+def import_model(found: FoundModule) -> Found:
+    """Translate a module with its configuration to a Python model without an expected verdict.
+
+    **Errors** SpecError for an error in the module, or a construct that cannot be translated;
+    UsageError if an ASSUME is false.
+    """
+    source, translation = _translate(found.model)
+    for warning in translation.warnings:
+        click.echo(f"warning: {warning}", err=True)
+    main, *others = _load(translation.text, source)
+    view = None if source.view is None else source.view.name
+    omitted = [x.claim for x in translation.left if x.claim != view]
+    # A property with a premise on the initial state becomes a subclass, which is not checked here.
+    omitted += [other.name for other in others if other.protocol is not main.protocol]
+    drop_properties(main.protocol, omitted)
+    restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
+    if source.fairness and not main.fairness:
+        restrict(main.protocol, conditions=["fairness is left out"])
+    if NOT_COMPARED in translation.warnings:
+        restrict(main.protocol, conditions=["the import (too large to compare) is faithful"])
+    if found.model.properties:
+        selected = ", ".join(found.model.properties)
+        restrict(main.protocol, conditions=[f"the properties are limited to {selected}"])
+    return Found(found.module, replace(main, properties=None, expect=None))
+
+
+def import_proof(found: FoundModule) -> FoundProof:
+    """State that the invariants of a module are inductive. **Errors** as :func:`import_model`."""
+    model = import_model(found).model
+    protocol = model.protocol
+    proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
+    return FoundProof(found.module, proof)
+
+
+def _translate(model: TlaModel) -> tuple[tla.Model, translator.ImportResult]:
+    verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
+    if isinstance(verdict, AssumptionFalse):
+        raise UsageError(
+            f"{model.path} cannot be imported, because the assumption {verdict.assumption} is "
+            f"false of its constants; `ballotproof check {model.path}` shows it"
+        )
+
+    def translate() -> tuple[tla.Model, translator.ImportResult]:
+        source = model.load()
+        return source, translator.import_model(source, with_expectation=False)
+
+    return with_large_stack(translate)
+
+
+def _load(text: str, source: tla.Model) -> list[Model]:
+    """Load the models of a translation. Its file stays, since the front end reads it again."""
+    folder = Path(tempfile.mkdtemp(prefix="imported_")).resolve()
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    file = folder / f"{folder.name}.py"
+    file.write_text(text, encoding="utf-8")
+    SOURCE_MAPS[str(file)] = _build_source_map(text, source)
+    return [found.model for found in find(str(file))]
+
+
+def _build_source_map(text: str, source: tla.Model) -> Callable[[Span], Span]:
+    """Map each method of a translation to its TLA+ definition, and all else to the module."""
+    locations: dict[int, Span] = {}
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, ast.FunctionDef) and (at := _find_definition(node.name, source)):
+            first = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
+            locations |= dict.fromkeys(range(first, (node.end_lineno or first) + 1), at)
+    return lambda span: locations.get(span.line, source.root.module.at)
+
+
+def _find_definition(method: str, source: tla.Model) -> Span | None:
+    """Locate the definition that a method is named after, with or without suffixes such as _2."""
+    name = "Init" if method == "init" else method
+    while name:
+        if isinstance(meaning := source.root.scope.find(name), Defined):
+            return meaning.definition.at
+        name = re.sub(r"(^|_)[^_]*$", "", name)
+    return None

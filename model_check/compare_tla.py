@@ -1,0 +1,157 @@
+"""Compare two TLA+ modules by trace inclusion, on the variables of the first."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from ..spec.lang.errors import UsageError
+from .engine import Engine, system_of
+from .explore.system import State
+from .inclusion import TraceInclusion
+from .models import TlaModel
+from .tla import syntax as s
+from .tla.errors import TlaError
+from .tla.evaluate.levels import children
+from .tla.evaluate.values import same, show
+from .tla.model import Claim, Model
+from .tla.names import Defined, Scope, Substituted
+from .tla.system import TlaState, TlaSystem, unwrap
+
+__all__ = ["ModulePair"]
+
+
+class ModulePair(TraceInclusion[TlaSystem]):
+    """Two modules with equal constants, explored within the constraints of the second.
+
+    SYMMETRY and VIEW are ignored. Use it on a large stack. **Errors** UsageError for modules that
+    cannot be compared; SpecError.
+    """
+
+    def __init__(self, base: TlaModel, mine: TlaModel) -> None:
+        self.base = self.changed = _load_comparable(base)
+        self.mine = _load_comparable(mine)
+        self.shared = set()
+        there, here = self.base.machine.names, self.mine.machine.names
+        if lacking := [name for name in there if name not in here]:
+            raise UsageError(
+                f"{mine.name} has no variable {lacking[0]}, which {base.name} has; a variant needs "
+                "all variables of its base. For a refinement mapping, check a PROPERTY instead"
+            )
+        self._refuse_different_constants(base.name, mine.name)
+        self.whole = there == here
+        self._positions = [here.index(name) for name in there]
+        theirs, ours = self.base.machine.model, self.mine.machine.model
+        before = {c.name: _definition_closure(c, theirs) for c in _properties(theirs)}
+        self.reworded = [
+            c.name
+            for c in _properties(ours)
+            if c.name in before and _definition_closure(c, ours) != before[c.name]
+        ]
+        bounds = [_definition_closure(c, theirs) for c in theirs.constraints]
+        self.narrowing = [
+            f"constraint {c.name}"
+            for c in ours.constraints
+            if _definition_closure(c, ours) not in bounds
+        ]
+
+    def seen(self, state: State) -> State:
+        if self.whole:
+            return state
+        values = unwrap(state).values
+        return TlaState(tuple(values[position] for position in self._positions))
+
+    def property_names(self) -> tuple[list[str], list[str]]:
+        """Name what the configuration of each module checks."""
+        base, mine = (
+            [*(c.name for c in _properties(m)), *["deadlock"] * m.configuration.deadlock]
+            for m in (self.base.machine.model, self.mine.machine.model)
+        )
+        return base, mine
+
+    def _refuse_different_constants(self, base: str, mine: str) -> None:
+        machines = self.base.machine, self.mine.machine
+        for name in machines[0].model.root.constants:
+            if name not in machines[1].model.root.constants:
+                continue
+            with suppress(TlaError):  # an operator, or an unused constant without a value
+                there, here = (m.value(s.Apply(name), m.model.root.scope) for m in machines)
+                if not same(there, here):
+                    raise UsageError(
+                        f"{name} is {show(there)} in {base} and {show(here)} in {mine}; "
+                        f'compare one instance, with --const "{name} = {show(here)}"'
+                    )
+
+
+def _load_comparable(model: TlaModel) -> TlaSystem:
+    system = system_of(replace(model, symmetry=False), Engine.INTERPRET)
+    machine = system.machine
+    unsupported = {
+        "an ACTION_CONSTRAINT": machine.model.action_constraints,
+        'TLCGet("level")': machine.x.asks_level,
+        machine.x.impure: machine.x.impure,
+    }
+    for what, is_used in unsupported.items():
+        if is_used:
+            raise UsageError(f"compare does not support {what}, which {model.name} uses")
+    return system
+
+
+def _properties(model: Model) -> list[Claim]:
+    return [*model.invariants, *model.properties, *filter(None, [model.postcondition])]
+
+
+def _definition_closure(claim: Claim, model: Model) -> list[object]:
+    """List the syntax that a formula depends on, so that equal lists have the same meaning.
+
+    A formula that reaches into a named instance depends on all other modules.
+    """
+    closure: list[object] = [claim.formula]
+    waiting, visited = [(claim.formula, claim.scope)], set[int]()
+    while waiting:
+        expression, scope = waiting.pop()
+        for name in _names_used(expression):
+            entries = [given for given in model.configuration.constants if given.name == name]
+            closure += [(given.name, given.module, given.text) for given in entries]
+            replacements = [(given.text, model.root.scope) for given in entries if given.replaces]
+            for each, where in ((name, scope), *replacements):
+                meaning = where.find(each)
+                if isinstance(meaning, Defined | Substituted) and id(meaning) not in visited:
+                    visited.add(id(meaning))
+                    waiting += _expand(meaning, model, closure)
+    return closure
+
+
+def _expand(
+    meaning: Defined | Substituted, model: Model, closure: list[object]
+) -> list[tuple[s.Expr, Scope]]:
+    """Add the syntax of a name to a closure, and return the expressions in it."""
+    if isinstance(meaning, Substituted):
+        closure.append(meaning.expression)
+        return [(meaning.expression, meaning.scope)]
+    closure.append(replace(meaning.definition, comment=""))
+    body = meaning.definition.body
+    if not isinstance(body, s.Instance):
+        return [(body, meaning.scope)]
+    modules = [m for m in model.root.library.read.values() if m is not model.root.module]
+    closure += modules
+    implicit = [s.Apply(name) for name in meaning.scope.names if name in _declared_names(modules)]
+    return [(e, meaning.scope) for e in (*implicit, *(e for _, e in body.substitutions))]
+
+
+def _declared_names(modules: list[s.Module]) -> set[str]:
+    """The constants and variables of modules, for which INSTANCE substitutes equal names."""
+    return {declared.name for m in modules for declared in (*m.constants, *m.variables)}
+
+
+def _names_used(expression: s.Expr) -> Iterator[str]:
+    if isinstance(expression, s.Part):
+        yield from _names_used(expression.whole)
+    elif isinstance(expression, s.Apply):
+        yield expression.path[0][0] if expression.path else expression.name
+        for _, arguments in expression.path:
+            for argument in arguments:
+                yield from _names_used(argument)
+    for child, _ in children(expression):
+        yield from _names_used(child)

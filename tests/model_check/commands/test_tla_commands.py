@@ -1,0 +1,320 @@
+"""What the commands do with the parts of TLA+ that Python lacks; test_twins.py has the rest."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from threading import Thread
+from typing import Any
+from urllib.request import urlopen
+
+import pytest
+
+import ballotproof
+from ballotproof.model_check.answers.player import Explorer
+from ballotproof.model_check.commands.explore import server_of
+from ballotproof.model_check.models import TlaModel
+from ballotproof.spec.lang.errors import UsageError
+
+from .twins import TWINS, run
+
+MODULE = """\
+---- MODULE {name} ----
+EXTENDS Naturals, FiniteSets
+CONSTANTS Node, Most
+ASSUME Most > 0
+VARIABLES holders, rounds
+vars == <<holders, rounds>>
+Init == holders = {{}} /\\ rounds = 0
+Take(n) == holders = {{}} /\\ rounds < Most /\\ holders' = {{n}} /\\ rounds' = rounds + 1
+Give(n) == n \\in holders /\\ holders' = holders \\ {{n}} /\\ UNCHANGED rounds
+Next == \\E n \\in Node : Take(n) \\/ Give(n)
+Spec == Init /\\ [][Next]_vars /\\ WF_vars(Next)
+Exclusive == \\A a, b \\in holders : a = b
+Limit == 1
+Early == rounds <= Limit
+Gives == []<><<\\E n \\in Node : Give(n)>>_vars
+Later == (rounds = 0) => [](rounds = 0)
+Started == rounds = 1
+Holders == holders
+Slow == rounds' <= 1
+{more}
+====
+"""
+
+
+@pytest.fixture(autouse=True)
+def elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def write(configuration: str, name: str = "Lock", more: str = "", **changes: str) -> str:
+    """Write the module, with the definitions in ``changes`` replaced, and return its path."""
+    text = MODULE.format(name=name, more=more)
+    for defined, body in changes.items():
+        text = re.sub(rf"(?m)^({defined}\S* ==) .*", lambda m, body=body: f"{m[1]} {body}", text)
+    Path(f"{name}.tla").write_text(text, encoding="utf-8")
+    head = "CONSTANTS Node = {n1, n2} Most = 2\nSPECIFICATION Spec\nCHECK_DEADLOCK FALSE\n"
+    Path(f"{name}.cfg").write_text(head + configuration, encoding="utf-8")
+    return f"{name}.tla"
+
+
+def headline(*words: str) -> tuple[int, str]:
+    result = run(*words)
+    lines = [
+        x for x in result.stdout.splitlines() if re.search(r"(holds|unknown|proved).* for ", x)
+    ]
+    return result.exit_code, lines[0] if lines else result.output
+
+
+# ------------------------------------------------------------------------------ bound and prove
+def test_an_inductive_invariant_is_proved_for_every_size() -> None:
+    code, said = headline("prove", write("INVARIANT Exclusive"), "-j", "1")
+    assert code == 0
+    assert said.startswith("Lock.tla/invariants of Lock: proved for every size")
+
+
+def test_a_false_invariant_is_not_proved() -> None:
+    result = run("prove", write("INVARIANT Early"), "-j", "1")
+    assert result.exit_code == 12
+    assert "violates Early" in result.stdout
+    assert run("prove", "Lock.tla", "-j", "1", "--const", "Most=1").exit_code == 14
+
+
+@pytest.mark.parametrize("command", ["bound", "prove -j 1"])
+@pytest.mark.parametrize(
+    ("configuration", "dropped"),
+    [
+        ("PROPERTY Gives", "Gives"),
+        ("PROPERTY Later", "Later"),
+        ("POSTCONDITION Done", "Done"),
+        ("ACTION_CONSTRAINT Slow", "Slow"),
+    ],
+)
+def test_a_dropped_property_is_named_and_never_green(
+    command: str, configuration: str, dropped: str
+) -> None:
+    file = write(f"INVARIANT Exclusive\n{configuration}", more="Done == Most > 0")
+    result = run(*command.split(), file)
+    assert result.exit_code == 14
+    assert re.search(rf"leaves out .*{dropped}", result.stdout), result.output
+
+
+def test_a_dropped_property_makes_a_finite_instance_inconclusive() -> None:
+    _, file = TWINS["Seats"].write(Path())
+    assert run("prove", "--bounded", "-j", "1", file).exit_code == 0
+    with Path("Seats.cfg").open("a", encoding="utf-8") as configuration:
+        configuration.write("\nPOSTCONDITION Done")
+    text = Path(file).read_text("utf-8").replace("Perms ==", "Done == Capacity > 0\nPerms ==")
+    Path(file).write_text(text, encoding="utf-8")
+    result = run("prove", "--bounded", "-j", "1", "--quiet", file)
+    assert result.exit_code == 14
+    assert "the import leaves out Done" in result.stdout
+
+
+def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
+    file = write("INVARIANT Exclusive\nPROPERTY Gives")
+    code, said = headline("bound", file, "--property", "Exclusive")
+    assert code == 0
+    assert "limited to Exclusive" in said
+
+
+@pytest.mark.parametrize("command", ["bound", "prove"])
+def test_a_view_and_a_replaced_definition_show_in_the_headline(command: str) -> None:
+    file = write("INVARIANT Exclusive\nVIEW Holders\nCONSTANT Limit = 7")
+    code, said = headline(command, file)
+    assert code == 0
+    assert "VIEW Holders is ignored" in said
+    assert "Limit is 7" in said
+
+
+def test_a_counterexample_points_at_the_module_and_replays() -> None:
+    result = run("bound", write("INVARIANT Early"), "--itf", "bug.json")
+    assert result.exit_code == 12
+    assert "stated at Lock.tla:14:1" in result.stdout
+    assert "imported_" not in result.output
+    assert run("replay", "bug.json").exit_code == 12
+
+
+@pytest.mark.parametrize("command", ["bound", "prove"])
+def test_a_false_assumption_is_not_imported(command: str) -> None:
+    result = run(command, write("INVARIANT Exclusive"), "--const", "Most=0")
+    assert result.exit_code == 64
+    assert "the assumption ASSUME at Lock.tla:4 is false" in result.output
+
+
+def test_the_options_of_tla_are_refused_for_python() -> None:
+    for command in ("prove", "bound", "explore", "export", "compare"):
+        result = run(command, "voting", "--config", "X.cfg")
+        assert (result.exit_code, "--config" in result.output) == (64, True), command
+
+
+# -------------------------------------------------------------------------------------- replay
+def recorded(*words: str) -> dict[str, Any]:
+    assert run("check", *words, "--itf", "bug.json").exit_code
+    document: dict[str, Any] = json.loads(Path("bug.json").read_text("utf-8"))
+    return document
+
+
+def replayed(document: dict[str, Any], *words: str) -> tuple[int, str]:
+    Path("edited.json").write_text(json.dumps(document), encoding="utf-8")
+    result = run("replay", "edited.json", *words)
+    return result.exit_code, result.output
+
+
+def test_a_trace_records_its_settings() -> None:
+    write("")
+    Path("Lock.cfg").rename("Other.cfg")
+    settings = ("--config", "Other.cfg", "--const", "Node = {a}", "--invariant", "Early")
+    document = recorded("Lock.tla", *settings)
+    assert replayed(document)[0] == 12
+    code, said = replayed(document, "--const", "Most=1")
+    assert code == 1
+    assert "NO   Take(a)" in said
+
+
+def test_a_forged_step_is_invalid() -> None:
+    document = recorded(write("INVARIANT Early"))
+    document["states"][2]["rounds"] = 0
+    code, said = replayed(document)
+    assert code == 1
+    assert "rounds: 1 -> 0" in said
+    for wrong in (True, "text"):  # TRUE is not 1, and a string cannot be compared with a number
+        document["states"][1]["rounds"] = wrong
+        assert replayed(document)[0] == 1
+    document["states"][1]["rounds"] = 1.5
+    assert replayed(document) == (
+        64,
+        "error: edited.json: states[1].rounds: 1.5 is not a TLA+ value\n",
+    )
+
+
+def test_a_trace_of_apalache_may_stutter() -> None:
+    states = [
+        {"holders": {"#set": holders}, "rounds": {"#bigint": rounds}}
+        for holders, rounds in (([], "0"), ([], "0"), (["n2"], "1"))
+    ]
+    document = {"vars": ["holders", "rounds"], "states": states}
+    code, said = replayed(document, "--protocol", write("INVARIANT Exclusive"))
+    assert code == 0
+    assert "yes  Take(n2)" in said
+
+
+@pytest.mark.parametrize("name", ["Gives", "Later", "Started"])
+def test_a_violated_temporal_property_is_violated_again(name: str) -> None:
+    code, said = replayed(recorded(write(f"PROPERTY {name}")))
+    assert code == 13
+    assert f"broken: {name}" in said
+
+
+def test_an_unfair_lasso_violates_nothing() -> None:
+    document = recorded(write("PROPERTY Gives"))
+    code, said = replayed({**document, "states": document["states"][:2], "loop": 1})
+    assert code == 0
+    assert "not fair: weak fairness at Lock.tla:11" in said
+
+
+# ------------------------------------------------------------------------------------- compare
+def test_a_variant_that_allows_more_and_loses_a_property() -> None:
+    base = write("INVARIANT Exclusive")
+    greedy = "rounds < Most /\\ holders' = holders \\cup {n} /\\ rounds' = rounds + 1"
+    result = run("compare", base, write("INVARIANT Exclusive", "Greedy", Take=greedy))
+    assert result.exit_code == 12
+    assert "Greedy does what Lock forbids, after 2 steps" in result.stdout
+    assert "Lock does nothing that Greedy forbids" in result.stdout
+
+
+def test_a_new_variable_alone_makes_no_difference() -> None:
+    _, base = TWINS["Tank"].write(Path())
+    text = Path(base).read_text("utf-8").replace("Tank", "Noted")
+    text = text.replace("VARIABLE level", "VARIABLES full, level").replace(
+        "]_level", "]_<<full, level>>"
+    )
+    text = text.replace("level = 0", "level = 0 /\\ full = FALSE")
+    text = text.replace(
+        "Fill \\/ Drain",
+        "((Fill \\/ Drain) /\\ UNCHANGED full) \\/ (full' = ~full /\\ UNCHANGED level)",
+    )
+    Path("Noted.tla").write_text(text, encoding="utf-8")
+    result = run("compare", base, "Noted.tla", "--config", "Tank.cfg")
+    assert (result.exit_code, result.stdout.count("it refines it")) == (0, 2), result.output
+    assert (
+        "Tank has no variable full"
+        in run("compare", "Noted.tla", base, "--config", "Tank.cfg").output
+    )
+
+
+def test_a_property_that_is_dropped_or_weakened_is_not_called_kept() -> None:
+    base = write("INVARIANT Early\nCONSTANT Limit = 2")
+    assert run("compare", base, write("", "Silent")).exit_code == 14
+    assert (
+        "rewords Early" in run("compare", base, write("INVARIANT Early", "Lax", Limit="9")).stdout
+    )
+    same = write("INVARIANT Early\nCONSTANT Limit = 2", "Same")
+    assert "rewords" not in run("compare", base, same).stdout
+
+
+def test_a_change_inside_an_instance_is_a_rewording() -> None:
+    Path("Rule.tla").write_text(
+        "---- MODULE Rule ----\nEXTENDS Naturals\nCONSTANT Limit\nVARIABLE rounds\n"
+        "Kept == rounds <= Limit\n====\n",
+        encoding="utf-8",
+    )
+    more = "R == INSTANCE Rule\nKept == R!Kept"
+    base, same, lax = (
+        write("INVARIANT Kept", name, more, Limit=limit)
+        for name, limit in (("Lock", "2"), ("Same", "2"), ("Lax", "9"))
+    )
+    assert "rewords Kept" in run("compare", base, lax).stdout
+    assert "breaks no property that Lock keeps" in run("compare", base, same).stdout
+    assert "rewords" not in run("compare", base, same).stdout
+
+
+def test_what_compare_refuses() -> None:
+    base = write("INVARIANT Exclusive")
+    python, _ = TWINS["Seats"].write(Path())
+    larger = write("", "Larger")
+    Path("Larger.cfg").write_text("CONSTANTS Node = {n1, n2} Most = 3 SPECIFICATION Spec", "utf-8")
+    for targets, said in (
+        ([base], "name the module to compare it with"),
+        ([base, larger], "Most is 2 in Lock and 3 in Larger"),
+        ([base, write("ACTION_CONSTRAINT Slow", "Cut")], "does not support an ACTION_CONSTRAINT"),
+        ([base, python], "nothing in Python corresponds to its set Node"),
+    ):
+        result = run("compare", *targets)
+        assert (result.exit_code, said in result.output) == (64, True), result.output
+
+
+# ------------------------------------------------------------------- explore, export and the API
+def test_the_explorer_serves_the_states_of_a_module() -> None:
+    explorer = Explorer("Lock", TlaModel(Path(write("ACTION_CONSTRAINT Slow"))))
+    with server_of(explorer, 0) as server:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            places = []
+            for number in (0, 1, 3):
+                with urlopen(f"http://127.0.0.1:{server.server_port}/places/{number}") as reply:
+                    places.append(json.load(reply))
+        finally:
+            server.shutdown()
+    assert sorted(choice["call"] for choice in places[0]["choices"]) == ["Take(n1)", "Take(n2)"]
+    assert places[2]["state"] == [["holders", []], ["rounds", "1"]]
+    assert places[2]["choices"] == []  # the ACTION_CONSTRAINT excludes a second round
+
+
+def test_a_drawing_merges_the_states_of_one_view() -> None:
+    assert run("export", write("VIEW Holders"), "--to", "dot").exit_code == 0
+    assert Path("Lock.dot").read_text("utf-8").count("tooltip") == 3
+
+
+def test_the_arguments_of_the_api() -> None:
+    file = write("INVARIANT Early")
+    assert not ballotproof.check(file)
+    assert ballotproof.verify(file, constants={"Most": 1, "Node": "{a, b, c}"}).states == 5
+    Path("Lock.cfg").rename("Other.cfg")
+    assert ballotproof.check(file, config="Other.cfg", properties="Exclusive").ok
+    refused: list[dict[str, Any]] = [{"restarts": 1}, {"sizes": {}}, {"properties": []}]
+    for arguments in refused:
+        with pytest.raises(UsageError, match=f"{next(iter(arguments))}="):
+            ballotproof.check(file, config="Other.cfg", **arguments)
