@@ -231,7 +231,7 @@ class _RefinementSearch:
         self.known_states.add(self.abstract_key(first, packed))
         start = self.abstract_state_id(first)
         if self.states[start] not in self.spec.initial_states():
-            result.deviation = Deviation((), (), None, ("the beginning is no initial state",))
+            result.deviation = Deviation((), (), None, ("the first state is not an initial state",))
         world, position = self.replay_prefix(first, begin)
         positions = chain([position], count(len(self.parents)))
         level = [self.worlds.pack(world)]

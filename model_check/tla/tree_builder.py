@@ -1,0 +1,596 @@
+"""Convert the concrete syntax tree that tree-sitter produces into the nodes of :mod:`.syntax`.
+
+The strings matched here are the node types of tree-sitter-tlaplus
+(https://github.com/tlaplus-community/tree-sitter-tlaplus, ``grammar.js``).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from ...spec.lang.errors import Span
+from . import syntax as s
+from .comments import comment_above, comment_text
+from .errors import TlaError, out_of_reach
+from .precedence import binds_tighter, is_associative_chain
+from .spellings import OPERATORS
+
+if TYPE_CHECKING:
+    from tree_sitter import Node
+
+__all__ = ["SyntaxTreeBuilder"]
+
+SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
+OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")
+SETS = {
+    "nat_number_set": "Nat",
+    "int_number_set": "Int",
+    "real_number_set": "Real",
+    "string_set": "STRING",
+    "boolean_set": "BOOLEAN",
+}
+COMMENTS = ("comment", "block_comment")
+NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line")
+
+
+class SyntaxTreeBuilder:
+    """Converts the tree-sitter nodes of one file into the nodes of :mod:`.syntax`."""
+
+    def __init__(self, source: bytes, file: str) -> None:
+        self.source = source
+        self.file = file
+        self.ascii = source.isascii()
+        self.lines = [] if self.ascii else source.split(b"\n")
+        self.rows = source.decode().split("\n")
+
+    # ---------------------------------------------------------------------------- places
+    def span_of(self, node: Node) -> Span:
+        start, end = node.start_point, node.end_point
+        if self.ascii:
+            return Span(self.file, start[0] + 1, start[1], end[0] + 1, end[1])
+        return Span(
+            self.file,
+            start[0] + 1,
+            self.character_column(*start),
+            end[0] + 1,
+            self.character_column(*end),
+        )
+
+    def character_column(self, row: int, byte: int) -> int:
+        return len(self.lines[row][:byte].decode(errors="replace"))
+
+    def source_text(self, node: Node) -> str:
+        return self.source[node.start_byte : node.end_byte].decode()
+
+    # --------------------------------------------------------------------------- modules
+    def parse_module(self, node: Node) -> s.Module:
+        """Convert a module with its declarations, definitions and comments."""
+        parts: dict[str, list[Any]] = {
+            k: []
+            for k in (
+                "extends", "constants", "variables", "definitions", "instances", "assumptions",
+                "theorems", "modules", "remarks", "recursive", "statements",
+            )
+        }  # fmt: skip
+        comment: list[str] = []
+        header: list[str] = []
+        last = -1
+        recent: list[str] = []
+        for child in node.children:
+            if child.type in COMMENTS:
+                words = comment_text(self.source_text(child))
+                below = child.start_point[1] > 0 and child.start_point[0] == last + 1
+                if words and below and parts["definitions"] and recent:
+                    said = parts["definitions"][-1]
+                    if said.name == recent[-1] and not said.comment:
+                        parts["definitions"][-1] = replace(said, comment=words)
+                elif words and child.start_point[0] > last:
+                    comment.append(words)
+                elif words and recent:
+                    parts["remarks"].append((recent[-1], words))
+                continue
+            if child.type not in ("header_line", "identifier", "MODULE") and last < 0:
+                header, comment = comment, []
+            recent = self.parse_unit(child, parts, "\n".join(comment)) or recent
+            if child.type not in ("header_line", "identifier", "MODULE", "extends"):
+                comment = []
+            if child.type not in ("header_line", "identifier", "MODULE"):
+                last = child.end_point[0]
+        name = node.child_by_field_name("name")
+        assert name is not None
+        return s.Module(
+            name=self.source_text(name),
+            **{k: tuple(v) for k, v in parts.items()},
+            comment="\n".join(header),
+            at=self.span_of(name),
+        )
+
+    def parse_unit(self, node: Node, parts: dict[str, list[Any]], comment: str) -> list[str]:
+        """Add one top-level unit of a module to ``parts`` and return the names that it declares."""
+        local = node.type == "local_definition"
+        if local:
+            node = self.named_children(node)[0]
+        match node.type:
+            case "extends":
+                parts["extends"] += [self.source_text(c) for c in self.named_children(node)]
+            case "variable_declaration":
+                return self.parse_variables(node, parts)
+            case "constant_declaration":
+                found = [self.parse_declaration(c) for c in self.named_children(node)]
+                parts["constants"] += found
+                return [c.name for c in found]
+            case "operator_definition" | "function_definition" | "module_definition":
+                made = self.parse_definition(node)
+                said = comment_above(self.rows, node.start_point[0]) or made.comment or comment
+                made = replace(made, local=local, comment=said)
+                parts["definitions"].append(made)
+                return [made.name]
+            case "recursive_declaration":
+                parts["recursive"] += map(self.parse_declaration, self.named_children(node))
+            case "instance":
+                parts["instances"].append((self.parse_instance(node), local))
+            case "assumption" | "theorem":
+                self.parse_assumption_or_theorem(node, parts)
+            case "module":
+                parts["modules"].append(self.parse_module(node))
+            case _:
+                pass
+        return []
+
+    def parse_variables(self, node: Node, parts: dict[str, list[Any]]) -> list[str]:
+        found = []
+        for child in node.children:
+            if child.type == "identifier":
+                found.append(s.Parameter(self.source_text(child), at=self.span_of(child)))
+            elif child.type in COMMENTS and found:
+                words = comment_text(self.source_text(child))
+                if words:
+                    parts["remarks"].append((found[-1].name, words))
+        parts["variables"] += found
+        return [v.name for v in found]
+
+    def parse_assumption_or_theorem(self, node: Node, parts: dict[str, list[Any]]) -> None:
+        name = node.child_by_field_name("name")
+        label = "" if name is None else self.source_text(name)
+        assumed = node.type == "assumption"
+        stated = self.named_children(node)[-1] if assumed else node.child_by_field_name("statement")
+        body = None
+        if stated is not None and stated.type != "assume_prove":
+            body = self.convert_expression(stated)
+            parts["assumptions" if assumed else "theorems"].append((label, body))
+        constant = assumed and not self.source_text(node).startswith("AXIOM")
+        parts["statements"].append(
+            s.Statement(label, body, constant, at=self.span_of(name or node))
+        )
+
+    def parse_declaration(self, node: Node) -> s.Parameter:
+        """Convert a declared name: ``x``, ``Op(_, _)`` or ``_ (+) _``."""
+        if node.type != "operator_declaration":
+            return s.Parameter(self.source_text(node), at=self.span_of(node))
+        name = node.child_by_field_name("name")
+        assert name is not None
+        arity = sum(c.type == "placeholder" for c in node.children)
+        return s.Parameter(self.operator_name(name), arity, at=self.span_of(node))
+
+    def operator_name(self, node: Node) -> str:
+        """Return the canonical name of an operator symbol or identifier."""
+        if node.type in SYMBOLS:
+            return OPERATORS[self.named_children(node)[0].type]
+        return SETS.get(node.type) or self.source_text(node)
+
+    def parse_definition(self, node: Node) -> s.Definition:
+        name = node.child_by_field_name("name")
+        assert name is not None
+        at = self.span_of(name)
+        if node.type == "function_definition":
+            bounds = tuple(
+                self.parse_bound(c)
+                for c in self.named_children(node)
+                if c.type == "quantifier_bound"
+            )
+            function = s.FunctionLiteral(
+                bounds, self.parse_child(node, "definition"), at=self.span_of(node)
+            )
+            return s.Definition(self.source_text(name), (), function, function=True, at=at)
+        parameters = tuple(
+            self.parse_declaration(c)
+            for c in node.children_by_field_name("parameter")
+            if c.is_named and c.type not in COMMENTS
+        )
+        body = node.child_by_field_name("definition")
+        assert body is not None
+        made = (
+            self.parse_instance(body) if body.type == "instance" else self.convert_expression(body)
+        )
+        said = [comment_text(self.source_text(c)) for c in node.children if c.type in COMMENTS]
+        comment = "\n".join(filter(None, said))
+        return s.Definition(self.operator_name(name), parameters, made, comment=comment, at=at)
+
+    def parse_instance(self, node: Node) -> s.Instance:
+        module, *rest = self.named_children(node)
+        substitutions = []
+        for child in rest:
+            parts = [c for c in self.named_children(child) if c.type != "gets"]
+            substitutions.append((self.operator_name(parts[0]), self.parse_argument(parts[1])))
+        return s.Instance(self.source_text(module), tuple(substitutions), at=self.span_of(node))
+
+    # ----------------------------------------------------------------------- expressions
+    def named_children(self, node: Node) -> list[Node]:
+        return [c for c in node.children if c.is_named and c.type not in COMMENTS]
+
+    def parse_child(self, node: Node, name: str) -> s.Expr:
+        child = node.child_by_field_name(name)
+        assert child is not None
+        return self.convert_expression(child)
+
+    def parse_argument(self, node: Node) -> s.Expr:
+        """Convert an argument, which may be an operator symbol without operands."""
+        if node.type in SYMBOLS:
+            return s.Apply(self.operator_name(node), at=self.span_of(node))
+        return self.convert_expression(node)
+
+    def parse_bound(self, node: Node) -> s.Bound:
+        intro = node.children_by_field_name("intro")
+        names = [c for c in intro if c.type == "identifier"]
+        pattern = next((c for c in intro if c.type == "tuple_of_identifiers"), None)
+        if pattern is not None:
+            names = [c for c in self.named_children(pattern) if c.type == "identifier"]
+        found = tuple(map(self.source_text, names))
+        return s.Bound(
+            found, self.parse_child(node, "set"), pattern is not None, at=self.span_of(node)
+        )
+
+    def parse_bounds(self, nodes: Iterator[Node] | list[Node]) -> tuple[s.Bound, ...]:
+        return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
+
+    def convert_expression(self, node: Node) -> s.Expr:
+        read = READERS.get(node.type)
+        if read is not None:
+            return read(self, node)
+        raise out_of_reach(
+            f"`{self.source_text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
+            "write the expression out, or define an operator for it",
+            self.span_of(node),
+        )
+
+    def parse_number(self, node: Node) -> s.Expr:
+        if node.type == "nat_number":
+            return s.Number(int(self.source_text(node)), at=self.span_of(node))
+        base = {"binary_number": 2, "octal_number": 8, "hex_number": 16}[node.type]
+        return s.Number(int(self.source_text(node)[2:], base), at=self.span_of(node))
+
+    def parse_string(self, node: Node) -> s.Expr:
+        escapes = {"n": "\n", "t": "\t", "r": "\r", "f": "\f"}
+        text, value, i = self.source_text(node)[1:-1], "", 0
+        while i < len(text):
+            if text[i] == "\\":
+                i += 1
+                value += escapes.get(text[i], text[i])
+            else:
+                value += text[i]
+            i += 1
+        return s.String(value, at=self.span_of(node))
+
+    def parse_name(self, node: Node) -> s.Expr:
+        return s.Apply(SETS.get(node.type) or self.source_text(node), at=self.span_of(node))
+
+    def parse_parentheses(self, node: Node) -> s.Expr:
+        return self.convert_expression(self.named_children(node)[0])
+
+    def parse_label(self, node: Node) -> s.Expr:
+        return self.parse_child(node, "expression")
+
+    def parse_application(self, node: Node) -> s.Expr:
+        name = node.child_by_field_name("name")
+        assert name is not None
+        args = node.children_by_field_name("parameter")
+        found = tuple(self.parse_argument(c) for c in args if c.is_named and c.type not in COMMENTS)
+        return s.Apply(self.source_text(name), found, at=self.span_of(node))
+
+    def parse_nonfix_application(self, node: Node) -> s.Expr:
+        """Convert a symbol applied like a named operator: ``-(x)``, ``+(x, y)``."""
+        symbol, *args = self.named_children(node)
+        return s.Apply(
+            self.operator_name(symbol),
+            tuple(map(self.convert_expression, args)),
+            at=self.span_of(node),
+        )
+
+    def parse_instance_member(self, node: Node) -> s.Expr:
+        prefix, op = node.child_by_field_name("prefix"), node.child_by_field_name("op")
+        assert prefix is not None
+        assert op is not None
+        path, steps = self.parse_prefix(prefix)
+        if steps:
+            return self.reject_subexpression(node)
+        made = self.convert_expression(op)
+        assert isinstance(made, s.Apply)
+        return replace(made, path=tuple(path), at=self.span_of(node))
+
+    def parse_prefix(self, prefix: Node) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
+        """Split what precedes the last ``!`` into instance names and subexpression selectors."""
+        path, steps = [], []
+        for part in self.named_children(prefix):
+            inside = self.named_children(part)
+            if part.type == "subexpr_tree_nav":
+                steps.append(self.source_text(part))
+            elif part.type != "subexpr_component" or not inside:
+                self.reject_subexpression(prefix)
+            else:
+                applied = self.convert_expression(inside[0])
+                assert isinstance(applied, s.Apply)
+                path.append((applied.name, applied.args))
+        return path, steps
+
+    def parse_subexpression(self, node: Node) -> s.Expr:
+        """Convert a subexpression reference, such as ``Inv!2`` or ``Init!:``."""
+        prefix, last = self.named_children(node)
+        path, steps = self.parse_prefix(prefix)
+        steps.append(self.source_text(last))
+        if any(x != ":" and not x.isdigit() and x not in ("<<", ">>") for x in steps):
+            return self.reject_subexpression(node)
+        name, args = path.pop()
+        whole = s.Apply(name, args, tuple(path), at=self.span_of(prefix))
+        named = {"<<": "1", ">>": "2"}
+        return s.Part(whole, tuple(named.get(x, x) for x in steps), at=self.span_of(node))
+
+    def reject_subexpression(self, node: Node) -> s.Expr:
+        raise out_of_reach(
+            f"the subexpression reference {self.source_text(node)}",
+            "give that part a definition of its own, and use its name",
+            self.span_of(node),
+        )
+
+    def parse_operation(self, node: Node) -> s.Expr:
+        """Convert a prefix, infix or postfix operation. A chain of conjunctions becomes one
+        node."""
+        symbol = node.child_by_field_name("symbol")
+        assert symbol is not None
+        name = OPERATORS[symbol.type]
+        sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
+        self.check_precedence(name, *sides)
+        args = [self.convert_expression(side) for side in sides if side is not None]
+        if name in ("/\\", "\\/") and isinstance(args[0], s.Apply) and args[0].name == name:
+            left = sides[0]
+            if left is not None and left.type == "bound_infix_op":
+                args[0:1] = args[0].args
+        if name == "\\X" and isinstance(args[0], s.Apply) and args[0].name == name:
+            left = sides[0]
+            if left is not None and left.type == "bound_infix_op":
+                args[0:1] = args[0].args
+        return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.span_of(node))
+
+    def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
+        """Reject operators that need parentheses in TLA+, which the grammar groups anyway."""
+        for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
+            if side is None or side.type not in OPERATIONS or side.type == closed:
+                continue
+            symbol = side.child_by_field_name("symbol")
+            assert symbol is not None
+            inner = OPERATORS[symbol.type]
+            if not binds_tighter(inner, name) and not (
+                side is left and is_associative_chain(inner, name)
+            ):
+                raise TlaError(
+                    f"TLA+ does not say how `{inner.replace('-.', '-')}` and "
+                    f"`{name.replace('-.', '-')}` are grouped here",
+                    "add parentheses",
+                    self.span_of(symbol),
+                    "TLA101",
+                )
+
+    def parse_junction_list(self, node: Node) -> s.Expr:
+        name = "/\\" if node.type == "conj_list" else "\\/"
+        items = tuple(
+            self.convert_expression(self.named_children(c)[-1]) for c in self.named_children(node)
+        )
+        return items[0] if len(items) == 1 else s.Apply(name, items, at=self.span_of(node))
+
+    def parse_quantifier(self, node: Node) -> s.Expr:
+        quantifier = node.child_by_field_name("quantifier")
+        assert quantifier is not None
+        kind = {
+            "forall": "\\A", "exists": "\\E", "temporal_forall": "\\AA", "temporal_exists": "\\EE",
+        }[quantifier.type]  # fmt: skip
+        if node.type == "bounded_quantification":
+            bounds = self.parse_bounds(node.children_by_field_name("bound"))
+        else:
+            names = [c for c in node.children_by_field_name("intro") if c.is_named]
+            bounds = (s.Bound(tuple(map(self.source_text, names)), None, at=self.span_of(node)),)
+        return s.Quantified(
+            kind, bounds, self.parse_child(node, "expression"), at=self.span_of(node)
+        )
+
+    def parse_choose(self, node: Node) -> s.Expr:
+        intro, domain = node.child_by_field_name("intro"), node.child_by_field_name("set")
+        assert intro is not None
+        pattern = intro.type == "tuple_of_identifiers"
+        names = (
+            [c for c in self.named_children(intro) if c.type == "identifier"]
+            if pattern
+            else [intro]
+        )
+        where = None if domain is None else self.convert_expression(domain)
+        bound = s.Bound(tuple(map(self.source_text, names)), where, pattern, at=self.span_of(intro))
+        return s.Choose(bound, self.parse_child(node, "expression"), at=self.span_of(node))
+
+    def parse_set_literal(self, node: Node) -> s.Expr:
+        return s.SetLiteral(
+            tuple(map(self.convert_expression, self.named_children(node))), at=self.span_of(node)
+        )
+
+    def parse_tuple_literal(self, node: Node) -> s.Expr:
+        items = [c for c in self.named_children(node) if "bracket" not in c.type]
+        return s.TupleLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
+
+    def parse_set_filter(self, node: Node) -> s.Expr:
+        generator = node.child_by_field_name("generator")
+        assert generator is not None
+        return s.Filter(
+            self.parse_bound(generator), self.parse_child(node, "filter"), at=self.span_of(node)
+        )
+
+    def parse_set_map(self, node: Node) -> s.Expr:
+        bounds = self.parse_bounds(node.children_by_field_name("generator"))
+        return s.Image(self.parse_child(node, "map"), bounds, at=self.span_of(node))
+
+    def parse_function_literal(self, node: Node) -> s.Expr:
+        children = self.named_children(node)
+        return s.FunctionLiteral(
+            self.parse_bounds(children),
+            self.convert_expression(children[-1]),
+            at=self.span_of(node),
+        )
+
+    def parse_function_set(self, node: Node) -> s.Expr:
+        domain, _, values = self.named_children(node)
+        return s.FunctionSet(
+            self.convert_expression(domain), self.convert_expression(values), at=self.span_of(node)
+        )
+
+    def parse_record(self, node: Node) -> s.Expr:
+        parts = [c for c in self.named_children(node) if c.type != "all_map_to"]
+        pairs = zip(parts[::2], parts[1::2], strict=True)
+        fields = tuple(
+            (self.source_text(name), self.convert_expression(value)) for name, value in pairs
+        )
+        if node.type == "record_literal":
+            return s.RecordLiteral(fields, at=self.span_of(node))
+        return s.RecordSet(fields, at=self.span_of(node))
+
+    def parse_field_access(self, node: Node) -> s.Expr:
+        record, name = self.named_children(node)
+        return s.Dot(self.convert_expression(record), self.source_text(name), at=self.span_of(node))
+
+    def parse_function_application(self, node: Node) -> s.Expr:
+        function, *args = self.named_children(node)
+        return s.Index(
+            self.convert_expression(function),
+            tuple(map(self.convert_expression, args)),
+            at=self.span_of(node),
+        )
+
+    def parse_except(self, node: Node) -> s.Expr:
+        function, *updates = self.named_children(node)
+        return s.Except(
+            self.convert_expression(function),
+            tuple(map(self.parse_except_update, updates)),
+            at=self.span_of(node),
+        )
+
+    def parse_except_update(self, node: Node) -> s.Update:
+        specifier = node.child_by_field_name("update_specifier")
+        found = [c for c in self.named_children(node) if c.type == "except_update_specifier"]
+        if not found:
+            assert specifier is not None
+            found = [specifier]
+        path: list[s.Expr] = []
+        for step in self.named_children(found[0]):
+            inside = self.named_children(step)
+            if step.type == "except_update_record_field":
+                path.append(s.String(self.source_text(inside[0]), at=self.span_of(step)))
+            elif len(inside) == 1:
+                path.append(self.convert_expression(inside[0]))
+            else:
+                keys = tuple(map(self.convert_expression, inside))
+                path.append(s.TupleLiteral(keys, at=self.span_of(step)))
+        return s.Update(tuple(path), self.parse_child(node, "new_val"), at=self.span_of(node))
+
+    def parse_at_sign(self, node: Node) -> s.Expr:
+        return s.Apply(s.AT, at=self.span_of(node))
+
+    def parse_subscripted_action(self, node: Node) -> s.Expr:
+        parts = [c for c in self.named_children(node) if "bracket" not in c.type]
+        action, subscript = map(self.convert_expression, parts)
+        angle = node.type == "step_expr_no_stutter"
+        return s.Box(action, subscript, angle, at=self.span_of(node))
+
+    def parse_fairness(self, node: Node) -> s.Expr:
+        subscript, action = map(self.convert_expression, self.named_children(node))
+        strong = self.source_text(node).startswith("SF_")
+        return s.Fair(strong, subscript, action, at=self.span_of(node))
+
+    def parse_if(self, node: Node) -> s.Expr:
+        return s.If(
+            *(self.parse_child(node, x) for x in ("if", "then", "else")), at=self.span_of(node)
+        )
+
+    def parse_case(self, node: Node) -> s.Expr:
+        arms, other = [], None
+        for arm in self.named_children(node):
+            parts = [c for c in self.named_children(arm) if c.type != "case_arrow"]
+            if arm.type == "case_arm":
+                arms.append((self.convert_expression(parts[0]), self.convert_expression(parts[1])))
+            elif arm.type == "other_arm":
+                other = self.convert_expression(parts[-1])
+        return s.Case(tuple(arms), other, at=self.span_of(node))
+
+    def parse_let(self, node: Node) -> s.Expr:
+        definitions = tuple(
+            self.parse_definition(c)
+            for c in node.children_by_field_name("definitions")
+            if c.type in ("operator_definition", "function_definition", "module_definition")
+        )
+        recursive = tuple(
+            self.parse_declaration(x)
+            for c in node.children
+            if c.type == "recursive_declaration"
+            for x in self.named_children(c)
+        )
+        return s.Let(
+            definitions, self.parse_child(node, "expression"), recursive, at=self.span_of(node)
+        )
+
+    def parse_lambda(self, node: Node) -> s.Expr:
+        *names, body = self.named_children(node)
+        found = tuple(self.source_text(c) for c in names if c.type == "identifier")
+        return s.Lambda(found, self.convert_expression(body), at=self.span_of(node))
+
+
+READERS: dict[str, Callable[[SyntaxTreeBuilder, Any], s.Expr]] = {
+    "nat_number": SyntaxTreeBuilder.parse_number,
+    "binary_number": SyntaxTreeBuilder.parse_number,
+    "octal_number": SyntaxTreeBuilder.parse_number,
+    "hex_number": SyntaxTreeBuilder.parse_number,
+    "string": SyntaxTreeBuilder.parse_string,
+    "boolean": SyntaxTreeBuilder.parse_name,
+    **dict.fromkeys(SETS, SyntaxTreeBuilder.parse_name),
+    "identifier_ref": SyntaxTreeBuilder.parse_name,
+    "identifier": SyntaxTreeBuilder.parse_name,
+    "parentheses": SyntaxTreeBuilder.parse_parentheses,
+    "label": SyntaxTreeBuilder.parse_label,
+    "subexpression": SyntaxTreeBuilder.parse_subexpression,
+    "bound_op": SyntaxTreeBuilder.parse_application,
+    "bound_nonfix_op": SyntaxTreeBuilder.parse_nonfix_application,
+    "prefixed_op": SyntaxTreeBuilder.parse_instance_member,
+    "bound_prefix_op": SyntaxTreeBuilder.parse_operation,
+    "bound_infix_op": SyntaxTreeBuilder.parse_operation,
+    "bound_postfix_op": SyntaxTreeBuilder.parse_operation,
+    "bounded_quantification": SyntaxTreeBuilder.parse_quantifier,
+    "unbounded_quantification": SyntaxTreeBuilder.parse_quantifier,
+    "choose": SyntaxTreeBuilder.parse_choose,
+    "finite_set_literal": SyntaxTreeBuilder.parse_set_literal,
+    "set_filter": SyntaxTreeBuilder.parse_set_filter,
+    "set_map": SyntaxTreeBuilder.parse_set_map,
+    "function_evaluation": SyntaxTreeBuilder.parse_function_application,
+    "function_literal": SyntaxTreeBuilder.parse_function_literal,
+    "set_of_functions": SyntaxTreeBuilder.parse_function_set,
+    "record_literal": SyntaxTreeBuilder.parse_record,
+    "set_of_records": SyntaxTreeBuilder.parse_record,
+    "record_value": SyntaxTreeBuilder.parse_field_access,
+    "except": SyntaxTreeBuilder.parse_except,
+    "prev_func_val": SyntaxTreeBuilder.parse_at_sign,
+    "tuple_literal": SyntaxTreeBuilder.parse_tuple_literal,
+    "step_expr_or_stutter": SyntaxTreeBuilder.parse_subscripted_action,
+    "step_expr_no_stutter": SyntaxTreeBuilder.parse_subscripted_action,
+    "fairness": SyntaxTreeBuilder.parse_fairness,
+    "if_then_else": SyntaxTreeBuilder.parse_if,
+    "case": SyntaxTreeBuilder.parse_case,
+    "let_in": SyntaxTreeBuilder.parse_let,
+    "conj_list": SyntaxTreeBuilder.parse_junction_list,
+    "disj_list": SyntaxTreeBuilder.parse_junction_list,
+    "lambda": SyntaxTreeBuilder.parse_lambda,
+}
+"""The method that converts each type of tree-sitter node."""
