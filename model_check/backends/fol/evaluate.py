@@ -4,6 +4,8 @@ Python's run-time errors, such as an index out of range or None used as a value,
 request as definedness *obligations*. In formulas such a read has a fixed unspecified value, which
 does not matter once the obligations are proved. That value must not depend on how the state was
 computed: a property could then be true after one step and false before the next.
+
+The file is long because it is one evaluator, with a case for each kind of IR node.
 """
 
 from __future__ import annotations

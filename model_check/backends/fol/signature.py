@@ -50,6 +50,7 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
+from .shapes import FlatShape, field_suffix, match_none, product_shape, some_builder, some_matcher
 from .smtlib import (
     format_declarations,
     format_with_sharing,
@@ -74,7 +75,7 @@ from .values import (
     set_from_families,
 )
 
-__all__ = ["EncodingOptions", "FlatShape", "Signature", "UnsupportedEncoding", "display_name"]
+__all__ = ["EncodingOptions", "Signature", "UnsupportedEncoding", "display_name"]
 
 
 class UnsupportedEncoding(Exception):
@@ -108,20 +109,6 @@ class EncodingOptions:
     def instantiates_indices_only(self) -> bool:
         """Whether only sequence indices instantiate integer quantifiers."""
         return self.integers in ("looked up", "places")
-
-
-@dataclass(frozen=True, slots=True)
-class FlatShape:
-    """One way to flatten a value to terms: which optionals are present, and which record it is.
-
-    ``build`` makes the value from the terms. ``match`` returns the condition under which a value
-    has this shape and its terms, or None if it never has.
-    """
-
-    suffix: str
-    sorts: tuple[Sort, ...]
-    build: Callable[[Sequence[Term]], Value]
-    match: Callable[[Value], tuple[Term, tuple[Term, ...]] | None]
 
 
 @dataclass
@@ -390,21 +377,21 @@ class Signature:
     def _compute_shapes(self, sort: Sort) -> Iterator[FlatShape]:
         match sort:
             case OptionSort():
-                yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), _match_none)
+                yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), match_none)
                 for s in self.flat_shapes(sort.of):
-                    yield FlatShape("+" + s.suffix, s.sorts, _some_builder(s), _some_matcher(s))
+                    yield FlatShape("+" + s.suffix, s.sorts, some_builder(s), some_matcher(s))
             case RecordSort():
                 parts = [self.flat_shapes(x) for _, x in sort.fields]
                 names = [name for name, _ in sort.fields]
                 for combination in itertools.product(*parts):
                     suffix = "".join(
-                        _field_suffix(name, s.suffix)
+                        field_suffix(name, s.suffix)
                         for name, s in zip(names, combination, strict=True)
                     )
-                    yield _product_shape(suffix, combination, sort)
+                    yield product_shape(suffix, combination, sort)
             case TupleSort():
                 for combination in itertools.product(*(self.flat_shapes(x) for x in sort.items)):
-                    yield _product_shape("".join(s.suffix for s in combination), combination, None)
+                    yield product_shape("".join(s.suffix for s in combination), combination, None)
             case UnionSort():
                 for record in sort.records:
                     for s in self.flat_shapes(record):
@@ -659,60 +646,3 @@ def _prefixed_sort_name(sort: Sort) -> str:
 def display_name(name: str) -> str:
     """Remove the prefixes from a name, for display."""
     return name.replace("%", "").replace("$", "").removesuffix("/whole")
-
-
-# ------------------------------------------------------------------------------------- shapes
-def _field_suffix(name: str, suffix: str) -> str:
-    """Insert the name of an optional field into the suffix that marks it present or absent."""
-    return suffix[:1] + name + suffix[1:] if suffix[:1] in ("+", "-") else suffix
-
-
-def _match_none(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
-    assert isinstance(v, OptionValue)
-    return None if v.some is t.TRUE else (t.negate(v.some), ())
-
-
-def _some_builder(shape: FlatShape) -> Callable[[Sequence[Term]], Value]:
-    return lambda xs: OptionValue(t.TRUE, shape.build(xs))
-
-
-def _some_matcher(shape: FlatShape) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
-    def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
-        assert isinstance(v, OptionValue)
-        if v.some is t.FALSE or v.value is None:
-            return None
-        matched = shape.match(v.value)
-        return None if matched is None else (t.conjunction((v.some, matched[0])), matched[1])
-
-    return match
-
-
-def _product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | None) -> FlatShape:
-    def build(xs: Sequence[Term]) -> Value:
-        result, at = [], 0
-        for s in parts:
-            result.append(s.build(xs[at : at + len(s.sorts)]))
-            at += len(s.sorts)
-        return TupleValue(tuple(result)) if sort is None else RecordValue(sort, tuple(result))
-
-    def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
-        if sort is not None:
-            cases = [(when, r) for when, r in record_cases(v) if r.sort == sort]
-            if not cases:
-                return None
-            ((when, given),) = cases
-            values = given.parts
-        else:
-            assert isinstance(v, TupleValue)
-            when, values = t.TRUE, v.parts
-        conditions = [when]
-        xs: list[Term] = []
-        for s, x in zip(parts, values, strict=True):
-            matched = s.match(x)
-            if matched is None:
-                return None
-            conditions.append(matched[0])
-            xs += matched[1]
-        return t.conjunction(conditions), tuple(xs)
-
-    return FlatShape(suffix, tuple(x for s in parts for x in s.sorts), build, match)
