@@ -17,7 +17,7 @@ from dataclasses import dataclass, is_dataclass, replace
 from typing import Any
 
 from ballotproof.impl.refine.specification import Specification
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang import at_least
 from ballotproof.spec.paxos.fast import FastQuorum
 
@@ -107,7 +107,7 @@ CASES = [
 
 
 def instance(name: str, servers: int) -> Specification:
-    model = find(name)[0].model
+    model = find_models(name)[0].model
     sizes = {s: servers if s.__name__ in NODES else 1 + (s.__name__ == "Term") for s in model.sizes}
     larger = {"max_log": 1, "founders": set(range(1, servers + 1))}
     constants = {name: larger.get(name, x) for name, x in model.constants.items()}

@@ -13,7 +13,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import Any
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir import walk
@@ -144,8 +144,8 @@ class Graph:
 def partial_orders(settings: Settings) -> list[Row]:
     """Of each protocol the largest model that holds and is not too large."""
     del settings
-    largest: dict[str, tuple[int, Found]] = {}
-    for found in shipped():
+    largest: dict[str, tuple[int, FoundModel]] = {}
+    for found in shipped_models():
         expect = found.model.expect
         states = (expect.states or 0) if isinstance(expect, Holds) else 0
         if not found.module.startswith("broken.") and not found.model.symmetry:

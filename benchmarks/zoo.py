@@ -12,7 +12,7 @@ import statistics
 import sys
 from collections.abc import Sequence
 
-from ballotproof.model_check.frontend.discover import Found, shipped, shipped_modules
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_modules
 from ballotproof.spec.lang import Violated
 
 from .process import Failed, Took, ours
@@ -22,16 +22,16 @@ __all__ = ["main", "mistakes"]
 LINE = "{:<38} {:<23} {:<24} {:>7} {:>10} {:>7} {:>7}"
 
 
-def mistakes() -> list[Found]:
+def mistakes() -> list[FoundModel]:
     """Of each file, the first model that a behaviour refutes."""
-    first: dict[str, Found] = {}
-    for found in shipped(m for m in shipped_modules() if m.startswith("broken.")):
+    first: dict[str, FoundModel] = {}
+    for found in shipped_models(m for m in shipped_modules() if m.startswith("broken.")):
         if isinstance(found.model.expect, Violated):
             first.setdefault(found.module, found)
     return list(first.values())
 
 
-def line(found: Found, took: Took) -> str:
+def line(found: FoundModel, took: Took) -> str:
     """What the command has found. The length of a lasso is that of its stem and of its cycle."""
     (answer,) = json.loads(took.output)["models"]
     violation = answer["violations"][0]

@@ -25,12 +25,12 @@ from .explore.resources import NO_RESOURCES
 from .explore.search import Limits, MistakeFound, Why
 from .explore.system import State
 from .frontend.read import read
-from .inclusion import Direction, SubsetNode, TraceInclusion
+from .inclusion import Inclusion, SubsetNode, TraceInclusion
 from .ir import nodes as n
 from .languages.python_search import natively
 from .passes.inline import inline
 
-__all__ = ["Pair", "in_place_of"]
+__all__ = ["ProtocolPair", "with_protocol"]
 
 MOST_PERMUTATIONS = 48
 """The interpreter applies every permutation to every state, so larger groups cost too much."""
@@ -38,7 +38,7 @@ MOST_PERMUTATIONS = 48
 ALLOWED = "allowed_by_the_other"
 
 
-class Pair(TraceInclusion[Interpreter]):
+class ProtocolPair(TraceInclusion[Interpreter]):
     """Two protocols in the same instance, explored within the constraints of the second.
 
     **Errors** UsageError if the second lacks a field of the first; SpecError.
@@ -55,7 +55,7 @@ class Pair(TraceInclusion[Interpreter]):
         records = tuple(dict.fromkeys([*all_records(ours), *all_records(theirs)]))
         self.mine = Interpreter(replace(ours, records=records), mine)
         base.universe()  # raises if the first needs a size or a constant that is not given
-        self.base = self.beside(theirs, base.protocol)
+        self.base = self.make_compatible_interpreter(theirs, base.protocol)
         numbers = {(c.field, c.record): c.number for c in self.mine.cells.all_cells}
         retyped = [f.name for f in theirs.fields if f.sort != ours.field(f.name).sort]
         for c in self.base.cells.all_cells:
@@ -81,16 +81,16 @@ class Pair(TraceInclusion[Interpreter]):
         self.reworded = []
         self.narrowing = []
         with suppress(Unsupported):  # a helper with a loop: nothing is taken to be the same
-            self.read_alike(inline(self.base.spec), inline(self.mine.spec))
+            self.find_shared_definitions(inline(self.base.spec), inline(self.mine.spec))
         changed = tuple(a for a in theirs.actions if a.name not in self.shared)
         rest = replace(theirs, actions=changed, properties=(), refinements=())
-        self.changed = self.beside(rest, base.protocol) if changed else None
+        self.changed = self.make_compatible_interpreter(rest, base.protocol) if changed else None
 
-    def beside(self, spec: n.Spec, protocol: type[Protocol]) -> Interpreter:
+    def make_compatible_interpreter(self, spec: n.Spec, protocol: type[Protocol]) -> Interpreter:
         """Build an interpreter that encodes values as the second protocol does."""
         return Interpreter(spec, self.mine.model, refined_by=self.mine, protocol=protocol)
 
-    def read_alike(self, theirs: n.Spec, ours: n.Spec) -> None:
+    def find_shared_definitions(self, theirs: n.Spec, ours: n.Spec) -> None:
         """Record the actions and properties that are identical; a shared action is run only
         once."""
         self.shared = {a.name for a in theirs.actions if a in ours.actions}
@@ -107,35 +107,39 @@ class Pair(TraceInclusion[Interpreter]):
                 elif p.name in before:
                     self.reworded.append(p.name)
 
-    def seen(self, state: State) -> State:
+    def project(self, state: State) -> State:
         """Project a state of the second protocol onto the fields of the first."""
         if self.whole:
             return state
         found = self.pick(state)
         return found if len(self.taken) > 1 else (found,)
 
-    def orbit(self, node: State) -> Iterator[SubsetNode]:
+    def symmetric_nodes(self, node: State) -> Iterator[SubsetNode]:
         """The nodes that are symmetric to this one, and so need not be followed."""
         if self.symmetric and isinstance(node, SubsetNode):
             for there in zip(*map(self.symmetry.orbit, node.there), strict=True):
-                yield SubsetNode(self.seen(there[0]), frozenset(there))
+                yield SubsetNode(self.project(there[0]), frozenset(there))
 
     # -------------------------------------------------------------------------- native code
-    def compiled(
-        self, gained: Direction, lost: Direction, until_s: float | None
-    ) -> tuple[Direction, Direction]:
+    def compare_natively(
+        self, gained: Inclusion, lost: Inclusion, until_s: float | None
+    ) -> tuple[Inclusion, Inclusion]:
         """Decide both directions in native code where possible. There is no refinement mapping to a
         protocol that has more fields."""
         base, mine = self.models
-        back = lost.open and self.whole and self.same_constraints
-        if gained.open and not self.retyped:
+        back = lost.is_undecided and self.whole and self.same_constraints
+        if gained.is_undecided and not self.retyped:
             half_s = None if until_s is None else (time.monotonic() + until_s) / 2
-            gained = self.beyond(mine, base, half_s if lost.open else until_s)
+            gained = self.check_inclusion_natively(
+                mine, base, half_s if lost.is_undecided else until_s
+            )
         if back:
-            lost = self.beyond(base, mine, until_s)
+            lost = self.check_inclusion_natively(base, mine, until_s)
         return gained, lost
 
-    def beyond(self, one: Model, other: Model, until_s: float | None) -> Direction:
+    def check_inclusion_natively(
+        self, one: Model, other: Model, until_s: float | None
+    ) -> Inclusion:
         """Find a run that ``one`` allows and ``other`` forbids, as a refinement violation."""
         spec, abstract = read(one.protocol, one), read(other.protocol, other)
         mapping = tuple((f.name, n.Field(f.name, f.sort)) for f in abstract.fields)
@@ -161,25 +165,25 @@ class Pair(TraceInclusion[Interpreter]):
                 resources=NO_RESOURCES,
             )
         except Unsupported:
-            return Direction()
+            return Inclusion()
         except MistakeFound as mistake:
             raise mistake.error from None
         if found.stopped is Why.INTERRUPTED:
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
-            return Direction(behaviour_of(system, path))
-        return Direction(None, found.complete, max(0, found.depth - 2))
+            return Inclusion(behaviour_of(system, path))
+        return Inclusion(None, found.complete, max(0, found.depth - 2))
 
 
-def in_place_of(model: Model, protocol: type[Protocol]) -> Model:
+def with_protocol(model: Model, protocol: type[Protocol]) -> Model:
     """Return the same instance for another protocol, without an expected verdict."""
     constants = {x: v for x, v in model.constants.items() if x in constants_of(protocol)}
-    fair = [f for f in model.fairness if all(_has(model, protocol, a) for a in f.actions)]
+    fair = [f for f in model.fairness if all(_has_action(model, protocol, a) for a in f.actions)]
     return replace(
         model, protocol=protocol, constants=constants, fairness=fair, expect=None, properties=None
     )
 
 
-def _has(model: Model, protocol: type[Protocol], action: str) -> bool:
+def _has_action(model: Model, protocol: type[Protocol], action: str) -> bool:
     """Whether the protocol has an action of the model, either its own or one the instance adds."""
     return hasattr(protocol, action) or not hasattr(model.protocol, action)

@@ -56,7 +56,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
             if _definition_closure(c, ours) not in bounds
         ]
 
-    def seen(self, state: State) -> State:
+    def project(self, state: State) -> State:
         if self.whole:
             return state
         values = unwrap(state).values

@@ -28,12 +28,12 @@ from .explore.system import NoEffect, State, System
 
 __all__ = [
     "Coverage",
-    "coverage_of",
-    "never_reached",
-    "own_places",
-    "smallest",
-    "table",
-    "whole_coverage",
+    "find_smallest_covering_instance",
+    "format_coverage_table",
+    "measure_coverage",
+    "measure_full_coverage",
+    "uncovered_in_own_file",
+    "unreached_line_warnings",
 ]
 
 MOST_STATES = 20_000
@@ -60,7 +60,7 @@ class Coverage:
     witnesses: Mapping[State, Sequence[str]] = field(default_factory=dict)
 
     @property
-    def missed(self) -> list[CoveragePoint]:
+    def uncovered(self) -> list[CoveragePoint]:
         """The first unreached statement of each block whose `if` or `for` was reached, and the
         unevaluated subexpressions of reached statements."""
         reached = {p.span for p in self.places if p.count}
@@ -75,7 +75,7 @@ class Coverage:
         return sorted(found, key=lambda p: (p.span.file, p.span.line, p.span.column))
 
 
-def coverage_of(
+def measure_coverage(
     model: Model,
     system: System | None = None,
     states: Sequence[State] = (),
@@ -99,20 +99,20 @@ def coverage_of(
             return Coverage(tuple(marked.coverage_points()), number, True, marked.witnesses)
     number, whole = len(states), len(states) == total
     if search and not whole and (total or 0) <= MOST_STATES:
-        number, whole = _look(marked, most=MOST_STATES)
+        number, whole = _explore_until_covered(marked, most=MOST_STATES)
     return Coverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
-def whole_coverage(model: Model) -> Coverage:
+def measure_full_coverage(model: Model) -> Coverage:
     """Count how often each location is reached when every step of every state is taken once."""
     system = system_of(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
     marked = InstrumentedInterpreter(system)
-    number, whole = _look(marked, wanted=None, every=True)
+    number, whole = _explore_until_covered(marked, wanted=None, every=True)
     return Coverage(tuple(marked.coverage_points()), number, whole)
 
 
-def _look(
+def _explore_until_covered(
     marked: InstrumentedInterpreter,
     *,
     most: int | None = None,
@@ -131,32 +131,34 @@ def _look(
     return len(states), True
 
 
-def never_reached(model: Model, coverage: Coverage, *, seconds: float = 1.0) -> list[NoEffect]:
+def unreached_line_warnings(
+    model: Model, coverage: Coverage, *, seconds: float = 1.0
+) -> list[NoEffect]:
     """Warn about unreached locations in the protocol's own file (for a variant, its changes). Each
     warning names the smallest instance that reaches the location, if one is found in time."""
     until_s = time.monotonic() + seconds
     found = []
-    for place in own_places(model, coverage):
+    for place in uncovered_in_own_file(model, coverage):
         text = text_of(place.span)
         shown = text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}..."
-        larger = smallest(model, place.span, until_s=until_s)
+        larger = find_smallest_covering_instance(model, place.span, until_s=until_s)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"
         found.append(NoEffect(f"`{shown}` is never reached", place.span, advice))
     return found
 
 
-def own_places(model: Model, coverage: Coverage) -> list[CoveragePoint]:
+def uncovered_in_own_file(model: Model, coverage: Coverage) -> list[CoveragePoint]:
     """The uncovered locations in the file that defines the protocol."""
     own, _ = class_ast(model.protocol)
-    return [place for place in coverage.missed if place.span.file == own]
+    return [place for place in coverage.uncovered if place.span.file == own]
 
 
-def table(coverage: Coverage) -> list[str]:
+def format_coverage_table(coverage: Coverage) -> list[str]:
     """Format every line of the protocol with the number of times it was reached."""
     said = f"times that each line was reached, from {coverage.states:,} states"
     lines = [said if coverage.whole else f"{said} and not all"]
     places = {(p.span.file, p.span.line): p for p in reversed(coverage.places) if not p.part}
-    parts = [p.span for p in coverage.missed if p.part]
+    parts = [p.span for p in coverage.uncovered if p.part]
     for file in dict.fromkeys(file for file, _ in places):
         lines += ["", shown_path(file)]
         for line in sorted(line for its, line in places if its == file):
@@ -170,18 +172,18 @@ def table(coverage: Coverage) -> list[str]:
 
 
 # --------------------------------------------------------------------------- larger instances
-def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
+def find_smallest_covering_instance(model: Model, span: Span, *, until_s: float) -> str | None:
     """Return the options for the smallest instance that reaches a location: one or two more
     elements of a sort, a larger constant, or a restart. None if no such instance is found in
     time."""
-    for options, larger in _larger(model):
+    for options, larger in _larger_instances(model):
         if time.monotonic() > until_s:
             return None
         try:
             system = system_of(larger, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
             marked = InstrumentedInterpreter(system)
-            _look(marked, most=MOST_STATES, until_s=until_s, wanted=[span])
+            _explore_until_covered(marked, most=MOST_STATES, until_s=until_s, wanted=[span])
         except (BallotproofError, ArithmeticError, LookupError, TypeError):
             continue  # not a valid instance, or one with an error of its own
         if marked.is_covered([span]):
@@ -189,7 +191,7 @@ def smallest(model: Model, span: Span, *, until_s: float) -> str | None:
     return None
 
 
-def _larger(model: Model) -> Iterator[tuple[str, Model]]:
+def _larger_instances(model: Model) -> Iterator[tuple[str, Model]]:
     """Yield the instances with one parameter increased, then those with two."""
     sizes = {s.__name__: s for s in model.sizes if not issubclass(s, SubsetOf)}
     constants = [

@@ -5,7 +5,7 @@ byte-order mark, or from the zero bytes that UTF-16 and UTF-32 put between ASCII
 which every format read here begins (RFC 4627, section 3). A code page cannot be detected and is
 never guessed: the error gives the location and a command that converts the file.
 
-:func:`text_of` reads a whole file, and :func:`texts_of` reads it line by line.
+:func:`read_text` reads a whole file, and :func:`read_text_lines` reads it line by line.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from pathlib import Path
 from ..spec.lang.errors import UsageError
 
 __all__ = [
-    "decoded",
-    "lines_of",
-    "no_text",
+    "contains_words_more_than",
+    "decode_text",
+    "decoding_error",
+    "read_byte_lines",
+    "read_text",
+    "read_text_lines",
     "refuse_large_trace",
-    "says_more_often",
-    "text_of",
-    "texts_of",
     "write_text",
 ]
 
@@ -62,14 +62,14 @@ def refuse_large_trace(paths: Sequence[Path]) -> None:
             )
 
 
-def says_more_often(path: Path, words: Sequence[str], most: int) -> bool:
+def contains_words_more_than(path: Path, words: Sequence[str], most: int) -> bool:
     """Whether each word occurs in the file more than ``most`` times. The file is not decoded, so a
     gigabyte takes a second or two. **Errors** UsageError for a compressed file."""
     with suppress(OSError):  # reported when the file is read
         if path.stat().st_size <= most * sum(map(len, words)):
             return False
         with path.open("rb") as file:
-            width = {"utf-16": 2, "utf-32": 4}.get(_encoding(file.peek(6)[:6], path)[:6], 1)
+            width = {"utf-16": 2, "utf-32": 4}.get(_detect_encoding(file.peek(6)[:6], path)[:6], 1)
             counts = {("\0" * (width - 1)).join(word).encode(): 0 for word in words}
             before = b""
             while chunk := file.read(1 << 20):
@@ -83,7 +83,7 @@ def says_more_often(path: Path, words: Sequence[str], most: int) -> bool:
 
 
 # ---------------------------------------------------------------------------------------- text
-def text_of(path: Path) -> str:
+def read_text(path: Path) -> str:
     """Read a file as text, with line endings normalised to newlines.
 
     **Errors** UsageError, with the file and, if known, the line.
@@ -92,7 +92,7 @@ def text_of(path: Path) -> str:
         data = path.read_bytes()
     except OSError as error:
         raise UsageError(f"{path}: {error.strerror or error}") from None
-    return decoded(data, path)
+    return decode_text(data, path)
 
 
 def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False) -> None:
@@ -106,19 +106,19 @@ def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False)
         raise UsageError(f"{path}: {error.strerror or error}") from None
 
 
-def decoded(data: bytes, path: Path) -> str:
+def decode_text(data: bytes, path: Path) -> str:
     """Decode the contents of a file. **Errors** UsageError, with file and line."""
-    encoding = _encoding(data[:6], path)
+    encoding = _detect_encoding(data[:6], path)
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
-        raise no_text(data[: error.start], data[error.start], encoding, path) from None
+        raise decoding_error(data[: error.start], data[error.start], encoding, path) from None
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
-def lines_of(path: Path) -> Iterator[bytes]:
+def read_byte_lines(path: Path) -> Iterator[bytes]:
     """Yield the lines of a file as UTF-8 bytes, with their line endings. The caller validates the
-    bytes, for example with :func:`decoded`.
+    bytes, for example with :func:`decode_text`.
 
     **Errors** UsageError, with the file.
     """
@@ -126,7 +126,7 @@ def lines_of(path: Path) -> Iterator[bytes]:
     try:
         with path.open("rb") as file:
             start = file.read(4096)
-            encoding = _encoding(start[:6], path)
+            encoding = _detect_encoding(start[:6], path)
             file.seek(0)
             if encoding.startswith("utf-8") and (b"\r" not in start or b"\n" in start):
                 file.seek(len(codecs.BOM_UTF8) if encoding == "utf-8-sig" else 0)
@@ -140,20 +140,20 @@ def lines_of(path: Path) -> Iterator[bytes]:
         raise UsageError(f"{path}: this is no text in {encoding.upper()}: {error}") from None
 
 
-def texts_of(path: Path) -> Iterator[str]:
+def read_text_lines(path: Path) -> Iterator[str]:
     """Yield the lines of a file as text. **Errors** UsageError, with file and line."""
-    for number, line in enumerate(lines_of(path), 1):
+    for number, line in enumerate(read_byte_lines(path), 1):
         try:
             yield line.decode()
         except UnicodeDecodeError as error:
             if line.endswith(b"\n") or error.end < len(line):
-                raise no_text(
+                raise decoding_error(
                     line[: error.start], line[error.start], "utf-8", path, number
                 ) from None
             yield line[: error.start].decode()  # cut off within a letter
 
 
-def _encoding(start: bytes, path: Path) -> str:
+def _detect_encoding(start: bytes, path: Path) -> str:
     for mark, packing in PACKED:
         if start.startswith(mark):
             raise UsageError(f"{path}: this is packed by {packing}; unpack it first")
@@ -164,7 +164,9 @@ def _encoding(start: bytes, path: Path) -> str:
     return next((encoding for where, encoding in ZEROS if where == zeros), "utf-8")
 
 
-def no_text(before: bytes, byte: int, encoding: str, path: Path, first: int = 1) -> UsageError:
+def decoding_error(
+    before: bytes, byte: int, encoding: str, path: Path, first: int = 1
+) -> UsageError:
     """Build the error for an undecodable byte. ``before`` precedes it, starting at line
     ``first``."""
     if not encoding.startswith("utf-8"):

@@ -21,7 +21,7 @@ from .explore.reachable import ReachableStates
 from .explore.search import Path
 from .explore.system import State, System, Transition
 
-__all__ = ["Differences", "Direction", "SubsetNode", "TraceInclusion"]
+__all__ = ["Differences", "Inclusion", "SubsetNode", "TraceInclusion"]
 
 S = TypeVar("S", bound=System)
 
@@ -30,7 +30,7 @@ WORTH_NODES = 40_000
 
 
 @dataclass(frozen=True, slots=True)
-class Direction:
+class Inclusion:
     """The result of one trace-inclusion check. ``run`` is a shortest run that one protocol allows
     and the other forbids. Without one, there is none at all if ``complete``, and otherwise none of
     at most ``steps`` steps."""
@@ -40,7 +40,7 @@ class Direction:
     steps: int = 0
 
     @property
-    def open(self) -> bool:
+    def is_undecided(self) -> bool:
         return self.run is None and not self.complete
 
 
@@ -48,9 +48,9 @@ class Direction:
 class Differences:
     """The results of the inclusion checks in both directions."""
 
-    gained: Direction
+    gained: Inclusion
     """What the second protocol does and the first forbids."""
-    lost: Direction
+    lost: Inclusion
     """What the first does and the second forbids."""
     identical: bool = False
     """Both are known to have the same states, steps and properties, so one check covers both."""
@@ -68,8 +68,12 @@ _Next = tuple[dict[State, list[State]], dict[State, None], bool]
 whether both protocols reach them by identical steps."""
 
 
-def _within(direction: Direction, steps: int) -> Direction:
-    return replace(direction, steps=max(direction.steps, steps)) if direction.open else direction
+def _record_depth(direction: Inclusion, steps: int) -> Inclusion:
+    return (
+        replace(direction, steps=max(direction.steps, steps))
+        if direction.is_undecided
+        else direction
+    )
 
 
 class TraceInclusion(ABC, Generic[S]):
@@ -90,53 +94,55 @@ class TraceInclusion(ABC, Generic[S]):
     same_claims = False
 
     @abstractmethod
-    def seen(self, state: State) -> State:
+    def project(self, state: State) -> State:
         """Project a state of the variant onto the variables of the base."""
 
-    def orbit(self, node: State) -> Iterable[State]:
+    def symmetric_nodes(self, node: State) -> Iterable[State]:
         """Return the nodes that are symmetric to this one, and so need not be followed."""
         return ()
 
-    def compiled(
-        self, gained: Direction, lost: Direction, until_s: float | None
-    ) -> tuple[Direction, Direction]:
+    def compare_natively(
+        self, gained: Inclusion, lost: Inclusion, until_s: float | None
+    ) -> tuple[Inclusion, Inclusion]:
         """Decide both directions in native code, if the language supports that."""
         return gained, lost
 
     # ------------------------------------------------------------------------------- steps
-    def closed(self, seen: State, states: Iterable[State]) -> frozenset[State]:
+    def hidden_step_closure(self, seen: State, states: Iterable[State]) -> frozenset[State]:
         """Add all states reachable by steps that leave the observation unchanged."""
         if self.whole:
             return frozenset(states)
 
         def hidden_steps(state: State) -> list[Transition]:
-            return [step for step in self.steps(state) if self.seen(step.target) == seen]
+            return [step for step in self.variant_steps(state) if self.project(step.target) == seen]
 
         return frozenset(visit.state for visit in ReachableStates(states, hidden_steps))
 
-    def steps(self, state: State) -> Sequence[Transition]:
+    def variant_steps(self, state: State) -> Sequence[Transition]:
         return self.mine.successors(state) if self.mine.within(state) else ()
 
-    def differences(
+    def find_differences(
         self, seconds: float | None = None, *, worth: float = WORTH_NODES
     ) -> Differences:
         """Search for at most ``seconds``, and switch to native code after ``worth`` nodes."""
         until_s = None if seconds is None else time.monotonic() + seconds
-        gained = lost = Direction()
+        gained = lost = Inclusion()
         identical = self.whole and self.same_claims and self.base.actions == self.mine.actions
 
         def common_steps(state: State) -> list[Transition]:
             """The steps that both protocols take; the first that only one takes is recorded."""
             nonlocal gained, lost, identical
             node = cast("SubsetNode | None", state)
-            mine, theirs, alike = self.beginning() if node is None else self.onward(node)
+            mine, theirs, alike = (
+                self.initial_observations() if node is None else self.next_observations(node)
+            )
             identical &= alike
-            if gained.open and (new := [s for s in mine if s not in theirs]):
-                gained = Direction(self.as_mine([*run_to(node), new[0]]))
-            if lost.open and (gone := [s for s in theirs if s not in mine]):
-                lost = Direction(self.as_base([*run_to(node), gone[0]]))
+            if gained.is_undecided and (new := [s for s in mine if s not in theirs]):
+                gained = Inclusion(self.variant_behaviour([*run_to(node), new[0]]))
+            if lost.is_undecided and (gone := [s for s in theirs if s not in mine]):
+                lost = Inclusion(self.base_behaviour([*run_to(node), gone[0]]))
             return [
-                Transition("", (), SubsetNode(seen, self.closed(seen, states)))
+                Transition("", (), SubsetNode(seen, self.hidden_step_closure(seen, states)))
                 for seen, states in mine.items()
                 if seen in theirs
             ]
@@ -146,26 +152,30 @@ class TraceInclusion(ABC, Generic[S]):
             return [cast("SubsetNode", step.target).seen for step in path.steps]
 
         # The search starts from None, which stands before the initial states.
-        nodes = ReachableStates([None], common_steps, aliases=self.orbit)
+        nodes = ReachableStates([None], common_steps, aliases=self.symmetric_nodes)
         for visit in nodes:
             worth -= 1
             if worth < 0:
                 worth = float("inf")
-                gained, lost = self.compiled(gained, lost, until_s)
+                gained, lost = self.compare_natively(gained, lost, until_s)
             late = visit.depth and until_s is not None and time.monotonic() > until_s
-            if late or not (gained.open or lost.open):
-                return Differences(_within(gained, visit.depth - 1), _within(lost, visit.depth - 1))
-        none = Direction(complete=True)
-        return Differences(none if gained.open else gained, none if lost.open else lost, identical)
+            if late or not (gained.is_undecided or lost.is_undecided):
+                return Differences(
+                    _record_depth(gained, visit.depth - 1), _record_depth(lost, visit.depth - 1)
+                )
+        none = Inclusion(complete=True)
+        return Differences(
+            none if gained.is_undecided else gained, none if lost.is_undecided else lost, identical
+        )
 
-    def beginning(self) -> _Next:
+    def initial_observations(self) -> _Next:
         mine: dict[State, list[State]] = {}
         for state in self.mine.initial():
-            mine.setdefault(self.seen(state), []).append(state)
+            mine.setdefault(self.project(state), []).append(state)
         theirs = dict.fromkeys(self.base.initial())
         return mine, theirs, mine.keys() == theirs.keys()
 
-    def onward(self, node: SubsetNode) -> _Next:
+    def next_observations(self, node: SubsetNode) -> _Next:
         mine: dict[State, list[State]] = {}
         theirs: dict[State, None] = {}
         inside = [state for state in node.there if self.mine.within(state)]
@@ -174,7 +184,7 @@ class TraceInclusion(ABC, Generic[S]):
         own = []
         for state in inside:
             for step in self.mine.successors(state):
-                seen = self.seen(step.target)
+                seen = self.project(step.target)
                 mine.setdefault(seen, []).append(step.target)
                 if step.action in self.shared:
                     theirs[seen] = None
@@ -187,26 +197,26 @@ class TraceInclusion(ABC, Generic[S]):
         return mine, theirs, own == others
 
     # --------------------------------------------------------------------------------- runs
-    def as_base(self, run: list[State]) -> Behaviour:
+    def base_behaviour(self, run: list[State]) -> Behaviour:
         steps = [
             next(s for s in self.base.successors(here) if s.target == there)
             for here, there in pairwise(run)
         ]
         return behaviour_of(self.base, Path(run[0], tuple(steps)))
 
-    def as_mine(self, run: list[State]) -> Behaviour:
+    def variant_behaviour(self, run: list[State]) -> Behaviour:
         """Find a shortest behaviour of the second protocol with these observations."""
 
         def matching_steps(node: State) -> list[Transition]:
             state, place = cast("tuple[State, int]", node)
             return [
                 step._replace(target=(step.target, at))
-                for step in self.steps(state)
+                for step in self.variant_steps(state)
                 for at in (place, place + 1)
-                if self.seen(step.target) == run[at]
+                if self.project(step.target) == run[at]
             ]
 
-        first = [(state, 0) for state in self.mine.initial() if self.seen(state) == run[0]]
+        first = [(state, 0) for state in self.mine.initial() if self.project(state) == run[0]]
         nodes = ReachableStates(first, matching_steps)
         for visit in nodes:
             path = nodes.path_to(visit) if cast("Any", visit.state)[1] == len(run) - 1 else None

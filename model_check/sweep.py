@@ -26,7 +26,7 @@ from .check import check
 from .compare import MOST_PERMUTATIONS
 from .engine import Engine
 from .explore.search import Limits, Why
-from .frontend.discover import SPEC, Found, find
+from .frontend.discover import SPEC, FoundModel, find_models
 from .frontend.overrides import Overrides, apply_overrides, format_network
 from .frontend.read import read
 from .ir import nodes as n
@@ -268,14 +268,14 @@ def _check_instance(model: Model, seconds: float, least: int) -> Verdict:
 
 
 # --------------------------------------------------------------------------------- known bugs
-def uncovered_known_bugs(protocol: type[Protocol], covered: Sequence[Model]) -> list[Found]:
+def uncovered_known_bugs(protocol: type[Protocol], covered: Sequence[Model]) -> list[FoundModel]:
     """Return the known bugs that apply to a protocol but need a larger instance than any that was
     checked.
 
     Each bug is represented by its smallest model.
     """
-    shown: dict[str, list[Found]] = {}
-    for found in find("broken"):
+    shown: dict[str, list[FoundModel]] = {}
+    for found in find_models("broken"):
         if isinstance(found.model.expect, expected.Violated) and _bug_applies_to(
             found.model, protocol
         ):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from html import escape
 
-from ballotproof.model_check.export.formula import commands, formula
+from ballotproof.model_check.export.formula import format_property, format_statements
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang import Model, Protocol
 
@@ -30,8 +30,10 @@ class Formulas:
     def all_of(self, model: Model) -> dict[str, list[str]]:
         if model.protocol not in self.read:
             spec = read(model.protocol, model)
-            self.read[model.protocol] = {p.name: formula(p) for p in spec.properties}
-            self.read[model.protocol] |= {a.name: [*commands(a.body)] for a in spec.actions}
+            self.read[model.protocol] = {p.name: format_property(p) for p in spec.properties}
+            self.read[model.protocol] |= {
+                a.name: [*format_statements(a.body)] for a in spec.actions
+            }
         return self.read[model.protocol]
 
 

@@ -23,7 +23,7 @@ from ballotproof.model_check.answers.rendering import render_call
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import Found
+from ballotproof.model_check.frontend.discover import FoundModel
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.execute import Step as Taken
@@ -34,7 +34,7 @@ FEW = 10_000
 STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)\(.*)$")
 
 
-def file_of(found: Found) -> Path:
+def file_of(found: FoundModel) -> Path:
     return RECORDED / f"{found.module}.{found.slug}.txt"
 
 
@@ -43,7 +43,7 @@ def has_steps(text: str) -> bool:
     return "initial state" in text.partition("\n")[0]
 
 
-def counterexample(found: Found, claim: str | None = None) -> tuple[Behaviour, list[str]]:
+def counterexample(found: FoundModel, claim: str | None = None) -> tuple[Behaviour, list[str]]:
     """A behaviour, and the checker's words on what it breaks.
 
     **Errors** ExtensionError if there is none.

@@ -21,9 +21,15 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from ballotproof.model_check.answers.itf import Codec, Document
-from ballotproof.model_check.answers.player import Explorer, element, script, story_of, style
-from ballotproof.model_check.answers.player.story import Cast
-from ballotproof.model_check.frontend.discover import Found, find
+from ballotproof.model_check.answers.player import (
+    Explorer,
+    build_trace_data,
+    player_element,
+    player_script,
+    player_style,
+)
+from ballotproof.model_check.answers.player.trace_data import ProtocolData
+from ballotproof.model_check.frontend.discover import FoundModel, find_models
 from ballotproof.spec.lang.source import class_ast
 
 MOST = 400
@@ -36,8 +42,8 @@ class OfModel(SphinxDirective):
     required_arguments = 1
     has_content = True
 
-    def found(self) -> Found:
-        (found,) = find(self.arguments[0])
+    def found(self) -> FoundModel:
+        (found,) = find_models(self.arguments[0])
         self.env.note_dependency(str(class_ast(found.model.protocol)[0]))
         if file_of(found).exists():
             self.env.note_dependency(str(file_of(found)))
@@ -48,7 +54,7 @@ class OfModel(SphinxDirective):
         number = self.env.new_serialno(self.name)
         return f"{self.name}{number + 1 if number else ''}"
 
-    def name_the_hub(self, cast: Cast) -> None:
+    def name_the_hub(self, cast: ProtocolData) -> None:
         """In Paxos, the steps that no acceptor takes are those of the leaders."""
         if cast["hub"] and "prepare" in cast["rules"] and "a1" in cast["nodes"]:
             cast["nodes"][0] = "leaders"
@@ -77,22 +83,22 @@ class Run(OfModel):
         name = f"_traces/{self.arguments[0].replace('/', '.')}.itf.json"
         file = Path(self.config.runs_output) / name
         codec = Codec(model.protocol, model.universe())
-        meta = codec.meta(model, source=found.source)
+        meta = codec.build_meta(model, source=found.source)
         meta.description = verdict[0]
-        trace = codec.document(behaviour, meta).encode()
+        trace = codec.encode_behaviour(behaviour, meta).encode()
         file.write_bytes(trace)
-        behaviour = codec.behaviour(msgspec.json.decode(trace, type=Document))
+        behaviour = codec.decode_behaviour(msgspec.json.decode(trace, type=Document))
 
         if "wanted" in self.options:
             verdict = [f"{sentence(model.name)}."]
-        story = story_of(verdict[0], behaviour, model.protocol)
+        story = build_trace_data(verdict[0], behaviour, model.protocol)
         story["end"] = [*verdict, *story["end"]]
         story["good"] = "wanted" in self.options or "scripted" in self.options
         self.name_the_hub(story)
         text = escape("\n".join([*behaviour.text(), "", *verdict]))
         address = "../" * self.env.docname.count("/") + name
         link = f'<p class="where"><a href="{address}" download>this run as a file (ITF)</a></p>'
-        return [unindexed(element(story, f"<pre>{text}</pre>", self.key()) + link)]
+        return [unindexed(player_element(story, f"<pre>{text}</pre>", self.key()) + link)]
 
 
 class Explore(OfModel):
@@ -100,7 +106,7 @@ class Explore(OfModel):
 
     def run(self) -> list[nodes.Node]:
         found = self.found()
-        world = Explorer(found.identity, found.model).world(MOST)
+        world = Explorer(found.identity, found.model).full_page_data(MOST)
         if world is None:
             raise self.error(f"{found.identity} has more than {MOST:,} states")
         self.name_the_hub(world)
@@ -108,7 +114,7 @@ class Explore(OfModel):
             "<p>The explorer needs JavaScript. "
             f"<code>ballotproof check {self.arguments[0]}</code> tries all its steps.</p>"
         )
-        return [unindexed(element(world, without, self.key()))]
+        return [unindexed(player_element(world, without, self.key()))]
 
 
 def unindexed(html: str) -> nodes.Node:
@@ -120,8 +126,8 @@ def write(app: Sphinx) -> None:
     folder = Path(app.outdir) / "_static"
     folder.mkdir(parents=True, exist_ok=True)
     folder.with_name("_traces").mkdir(exist_ok=True)
-    (folder / "player.js").write_text(script(), encoding="utf-8")
-    (folder / "player.css").write_text(style(), encoding="utf-8")
+    (folder / "player.js").write_text(player_script(), encoding="utf-8")
+    (folder / "player.css").write_text(player_style(), encoding="utf-8")
 
 
 def setup(app: Sphinx) -> dict[str, bool]:

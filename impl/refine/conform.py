@@ -16,7 +16,7 @@ from pathlib import Path
 import click
 from msgspec import structs
 
-from ...model_check.frontend.discover import find
+from ...model_check.frontend.discover import find_models
 from ...model_check.observed.logs.read import read_logs
 from ...model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ...spec.lang.model import Model
@@ -251,7 +251,7 @@ def check_logs(logs: int) -> Counter[str]:
 
 def instance_of(cluster: ReplicationCluster, spec: str) -> Model:
     """Return the instance of the specification that the log belongs to."""
-    assert find(spec)[0].model.protocol is cluster.model.protocol
+    assert find_models(spec)[0].model.protocol is cluster.model.protocol
     return cluster.model
 
 

@@ -13,13 +13,20 @@ from .summary import columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, code_of_kind, worst
 from .words import count, describe_trace_length
 
-__all__ = ["Compared", "Comparison", "Difference", "Side", "Standing", "side_of"]
+__all__ = [
+    "Comparison",
+    "Difference",
+    "InstanceComparison",
+    "ProofReuse",
+    "ProtocolResult",
+    "summarise_verdict",
+]
 
 MOST_NAMED = 8
 """The text names at most this many proof obligations."""
 
 
-class Fate(msgspec.Struct, frozen=True):
+class PropertyResult(msgspec.Struct, frozen=True):
     """The result of one property in one instance."""
 
     text: str
@@ -27,32 +34,32 @@ class Fate(msgspec.Struct, frozen=True):
     steps: int = 0
 
     @property
-    def broken(self) -> bool:
+    def is_violated(self) -> bool:
         return self.code not in (ExitCode.HOLDS, ExitCode.LIMIT)
 
 
-HOLDS = Fate("holds", ExitCode.HOLDS)
-UNKNOWN = Fate("unknown", ExitCode.LIMIT)
-ABSENT = Fate("-", ExitCode.HOLDS)
+HOLDS = PropertyResult("holds", ExitCode.HOLDS)
+UNKNOWN = PropertyResult("unknown", ExitCode.LIMIT)
+ABSENT = PropertyResult("-", ExitCode.HOLDS)
 
 
-class Side(msgspec.Struct, frozen=True, kw_only=True):
+class ProtocolResult(msgspec.Struct, frozen=True, kw_only=True):
     """The result of one protocol in one instance. ``states`` counts orbits if ``symmetry`` is set;
     ``coverage`` counts the steps of each action."""
 
     states: int
     symmetry: bool
     complete: bool
-    claims: dict[str, Fate]
+    claims: dict[str, PropertyResult]
     coverage: dict[str, int]
 
-    def loses(self, other: Side) -> list[str]:
+    def newly_violated(self, other: ProtocolResult) -> list[str]:
         """The properties that are violated here and not in ``other``."""
-        broken = (name for name, fate in self.claims.items() if fate.broken)
-        return [name for name in broken if not other.claims.get(name, ABSENT).broken]
+        broken = (name for name, fate in self.claims.items() if fate.is_violated)
+        return [name for name in broken if not other.claims.get(name, ABSENT).is_violated]
 
 
-def side_of(verdict: Verdict, claimed: Iterable[str]) -> Side:
+def summarise_verdict(verdict: Verdict, claimed: Iterable[str]) -> ProtocolResult:
     evidence = verdict.evidence
     complete = evidence.complete and not evidence.unjudged and evidence.states > 0
     claims = dict.fromkeys(claimed, HOLDS if complete else UNKNOWN)
@@ -63,10 +70,10 @@ def side_of(verdict: Verdict, claimed: Iterable[str]) -> Side:
             if run.behaviour is None
             else f"violated in {describe_trace_length(run)}"
         )
-        claims[violation.name] = Fate(said, code_of_kind(violation.kind), run.steps)
+        claims[violation.name] = PropertyResult(said, code_of_kind(violation.kind), run.steps)
     if isinstance(verdict, AssumptionFalse):
-        claims[verdict.assumption] = Fate("false", ExitCode.ASSUMPTION)
-    return Side(
+        claims[verdict.assumption] = PropertyResult("false", ExitCode.ASSUMPTION)
+    return ProtocolResult(
         states=evidence.states,
         symmetry=evidence.permutations is not None,
         complete=complete,
@@ -90,7 +97,7 @@ class Difference(msgspec.Struct, frozen=True, kw_only=True):
         return "none" if self.complete else f"none to {self.steps}"
 
 
-class Compared(msgspec.Struct, frozen=True, kw_only=True):
+class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
     """The comparison in one instance: only the variant allows ``gained``, only the base ``lost``.
 
     ``reworded`` are the properties that the variant defines differently, directly or through a
@@ -99,8 +106,8 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
     """
 
     name: str
-    base: Side
-    mine: Side
+    base: ProtocolResult
+    mine: ProtocolResult
     gained: Difference
     lost: Difference
     reworded: tuple[str, ...] = ()
@@ -108,23 +115,23 @@ class Compared(msgspec.Struct, frozen=True, kw_only=True):
     remarked: tuple[str, ...] = ()
 
     @property
-    def dropped(self) -> list[str]:
+    def dropped_properties(self) -> list[str]:
         """The properties that hold in the base and that the variant does not state."""
-        kept = (name for name, fate in self.base.claims.items() if not fate.broken)
+        kept = (name for name, fate in self.base.claims.items() if not fate.is_violated)
         return [name for name in kept if name not in self.mine.claims or name in self.remarked]
 
     @property
     def code(self) -> ExitCode:
-        codes = [self.mine.claims[name].code for name in self.mine.loses(self.base)]
+        codes = [self.mine.claims[name].code for name in self.mine.newly_violated(self.base)]
         refused = any(fate.code is ExitCode.ASSUMPTION for fate in self.mine.claims.values())
         if not self.mine.complete:
             codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
-        if self.dropped:
+        if self.dropped_properties:
             codes.append(ExitCode.INCONCLUSIVE)
         return worst(codes)
 
 
-class Standing(msgspec.Struct, frozen=True, kw_only=True):
+class ProofReuse(msgspec.Struct, frozen=True, kw_only=True):
     """The status of the base's proof obligations for a variant, or the ``reason`` for no attempt.
 
     ``untouched`` obligations are identical to those of a shipped proof. The others are ``proved``
@@ -163,8 +170,8 @@ class Comparison(msgspec.Struct, kw_only=True):
 
     base: str
     mine: str
-    instances: list[Compared] = msgspec.field(default_factory=list)
-    proof: Standing | None = None
+    instances: list[InstanceComparison] = msgspec.field(default_factory=list)
+    proof: ProofReuse | None = None
 
     @property
     def code(self) -> ExitCode:
@@ -177,17 +184,19 @@ class Comparison(msgspec.Struct, kw_only=True):
     def text(self, paint: Paint) -> Iterator[str]:
         yield paint("action", f"{self.mine} beside {self.base}")
         for part in (
-            self._states(),
-            self._coverage(),
-            self._story(self.mine, self.base, [x.gained for x in self.instances], paint),
-            self._story(self.base, self.mine, [x.lost for x in self.instances], paint),
+            self._state_count_table(),
+            self._coverage_table(),
+            self._describe_inclusion(
+                self.mine, self.base, [x.gained for x in self.instances], paint
+            ),
+            self._describe_inclusion(self.base, self.mine, [x.lost for x in self.instances], paint),
             () if self.proof is None else self.proof.text(),
-            self._claims(paint),
+            self._property_table(paint),
         ):
             if lines := list(part):
                 yield from ["", *lines]
 
-    def _states(self) -> Iterator[str]:
+    def _state_count_table(self) -> Iterator[str]:
         rows = [("states", self.base, self.mine, "new run", "lost run")]
         for number, one in enumerate(self.instances, 1):
             counts = [f"{'> ' * (not s.complete)}{s.states:,}" for s in (one.base, one.mine)]
@@ -197,7 +206,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         if any(one.mine.symmetry for one in self.instances):
             yield "* counted up to symmetry"
 
-    def _coverage(self) -> Iterator[str]:
+    def _coverage_table(self) -> Iterator[str]:
         there, here = Counter[str](), Counter[str]()
         for one in self.instances:
             there.update(one.base.coverage)
@@ -208,7 +217,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         ]
         yield from columns([("steps out of these states", self.base, self.mine), *rows])
 
-    def _story(
+    def _describe_inclusion(
         self, one: str, other: str, found: Sequence[Difference], paint: Paint
     ) -> Iterator[str]:
         if runs := [run for run in found if run.found]:
@@ -221,29 +230,29 @@ class Comparison(msgspec.Struct, kw_only=True):
             within = count(min(cut), "step")
             yield f"{one} does nothing that {other} forbids within {within}; --time looks further."
         else:
-            yield f"{one} does nothing that {other} forbids: it refines it {self._where}."
+            yield f"{one} does nothing that {other} forbids: it refines it {self._scope_phrase}."
 
     @property
-    def _where(self) -> str:
+    def _scope_phrase(self) -> str:
         said = "in this instance" if len(self.instances) == 1 else "in these instances"
         own = dict.fromkeys(x for one in self.instances for x in one.narrowing)
         return f"{said}, under {self.mine}'s {' and '.join(own)}" if own else said
 
-    def _claims(self, paint: Paint) -> Iterator[str]:
+    def _property_table(self, paint: Paint) -> Iterator[str]:
         """List each property whose result differs, with the instance that shows it in fewest
         steps."""
         rows: dict[str, tuple[int, tuple[str, ...]]] = {}
         for number, one in enumerate(self.instances, 1):
             for name in dict.fromkeys([*one.base.claims, *one.mine.claims]):
                 there, here = (side.claims.get(name, ABSENT) for side in (one.base, one.mine))
-                if change := _change(there, here):
+                if change := _classify_change(there, here):
                     head = f"{change}: {name}"
                     row = here.steps or there.steps, (head, there.text, here.text, str(number))
                     rows[head] = min(row, rows.get(head, row))
         if rows:
             head_row = ("properties", self.base, self.mine, "instance")
             yield from columns([head_row, *(row for _, row in rows.values())])
-        lost = {name for one in self.instances for name in one.mine.loses(one.base)}
+        lost = {name for one in self.instances for name in one.mine.newly_violated(one.base)}
         if lost:
             least = "at least " * (not all(one.mine.complete for one in self.instances))
             noun = "property" if len(lost) == 1 else "properties"
@@ -252,21 +261,23 @@ class Comparison(msgspec.Struct, kw_only=True):
         elif self.code is ExitCode.ASSUMPTION:
             yield "An instance was not checked, since an assumption is false of it."
         elif self.code is ExitCode.INCONCLUSIVE:
-            names = ", ".join(dict.fromkeys(x for one in self.instances for x in one.dropped))
+            names = ", ".join(
+                dict.fromkeys(x for one in self.instances for x in one.dropped_properties)
+            )
             yield paint("open", f"Unknown: {self.mine} drops {names}, so that was not checked.")
         elif self.code:
             yield f"Unknown: not every state of {self.mine} was seen; --time looks further."
         elif reworded := dict.fromkeys(x for one in self.instances for x in one.reworded):
             yield f"{self.mine} rewords {', '.join(reworded)}; only its own wording was checked."
-            yield f"So worded, it breaks no property that {self.base} keeps, {self._where}."
+            yield f"So worded, it breaks no property that {self.base} keeps, {self._scope_phrase}."
         else:
-            said = f"{self.mine} breaks no property that {self.base} keeps, {self._where}."
+            said = f"{self.mine} breaks no property that {self.base} keeps, {self._scope_phrase}."
             yield paint("good", said)
 
 
-def _change(there: Fate, here: Fate) -> str:
-    if here.broken:
-        return "both" if there.broken else "lost"
-    if here == ABSENT and not there.broken:
+def _classify_change(there: PropertyResult, here: PropertyResult) -> str:
+    if here.is_violated:
+        return "both" if there.is_violated else "lost"
+    if here == ABSENT and not there.is_violated:
         return "dropped"
-    return "gained" if here != UNKNOWN and (there.broken or there == ABSENT) else ""
+    return "gained" if here != UNKNOWN and (there.is_violated or there == ABSENT) else ""

@@ -20,7 +20,7 @@ from ..models import FoundModule
 from .bounds import Bounds
 from .counterexample import Counterexample
 from .expectation import Outcome, shown_expectation
-from .itf import Document, document_of
+from .itf import Document, behaviour_to_document
 from .verdict import (
     AssumptionFalse,
     Deadlocked,
@@ -35,7 +35,7 @@ from .verdict import (
 )
 
 if TYPE_CHECKING:
-    from ..frontend.discover import Found
+    from ..frontend.discover import FoundModel
 
 __all__ = [
     "VERSION",
@@ -199,7 +199,7 @@ class ListAnswer(msgspec.Struct, frozen=True, kw_only=True):
     models: list[ListedModel]
 
 
-def listed_answer(found: Sequence[Found]) -> bytes:
+def listed_answer(found: Sequence[FoundModel]) -> bytes:
     """Encode the output of ``list --json``."""
     models = [
         ListedModel(
@@ -260,7 +260,9 @@ def fingerprint_answer(fingerprint: Fingerprint | None) -> FingerprintAnswer | N
     )
 
 
-def failed_answer(found: Found | FoundModule, error: BaseException, code: ExitCode) -> ModelAnswer:
+def failed_answer(
+    found: FoundModel | FoundModule, error: BaseException, code: ExitCode
+) -> ModelAnswer:
     """Return the entry of a model that could not be checked."""
     return ModelAnswer(
         module=found.module,
@@ -273,7 +275,7 @@ def failed_answer(found: Found | FoundModule, error: BaseException, code: ExitCo
     )
 
 
-def model_answer(found: Found | FoundModule, outcome: Outcome) -> ModelAnswer:
+def model_answer(found: FoundModel | FoundModule, outcome: Outcome) -> ModelAnswer:
     """Return the entry of a model that was checked."""
     verdict = outcome.verdict
     evidence = verdict.evidence
@@ -361,13 +363,13 @@ def violation_answer(broken: Counterexample, trace: msgspec.Raw | None) -> Viola
     )
 
 
-def first_trace(found: Found, verdict: Verdict) -> Document | None:
+def first_trace(found: FoundModel, verdict: Verdict) -> Document | None:
     """Return the first counterexample that has a behaviour, as an ITF document."""
     traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
     return next(filter(None, traces), None)
 
 
-def format_first_trace(found: Found | FoundModule, verdict: Verdict) -> str | None:
+def format_first_trace(found: FoundModel | FoundModule, verdict: Verdict) -> str | None:
     """Return the first counterexample that has a behaviour as the text of an ITF file."""
     if not isinstance(found, FoundModule):
         document = first_trace(found, verdict)
@@ -381,23 +383,23 @@ def format_first_trace(found: Found | FoundModule, verdict: Verdict) -> str | No
 
 
 def _encode_trace(
-    broken: Counterexample, found: Found | FoundModule, evidence: Evidence
+    broken: Counterexample, found: FoundModel | FoundModule, evidence: Evidence
 ) -> msgspec.Raw | None:
     if not isinstance(found, FoundModule):
         document = _trace(broken, found, evidence)
         return None if document is None else msgspec.Raw(document.encode())
-    from .itf_tla import itf  # noqa: PLC0415  # only for TLA+
+    from .itf_tla import encode_behaviour  # noqa: PLC0415  # only for TLA+
 
     if broken.behaviour is None:
         return None
-    return msgspec.Raw(msgspec.json.encode(itf(broken.behaviour, found.source)))
+    return msgspec.Raw(msgspec.json.encode(encode_behaviour(broken.behaviour, found.source)))
 
 
-def _trace(broken: Counterexample, found: Found, seen: Evidence) -> Document | None:
+def _trace(broken: Counterexample, found: FoundModel, seen: Evidence) -> Document | None:
     if broken.behaviour is None:
         return None
     said = {"description": broken.verdict_lines()[0], "engine": seen.engine, "seed": seen.seed}
-    return document_of(found.model, broken.behaviour, found.source, broken.claim, **said)
+    return behaviour_to_document(found.model, broken.behaviour, found.source, broken.claim, **said)
 
 
 def answer_of(

@@ -13,7 +13,7 @@ from html import escape
 
 from .chart import NOBODY, Chart, Event, Message
 from .counterexample import Behaviour
-from .player import Story, element, script, style
+from .player import TraceData, player_element, player_script, player_style
 from .rendering import render
 
 __all__ = ["document", "page", "part", "svg"]
@@ -42,7 +42,7 @@ STYLE = """\
 """
 
 
-def page(title: str, behaviour: Behaviour | None, text: str, story: Story | None = None) -> str:
+def page(title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None) -> str:
     """Return an HTML page with a player for the behaviour, and the text report."""
     figure = _player(behaviour, story, "step")
     return document(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
@@ -74,7 +74,7 @@ h1 {{ overflow-wrap: anywhere; }}
 """
 
 
-def part(title: str, behaviour: Behaviour | None, text: str, story: Story | None = None) -> str:
+def part(title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None) -> str:
     """Return the same as :func:`page` as an HTML fragment, for a notebook."""
     return (
         f'<div class="ballotproof"><style>{STYLE}</style><p><strong>{escape(title)}</strong></p>'
@@ -83,12 +83,12 @@ def part(title: str, behaviour: Behaviour | None, text: str, story: Story | None
     )
 
 
-def _player(behaviour: Behaviour | None, story: Story | None, name: str = "") -> str:
+def _player(behaviour: Behaviour | None, story: TraceData | None, name: str = "") -> str:
     figure = "" if behaviour is None else f"<figure>{svg(behaviour)}</figure>\n"
     if story is None:
         return figure
-    player = element(story, figure, name)
-    return f"<style>{style()}</style>\n{player}\n<script>{script()}</script>\n"
+    player = player_element(story, figure, name)
+    return f"<style>{player_style()}</style>\n{player}\n<script>{player_script()}</script>\n"
 
 
 def svg(behaviour: Behaviour) -> str:

@@ -43,7 +43,7 @@ from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
-from ..files import refuse_large_trace, text_of, write_text
+from ..files import read_text, refuse_large_trace, write_text
 from ..frontend.overrides import format_network, parse_network
 from .counterexample import Behaviour, Claim, Step
 from .rendering import in_order, parts_of, render
@@ -53,9 +53,9 @@ __all__ = [
     "Codec",
     "Document",
     "Meta",
-    "document_of",
-    "integer",
-    "model_of",
+    "behaviour_to_document",
+    "decode_integer",
+    "model_from_meta",
     "read_document",
     "write_document",
 ]
@@ -130,14 +130,14 @@ class Document(msgspec.Struct, kw_only=True):
         return msgspec.json.format(self.encode(), indent=1).decode() + "\n"
 
 
-class _Unread(Document, kw_only=True):
+class _LazyDocument(Document, kw_only=True):
     """A file whose states are not parsed yet."""
 
     states: Collection[dict[str, Any]] = msgspec.field(default=(), name="#unread")
     texts: list[msgspec.Raw] = msgspec.field(name="states")
 
 
-class _States(Collection[dict[str, Any]]):
+class _LazyStates(Collection[dict[str, Any]]):
     """States that are parsed on every access, because parsed they take many times the memory."""
 
     def __init__(self, texts: list[msgspec.Raw]) -> None:
@@ -162,12 +162,12 @@ def read_document(path: Path) -> Document:
     """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
     refuse_large_trace([path])
     try:
-        found = msgspec.json.decode(text_of(path), type=_Unread)
+        found = msgspec.json.decode(read_text(path), type=_LazyDocument)
     except msgspec.DecodeError as error:
         raise UsageError(f"{path}: this is no ITF trace: {error}") from None
     except RecursionError:
         raise UsageError(f"{path}: this is no ITF trace: nested too deeply") from None
-    found.states = _States(found.texts)
+    found.states = _LazyStates(found.texts)
     return found
 
 
@@ -176,16 +176,16 @@ def write_document(document: Document, path: Path) -> None:
     write_text(path, document.text())
 
 
-def document_of(
+def behaviour_to_document(
     model: Model, behaviour: Behaviour, source: str, claim: Claim | None = None, **said: Any
 ) -> Document:
     """Encode a behaviour with its instance and the violated property. ``said`` has further fields
     of :class:`Meta`."""
     codec = Codec(model.protocol, model.universe())
-    meta = msgspec.structs.replace(codec.meta(model, source=source), **said)
+    meta = msgspec.structs.replace(codec.build_meta(model, source=source), **said)
     if claim is not None:
         meta.claim, meta.kind = claim.name, claim.kind.value
-    return codec.document(behaviour, meta)
+    return codec.encode_behaviour(behaviour, meta)
 
 
 class Codec:
@@ -200,8 +200,10 @@ class Codec:
         self._records: dict[tuple[Any, bytes], Any] = {}
 
     # --------------------------------------------------------------------------- behaviours
-    def meta(self, model: Model, *, source: str, engine: str = "", seed: int | None = None) -> Meta:
-        """Describe the protocol and instance, so that :func:`model_of` can rebuild the model."""
+    def build_meta(
+        self, model: Model, *, source: str, engine: str = "", seed: int | None = None
+    ) -> Meta:
+        """Describe the protocol and instance, for :func:`model_from_meta` to rebuild."""
         quorums, constants = {}, {}
         with self.universe:
             for sort, members in self.universe.elements.items():
@@ -230,7 +232,7 @@ class Codec:
             tool=f"ballotproof {__version__}",
         )
 
-    def document(self, behaviour: Behaviour, meta: Meta) -> Document:
+    def encode_behaviour(self, behaviour: Behaviour, meta: Meta) -> Document:
         """Encode a behaviour as a self-contained document."""
         meta.format, meta.format_description = FORMAT, DESCRIPTION
         meta.var_types = {name: type_name(t) for name, t in self.fields.items()}
@@ -240,22 +242,26 @@ class Codec:
             if behaviour.loop is not None and not behaviour.stops:
                 back = steps.pop()  # a state stands once in the file
                 meta.loop_action = back.action
-                meta.loop_arguments = self._arguments(back)
-            states.append({"#meta": {"index": 0}} | self._state(behaviour.initial))
+                meta.loop_arguments = self._encode_arguments(back)
+            states.append({"#meta": {"index": 0}} | self._encode_state(behaviour.initial))
             for index, step in enumerate(steps, start=1):
-                said = {"index": index, "action": step.action, "arguments": self._arguments(step)}
-                states.append({"#meta": said} | self._state(step.state))
+                said = {
+                    "index": index,
+                    "action": step.action,
+                    "arguments": self._encode_arguments(step),
+                }
+                states.append({"#meta": said} | self._encode_state(step.state))
         return Document(vars=list(self.fields), states=states, meta=meta, loop=behaviour.loop)
 
-    def _arguments(self, step: Step) -> dict[str, Any]:
+    def _encode_arguments(self, step: Step) -> dict[str, Any]:
         types = self.parameter_types(step.action)
         return {n: encode(v, types.get(n)) for n, v in step.arguments.items()}
 
-    def behaviour(self, document: Document) -> Behaviour:
+    def decode_behaviour(self, document: Document) -> Behaviour:
         """Decode the behaviour of a file. **Errors** UsageError if it does not fit the protocol."""
         if not document.states:
             raise UsageError("the trace has no states")
-        states = self.states(document.states)
+        states = self.decode_states(document.states)
         with self.universe:
             steps = []
             for index, raw in itertools.islice(enumerate(document.states), 1, None):
@@ -264,25 +270,27 @@ class Codec:
                 if not isinstance(said, dict) or not isinstance(said.get("action"), str):
                     raise UsageError(f"{place}: this does not say which action led to the state")
                 raw_arguments = said.get("arguments", {})
-                steps.append(self._step(said["action"], raw_arguments, states[index], place))
+                steps.append(self._decode_step(said["action"], raw_arguments, states[index], place))
             loop = document.loop
             if loop is not None:
                 if not 0 <= loop < len(states):
                     raise UsageError(f"loop: there is no state {loop}")
                 meta = document.meta
                 if meta.loop_action:
-                    back = self._step(meta.loop_action, meta.loop_arguments, states[loop], "#meta")
+                    back = self._decode_step(
+                        meta.loop_action, meta.loop_arguments, states[loop], "#meta"
+                    )
                     steps.append(back)
                 elif loop < len(steps):
                     raise UsageError("#meta: this does not say which action leads back")
         return Behaviour(states[0], tuple(steps), loop)
 
-    def states(self, found: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+    def decode_states(self, found: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
         """Decode the states of a file. **Errors** UsageError if one does not fit the protocol."""
         with self.universe:
-            return [self._read_state(raw, index) for index, raw in enumerate(found)]
+            return [self._decode_state(raw, index) for index, raw in enumerate(found)]
 
-    def _step(self, action: str, raw: Any, state: dict[str, Any], place: str) -> Step:
+    def _decode_step(self, action: str, raw: Any, state: dict[str, Any], place: str) -> Step:
         """Decode the arguments of an action, and pair them with the state that it leads to."""
         types = self.parameter_types(action)
         if not isinstance(raw, dict):
@@ -310,10 +318,10 @@ class Codec:
                 return {"m": Union[tuple(kinds)]}  # noqa: UP007  # of a list that is computed
         raise UsageError(f"{self.protocol.__name__} has no action {action}")
 
-    def _state(self, state: Mapping[str, Any]) -> dict[str, Any]:
+    def _encode_state(self, state: Mapping[str, Any]) -> dict[str, Any]:
         return {name: encode(state[name], t) for name, t in self.fields.items()}
 
-    def _read_state(self, raw: Mapping[str, Any], index: int) -> dict[str, Any]:
+    def _decode_state(self, raw: Mapping[str, Any], index: int) -> dict[str, Any]:
         state = {}
         for name, t in self.fields.items():
             if name not in raw:
@@ -336,22 +344,22 @@ class Codec:
         return self._records[key]
 
     def _decode(self, raw: Any, t: Any, where: str) -> Any:
-        def wrong() -> UsageError:
+        def type_error() -> UsageError:
             return UsageError(f"{where}: expected {type_name(t)}, found {_excerpt(raw)}")
 
-        def part(value: Any, kind: Any, place: object) -> Any:
+        def decode_element(value: Any, kind: Any, place: object) -> Any:
             return self.decode(value, kind, f"{where}[{place}]")
 
-        def parts(tag: str) -> list[Any]:
+        def tagged_items(tag: str) -> list[Any]:
             if not isinstance(raw, dict) or raw.keys() != {tag} or not isinstance(raw[tag], list):
-                raise wrong()
+                raise type_error()
             found: list[Any] = raw[tag]
             return found
 
-        def pairs() -> list[tuple[Any, Any]]:
-            found = parts("#map")
+        def map_entries() -> list[tuple[Any, Any]]:
+            found = tagged_items("#map")
             if not all(isinstance(pair, list) and len(pair) == 2 for pair in found):
-                raise wrong()
+                raise type_error()
             return [(key, value) for key, value in found]
 
         arguments = get_args(t)
@@ -359,32 +367,34 @@ class Codec:
             case None if t is bool and isinstance(raw, bool):
                 return raw
             case None if t is int:
-                number = integer(raw)
+                number = decode_integer(raw)
                 if number is None:
-                    raise wrong()
+                    raise type_error()
                 return number
             case None if t in (None, NoneType) and raw == NONE:
                 return None
             case None if isinstance(t, type) and issubclass(t, SubsetOf):
-                members = frozenset(part(x, t.base(), i) for i, x in enumerate(parts("#set")))
+                members = frozenset(
+                    decode_element(x, t.base(), i) for i, x in enumerate(tagged_items("#set"))
+                )
                 for subset in elements(t):
                     if subset.members == members:
                         return subset
-                raise wrong()
+                raise type_error()
             case None if isinstance(t, type) and issubclass(t, Sort | Enum):
                 for element in elements(t):
                     named = isinstance(element, Sort) and element.is_named(str(raw))
                     if named or render(element) == raw:
                         return element
-                raise wrong()
+                raise type_error()
             case None if isinstance(t, type) and getattr(t, "__record__", False):
                 types = hints_of(t)
                 match raw:
                     case {"tag": t.__name__, "value": dict(inside), **rest} if not rest:
                         if inside.keys() != types.keys():
-                            raise wrong()
+                            raise type_error()
                     case _:
-                        raise wrong()
+                        raise type_error()
                 return t(
                     **{
                         name: self.decode(inside[name], kind, f"{where}.{name}")
@@ -392,37 +402,40 @@ class Codec:
                     }
                 )
             case origin if origin in (Union, UnionType):
-                return self._decode_union(raw, t, where, wrong)
+                return self._decode_union(raw, t, where, type_error)
             case origin if origin is tuple and len(arguments) == 2 and arguments[1] is ...:
                 if not isinstance(raw, list):
-                    raise wrong()
-                return tuple(part(x, arguments[0], i) for i, x in enumerate(raw))
+                    raise type_error()
+                return tuple(decode_element(x, arguments[0], i) for i, x in enumerate(raw))
             case origin if origin is tuple:
-                items = parts("#tup")
+                items = tagged_items("#tup")
                 if len(items) != len(arguments):
-                    raise wrong()
+                    raise type_error()
                 return tuple(
-                    part(x, a, i) for i, (x, a) in enumerate(zip(items, arguments, strict=True))
+                    decode_element(x, a, i)
+                    for i, (x, a) in enumerate(zip(items, arguments, strict=True))
                 )
             case origin if origin in (frozenset, Set):
-                found = frozenset(part(x, arguments[0], i) for i, x in enumerate(parts("#set")))
+                found = frozenset(
+                    decode_element(x, arguments[0], i) for i, x in enumerate(tagged_items("#set"))
+                )
                 return found if origin is frozenset else Set(found)
             case origin if origin is Bag:
-                counts = self._counts(pairs(), arguments[0], where)
+                counts = self._decode_counts(map_entries(), arguments[0], where)
                 return Bag(x for x, n in counts.items() for _ in range(n))
             case origin if origin is Map:
                 entries = {
-                    part(k, arguments[0], i): part(v, arguments[1], i)
-                    for i, (k, v) in enumerate(pairs())
+                    decode_element(k, arguments[0], i): decode_element(v, arguments[1], i)
+                    for i, (k, v) in enumerate(map_entries())
                 }
                 keys = map_keys(t)
                 if entries.keys() != set(keys):
                     raise UsageError(f"{where}: a map has one entry for each key of the sort")
                 return Map({k: entries[k] for k in keys})
             case origin if origin is Network:
-                return self._decode_network(arguments[0], where, parts, pairs)
+                return self._decode_network(arguments[0], where, tagged_items, map_entries)
             case _:
-                raise wrong()
+                raise type_error()
 
     def _decode_union(self, raw: Any, t: Any, where: str, wrong: Callable[[], UsageError]) -> Any:
         """Decode None, a record by its tag, or the only other member of the union."""
@@ -441,10 +454,10 @@ class Codec:
             raise wrong()
         return self.decode(raw, others[0], where)
 
-    def _counts(self, pairs: list[tuple[Any, Any]], t: Any, where: str) -> dict[Any, int]:
+    def _decode_counts(self, pairs: list[tuple[Any, Any]], t: Any, where: str) -> dict[Any, int]:
         counts = {}
         for i, (x, n) in enumerate(pairs):
-            count = integer(n)
+            count = decode_integer(n)
             if count is None or count < 1:
                 raise UsageError(f"{where}[{i}]: expected a count, found {_excerpt(n)}")
             counts[self.decode(x, t, f"{where}[{i}]")] = count
@@ -471,11 +484,11 @@ class Codec:
                     )
                     network._queues[messages[0].source, messages[0].dest] = messages
             case _:
-                network._bag = self._counts(pairs(), t, where)
+                network._bag = self._decode_counts(pairs(), t, where)
         return network
 
 
-def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
+def model_from_meta(meta: Meta, protocol: type[Protocol]) -> Model:
     """Rebuild the instance of ``protocol`` that a file describes. **Errors** UsageError."""
     sorts = {sort.__name__: sort for sort in sorts_of(protocol)}
     for name in (*meta.sizes, *meta.quorums):
@@ -495,7 +508,7 @@ def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
         quorums=explicitly,
         network=parse_network(meta.network) if meta.network else None,
         restarts=meta.restarts,
-        fairness=[_fairness(said) for said in meta.fairness],
+        fairness=[_decode_fairness(said) for said in meta.fairness],
         assume=False,
     )
     declared = constants_of(protocol)
@@ -503,11 +516,11 @@ def model_of(meta: Meta, protocol: type[Protocol]) -> Model:
     for name, raw in meta.constants.items():
         if name not in declared:
             raise UsageError(f"the trace binds {name}, no constant of {protocol.__name__}")
-        constants[name] = _constant(raw, declared[name].annotation(), name, model)
+        constants[name] = _decode_constant(raw, declared[name].annotation(), name, model)
     return replace(model, constants=constants)
 
 
-def _fairness(said: FairnessMeta) -> Fairness:
+def _decode_fairness(said: FairnessMeta) -> Fairness:
     """Decode a fairness assumption. **Errors** UsageError."""
     known = {s.value: s for s in Strength}
     if said.strength not in known:
@@ -515,7 +528,7 @@ def _fairness(said: FairnessMeta) -> Fairness:
     return Fairness(known[said.strength], tuple(said.actions), tuple(said.each))
 
 
-def _constant(raw: Any, t: Any, name: str, model: Model) -> Any:
+def _decode_constant(raw: Any, t: Any, name: str, model: Model) -> Any:
     """Decode a constant. It needs only the elements of sorts, not the finished universe."""
     sizes = {
         sort: tuple(sort.element(i) for i in range(size)) for sort, size in model.sizes.items()
@@ -533,7 +546,7 @@ def encode(value: Any, t: Any) -> Any:
         case bool():
             return value
         case int():
-            return _big(value)
+            return _encode_bigint(value)
         case None:
             return NONE
         case SubsetOf():
@@ -543,11 +556,15 @@ def encode(value: Any, t: Any) -> Any:
         case tuple():
             return _encode_tuple(value, t)
         case frozenset() | Set():
-            inner = _member_of(t, frozenset, Set)
+            inner = _element_type(t, frozenset, Set)
             return {"#set": [encode(x, inner) for x in in_order(value)]}
         case Bag():
             inner = arguments[0] if arguments else None
-            return {"#map": [[encode(x, inner), _big(value.count(x))] for x in in_order(value)]}
+            return {
+                "#map": [
+                    [encode(x, inner), _encode_bigint(value.count(x))] for x in in_order(value)
+                ]
+            }
         case Map():
             key, item = arguments or (None, None)
             return {"#map": [[encode(k, key), encode(v, item)] for k, v in value.items()]}
@@ -560,7 +577,7 @@ def encode(value: Any, t: Any) -> Any:
 
 
 def _encode_tuple(value: tuple[Any, ...], t: Any) -> Any:
-    for kind in (t, *_alternatives(t)):
+    for kind in (t, *_union_members(t)):
         arguments = get_args(kind)
         if get_origin(kind) is tuple:
             if len(arguments) == 2 and arguments[1] is ...:
@@ -583,23 +600,23 @@ def _encode_network(network: Network[Any], t: Any) -> Any:
             }
         case _:
             bag = network._bag
-            return {"#map": [[encode(m, t), _big(bag[m])] for m in in_order(bag)]}
+            return {"#map": [[encode(m, t), _encode_bigint(bag[m])] for m in in_order(bag)]}
 
 
-def _alternatives(t: Any) -> tuple[Any, ...]:
+def _union_members(t: Any) -> tuple[Any, ...]:
     return get_args(t) if get_origin(t) in (Union, UnionType) else ()
 
 
-def _member_of(t: Any, *origins: type[Any]) -> Any:
+def _element_type(t: Any, *origins: type[Any]) -> Any:
     """The element type of a collection, found through ``T | None``."""
-    return next((get_args(k)[0] for k in (t, *_alternatives(t)) if get_origin(k) in origins), None)
+    return next((get_args(k)[0] for k in (t, *_union_members(t)) if get_origin(k) in origins), None)
 
 
-def _big(number: int) -> dict[str, str]:
+def _encode_bigint(number: int) -> dict[str, str]:
     return {"#bigint": str(number)}
 
 
-def integer(raw: Any) -> int | None:
+def decode_integer(raw: Any) -> int | None:
     """Decode an integer, which other tools write as a plain number when it is small."""
     match raw:
         case bool():

@@ -15,12 +15,12 @@ from ..tla.evaluate.values import Function, Value, function, in_order
 from ..tla.notation import forced
 from .counterexample import Behaviour, Claim
 
-__all__ = ["decode_value", "encoded", "format_trace", "itf"]
+__all__ = ["decode_value", "encode_behaviour", "encode_value", "format_trace"]
 
 MOST_NUMBER = 2**53
 
 
-def itf(behaviour: Behaviour, source: str) -> dict[str, Any]:
+def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
     """Return the behaviour as an ITF document. It has the variables, whatever ALIAS shows."""
     calls = ["", *(step.call() for step in behaviour.steps)]
     states = behaviour.variables()
@@ -30,7 +30,7 @@ def itf(behaviour: Behaviour, source: str) -> dict[str, Any]:
         "states": [
             {
                 "#meta": {"index": i, **({"action": call} if call else {})},
-                **{name: encoded(value) for name, value in state.items()},
+                **{name: encode_value(value) for name, value in state.items()},
             }
             for i, (state, call) in enumerate(zip(states, calls, strict=True))
         ],
@@ -42,7 +42,7 @@ def itf(behaviour: Behaviour, source: str) -> dict[str, Any]:
 
 def format_trace(behaviour: Behaviour, found: FoundModule, claim: Claim | None = None) -> str:
     """Return the text of an ITF file, with all that ``ballotproof replay`` needs to know."""
-    document, model = itf(behaviour, found.source), found.model
+    document, model = encode_behaviour(behaviour, found.source), found.model
     assignments = (text.partition("=") for text in model.constants)
     meta = {
         "module": model.path.as_posix(),
@@ -82,7 +82,7 @@ def decode_value(raw: Any, where: str, model_values: Mapping[str, Value] | None 
     return decode(raw)
 
 
-def encoded(value: Value) -> Any:
+def encode_value(value: Value) -> Any:
     value = forced(value)
     match value:
         case bool() | str():
@@ -90,12 +90,12 @@ def encoded(value: Value) -> Any:
         case int():
             return value if abs(value) < MOST_NUMBER else {"#bigint": str(value)}
         case tuple():
-            return [encoded(x) for x in value]
+            return [encode_value(x) for x in value]
         case frozenset():
-            return {"#set": [encoded(x) for x in in_order(value)]}
+            return {"#set": [encode_value(x) for x in in_order(value)]}
         case Function() if all(isinstance(k, str) for k in value):
-            return {k: encoded(v) for k, v in value.items()}
+            return {k: encode_value(v) for k, v in value.items()}
         case Function():
-            return {"#map": [[encoded(k), encoded(value[k])] for k in in_order(value)]}
+            return {"#map": [[encode_value(k), encode_value(value[k])] for k in in_order(value)]}
         case _:
             return str(value)

@@ -27,14 +27,14 @@ from .difference import differences
 from .paint import PLAIN, Paint
 from .rendering import render_call
 
-__all__ = ["Replay", "Replayed", "replay"]
+__all__ = ["Replay", "ReplayedState", "replay"]
 
 REMEMBERED = 1024
 """The number of recent states and steps whose results are cached."""
 
 
 @dataclass(frozen=True, slots=True)
-class Replayed:
+class ReplayedState:
     """One state of a replay: the step that led to it, whether that step is valid (``real``), the
     ``reasons`` if it is not, and the properties that the state or step violates (``broken``)."""
 
@@ -52,16 +52,16 @@ class Replay:
     fairness assumptions that it does not satisfy. An unfair lasso violates no liveness property.
     """
 
-    states: tuple[Replayed, ...]
+    states: tuple[ReplayedState, ...]
     long_run: tuple[Broken, ...] = ()
     unfair: tuple[str, ...] = ()
 
     @property
-    def real(self) -> bool:
+    def is_valid(self) -> bool:
         return all(s.real for s in self.states)
 
     @property
-    def broken(self) -> list[Broken]:
+    def violations(self) -> list[Broken]:
         """Every property that is violated somewhere, in order of first occurrence."""
         return list(dict.fromkeys([*(b for s in self.states for b in s.broken), *self.long_run]))
 
@@ -104,14 +104,14 @@ class _Replayer:
         self.of_step = lru_cache(REMEMBERED)(self.claims.step)
 
     def replay(self, behaviour: Behaviour) -> Replay:
-        states = [self.initial(behaviour.initial)]
-        before = self.snapshot(behaviour.initial, 0)
+        states = [self.check_initial_state(behaviour.initial)]
+        before = self.to_snapshot(behaviour.initial, 0)
         snapshots = [before]
         restarts = 0
         for step in behaviour.steps:
             restarts += step.action == "restart"
-            after = self.snapshot(step.state, restarts)
-            states.append(self.step(before, step, after))
+            after = self.to_snapshot(step.state, restarts)
+            states.append(self.check_step(before, step, after))
             if behaviour.loop is not None:
                 snapshots.append(after)
             before = after
@@ -126,10 +126,14 @@ class _Replayer:
                 f"the state with the number {loop} is another one, so nothing goes on from there"
             )
             states[-1] = replace(states[-1], real=False, reasons=(*states[-1].reasons, reason))
-        return self.long_run(states, behaviour, snapshots, loop)
+        return self.check_liveness(states, behaviour, snapshots, loop)
 
-    def long_run(
-        self, states: list[Replayed], behaviour: Behaviour, snapshots: list[Snapshot], loop: int
+    def check_liveness(
+        self,
+        states: list[ReplayedState],
+        behaviour: Behaviour,
+        snapshots: list[Snapshot],
+        loop: int,
     ) -> Replay:
         """Check the fairness assumptions and liveness properties on a lasso."""
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
@@ -144,23 +148,23 @@ class _Replayer:
         ]
         return Replay(tuple(states), tuple(broken), tuple(dict.fromkeys(unfair)))
 
-    def snapshot(self, state: State, restarts: int) -> Snapshot:
+    def to_snapshot(self, state: State, restarts: int) -> Snapshot:
         execution = self.execution
         with execution.universe:
             values = {name: state[name] for name in execution.fields}
             return execution.freeze(execution.protocol(**values), restarts)
 
-    def initial(self, state: State) -> Replayed:
-        snapshot = self.snapshot(state, 0)
+    def check_initial_state(self, state: State) -> ReplayedState:
+        snapshot = self.to_snapshot(state, 0)
         initial = list(self.execution.initial())
         broken = self.claims.initial(snapshot)
         if snapshot in initial:
-            return Replayed("initial state", True, (), tuple(broken))
+            return ReplayedState("initial state", True, (), tuple(broken))
         reasons = ["this is no initial state"]
         if len(initial) == 1:
             there = self.system.show(initial[0])
-            reasons += [f"  {line}" for line in differences(there, self.shown(state))]
-        return Replayed("initial state", False, tuple(reasons), tuple(broken))
+            reasons += [f"  {line}" for line in differences(there, self.declared_fields(state))]
+        return ReplayedState("initial state", False, tuple(reasons), tuple(broken))
 
     def _targets(
         self, before: Snapshot, action: str, arguments: tuple[object, ...]
@@ -168,31 +172,35 @@ class _Replayer:
         steps = self.execution.steps_of(action, before)
         return [s.state for s in steps if s.arguments == arguments]
 
-    def step(self, before: Snapshot, step: Step, after: Snapshot) -> Replayed:
+    def check_step(self, before: Snapshot, step: Step, after: Snapshot) -> ReplayedState:
         same = self.targets(before, step.action, tuple(step.arguments.values()))
         real = after in same
         steps = [] if real else list(self.execution.successors(before))
         broken = self.of_step(before, after) + self.of_state(after)
         reasons: list[str] = []
         if not step.action:
-            return Replayed("no action", False, self.nearest(steps, step.state), tuple(broken))
+            return ReplayedState(
+                "no action", False, self.describe_nearest_step(steps, step.state), tuple(broken)
+            )
         if same and not real:
             reasons.append("the specification leads to another state; here, other than there:")
             there = self.system.show(same[0])
-            reasons += [f"  {line}" for line in differences(there, self.shown(step.state))]
+            reasons += [
+                f"  {line}" for line in differences(there, self.declared_fields(step.state))
+            ]
         elif not real:
             reasons.append("this is not enabled")
-            reasons += self.guard(before, step)
+            reasons += self.describe_failed_guard(before, step)
             others = [s.action for s in steps if s.state == after]
             if others:
                 reasons.append(f"the state is reached by {others[0]}")
-        return Replayed(step.call(), real, tuple(reasons), tuple(broken))
+        return ReplayedState(step.call(), real, tuple(reasons), tuple(broken))
 
-    def nearest(self, steps: Sequence[execute.Step], state: State) -> tuple[str, ...]:
+    def describe_nearest_step(self, steps: Sequence[execute.Step], state: State) -> tuple[str, ...]:
         """Describe the enabled step whose target is closest to a state, and how the two differ."""
         if not steps:
             return ("nothing is possible in the state before",)
-        here = self.shown(state)
+        here = self.declared_fields(state)
         found = [(differences(self.system.show(s.state), here), s) for s in steps]
         other, step = min(found, key=lambda x: len(x[0]))
         call = render_call(step.action, step.arguments)
@@ -202,10 +210,10 @@ class _Replayer:
             *(f"  {line}" for line in other),
         )
 
-    def shown(self, state: State) -> State:
+    def declared_fields(self, state: State) -> State:
         return {name: state[name] for name in self.execution.fields}
 
-    def guard(self, before: Snapshot, step: Step) -> list[str]:
+    def describe_failed_guard(self, before: Snapshot, step: Step) -> list[str]:
         """Quote the ``require`` that disables the step."""
         method = self.execution.actions.get(step.action)
         if method is None:

@@ -19,8 +19,8 @@ from ..models import TlaModel
 from ..tla.evaluate.values import ModelValue, Value, same
 from ..tla.system import TlaState, TlaSystem, unwrap
 from .itf import Document
-from .itf_tla import decode_value, encoded
-from .replay import Replay, Replayed
+from .itf_tla import decode_value, encode_value
+from .replay import Replay, ReplayedState
 
 __all__ = ["replay_tla_trace"]
 
@@ -41,7 +41,7 @@ class _TraceReplayer:
         assert isinstance(system, TlaSystem)
         self.system = system
         self.path: list[TlaState] = []
-        self.results: list[Replayed] = []
+        self.results: list[ReplayedState] = []
 
     def replay(self, document: Document) -> Replay:
         recorded, loop = list(document.states), document.loop
@@ -77,11 +77,11 @@ class _TraceReplayer:
         return tuple(decode_value(raw[name], f"states[{index}].{name}") for name in names)
 
     def matches(self, state: State, recorded: Values) -> bool:
-        return same(decode_value(encoded(unwrap(state).values), ""), recorded)
+        return same(decode_value(encode_value(unwrap(state).values), ""), recorded)
 
     def assume_state(self, recorded: Values) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
-        values = decode_value(encoded(recorded), "", ModelValue.made)
+        values = decode_value(encode_value(recorded), "", ModelValue.made)
         return TlaState(values, len(self.path) + 1)
 
     def describe_differences(self, expected: State, found: State) -> list[str]:
@@ -95,7 +95,7 @@ class _TraceReplayer:
     def record(self, call: str, state: TlaState, reasons: Sequence[str] = ()) -> None:
         """Append a state to the replay; ``reasons`` say why the step to it is invalid."""
         self.path.append(state)
-        self.results.append(Replayed(call, not reasons, tuple(reasons), ()))
+        self.results.append(ReplayedState(call, not reasons, tuple(reasons), ()))
         if len(self.path) == 1:
             broken = [*self.claims.initial(state), *self.violated_initial_predicates(state)]
         else:

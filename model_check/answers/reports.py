@@ -21,13 +21,13 @@ from ... import __version__
 __all__ = [
     "ERRORS",
     "FORMATS",
-    "Entry",
-    "Place",
-    "code_quality",
-    "github",
-    "junit",
-    "markdown",
-    "sarif",
+    "ReportEntry",
+    "SourceLocation",
+    "format_code_quality",
+    "format_github_annotations",
+    "format_junit",
+    "format_markdown",
+    "format_sarif",
 ]
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
@@ -40,7 +40,7 @@ ERRORS = (64, 65, 70)
 """The exit codes that mean that nothing could be checked."""
 
 
-class Place(msgspec.Struct, frozen=True):
+class SourceLocation(msgspec.Struct, frozen=True):
     """A location in a file. **Units** lines and columns count from 1, in characters; ``end`` is the
     column after the last one, or None for the rest of the line."""
 
@@ -50,7 +50,7 @@ class Place(msgspec.Struct, frozen=True):
     end: int | None = None
 
 
-class Entry(msgspec.Struct, frozen=True, kw_only=True):
+class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     """The result of one model or proof: ``code`` is its exit code and ``text`` its full report.
 
     ``at`` is where it is defined, or where the violated property is.
@@ -60,8 +60,8 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True):
     code: int
     headline: str
     text: str
-    at: Place
-    steps: tuple[tuple[str, Place], ...] = ()
+    at: SourceLocation
+    steps: tuple[tuple[str, SourceLocation], ...] = ()
     """The steps of the counterexample: each call, and where its action is defined."""
     rule: str = "model"
     """The violated property, or the diagnostic code of the error."""
@@ -72,12 +72,12 @@ class Entry(msgspec.Struct, frozen=True, kw_only=True):
     """Whether it passes vacuously, because there is no property or no step is allowed."""
 
 
-def junit(entries: Sequence[Entry]) -> str:
+def format_junit(entries: Sequence[ReportEntry]) -> str:
     """Write one test case per entry, and one suite per file."""
-    root = ElementTree.Element("testsuites", _counts(entries))
+    root = ElementTree.Element("testsuites", _suite_attributes(entries))
     for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
         own = [e for e in entries if e.name.rpartition("/")[0] == file]
-        suite = ElementTree.SubElement(root, "testsuite", _counts(own), name=file)
+        suite = ElementTree.SubElement(root, "testsuite", _suite_attributes(own), name=file)
         for e in own:
             name, took = e.name.rpartition("/")[2], f"{e.seconds:.3f}"
             case = ElementTree.SubElement(suite, "testcase", classname=file, name=name, time=took)
@@ -88,10 +88,10 @@ def junit(entries: Sequence[Entry]) -> str:
                 ElementTree.SubElement(case, "skipped", message=e.headline)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
-    return f'<?xml version="1.0" encoding="UTF-8"?>\n{_xml(text)}\n'
+    return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml(text)}\n'
 
 
-def _counts(entries: Sequence[Entry]) -> dict[str, str]:
+def _suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
     errors = sum(e.code in ERRORS for e in entries)
     return {
         "tests": str(len(entries)),
@@ -101,59 +101,64 @@ def _counts(entries: Sequence[Entry]) -> dict[str, str]:
     }
 
 
-def _xml(text: str) -> str:
+def _replace_invalid_xml(text: str) -> str:
     """Replace the characters that XML 1.0 forbids (section 2.2)."""
     return re.sub("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]", "\ufffd", text)
 
 
-def sarif(entries: Sequence[Entry]) -> str:
+def format_sarif(entries: Sequence[ReportEntry]) -> str:
     """Write one result per failed entry, located at the violated property."""
     wrong = [e for e in entries if e.code]
-    rules = {e.rule: {"id": e.rule, "shortDescription": {"text": _rule(e)}} for e in wrong}
+    rules = {
+        e.rule: {"id": e.rule, "shortDescription": {"text": _rule_description(e)}} for e in wrong
+    }
     driver = {"name": "ballotproof", "version": __version__, "rules": list(rules.values())}
-    results = [_result(e) for e in wrong]
+    results = [_sarif_result(e) for e in wrong]
     run = {"tool": {"driver": driver}, "results": results, "columnKind": "unicodeCodePoints"}
     return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
 
 
-def _rule(e: Entry) -> str:
+def _rule_description(e: ReportEntry) -> str:
     if e.code in ERRORS:
         return "A specification cannot be checked"
     others = {"model": "A model does not get its verdict", "proof": "A proof is not complete"}
     return others.get(e.rule, f"{e.rule} is violated")
 
 
-def _result(e: Entry) -> dict[str, object]:
+def _sarif_result(e: ReportEntry) -> dict[str, object]:
     """Build one result. The counterexample is a code flow, which viewers can step through."""
     result: dict[str, object] = {
         "ruleId": e.rule,
         "level": "error",
-        "message": _plain(f"{e.name}: {e.headline}\n\n{e.text}"),
-        "locations": [_location(e.at)],
+        "message": _sarif_message(f"{e.name}: {e.headline}\n\n{e.text}"),
+        "locations": [_sarif_location(e.at)],
         "partialFingerprints": {"model/v1": _fingerprint(e)},
     }
-    if flow := [{"location": _location(at) | {"message": _plain(call)}} for call, at in e.steps]:
+    if flow := [
+        {"location": _sarif_location(at) | {"message": _sarif_message(call)}}
+        for call, at in e.steps
+    ]:
         result["codeFlows"] = [{"threadFlows": [{"locations": flow}]}]
     return result
 
 
-def _plain(text: str) -> dict[str, str]:
+def _sarif_message(text: str) -> dict[str, str]:
     """Escape a SARIF message, in which ``{0}`` would be a placeholder and ``[a](b)`` a link."""
     return {"text": re.sub("[{}]", r"\g<0>\g<0>", text).replace("](", "] (")}
 
 
-def _location(at: Place) -> dict[str, object]:
+def _sarif_location(at: SourceLocation) -> dict[str, object]:
     region = {"startLine": at.line, "startColumn": at.column}
     region |= {} if at.end is None else {"endColumn": at.end}
     return {"physicalLocation": {"artifactLocation": {"uri": quote(at.file)}, "region": region}}
 
 
-def _fingerprint(e: Entry) -> str:
+def _fingerprint(e: ReportEntry) -> str:
     """Identify a finding independently of its position in the file."""
     return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
 
 
-def code_quality(entries: Sequence[Entry]) -> str:
+def format_code_quality(entries: Sequence[ReportEntry]) -> str:
     """Write a list of findings in GitLab's subset of the Code Climate format."""
     found = [
         {
@@ -171,7 +176,7 @@ def code_quality(entries: Sequence[Entry]) -> str:
     return json.dumps(found, indent=2) + "\n"
 
 
-def github(entries: Iterable[Entry]) -> str:
+def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
     """Write GitHub's workflow commands, which annotate the lines of a change.
 
     In a message ``%``, CR and LF are percent-encoded; in a property ``:`` and ``,`` are too
@@ -180,20 +185,21 @@ def github(entries: Iterable[Entry]) -> str:
     lines = []
     for e in entries:
         if e.code:
-            place = f"file={_property(e.at.file)},line={e.at.line},title={_property(e.headline)}"
-            lines.append(f"::error {place}::{_message(f'{e.name}: {e.headline}')}")
+            file, title = _escape_property(e.at.file), _escape_property(e.headline)
+            place = f"file={file},line={e.at.line},title={title}"
+            lines.append(f"::error {place}::{_escape_message(f'{e.name}: {e.headline}')}")
     return "\n".join(lines)
 
 
-def _message(text: str) -> str:
+def _escape_message(text: str) -> str:
     return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
 
 
-def _property(text: str) -> str:
-    return _message(text).replace(":", "%3A").replace(",", "%2C")
+def _escape_property(text: str) -> str:
+    return _escape_message(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def markdown(entries: Sequence[Entry]) -> str:
+def format_markdown(entries: Sequence[ReportEntry]) -> str:
     """Write a table of all entries, followed by the report of each failed one."""
     wrong = [e for e in entries if e.code]
     total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
@@ -202,20 +208,25 @@ def markdown(entries: Sequence[Entry]) -> str:
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "known" if e.known else f"{e.seconds:.1f} s"
         mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
-        lines.append(f"| {mark} | {_cell(e.name)} | {_cell(e.headline)} | {took} |")
+        lines.append(f"| {mark} | {_escape_cell(e.name)} | {_escape_cell(e.headline)} | {took} |")
     room = MOST_BYTES
     for e in wrong:
         if (room := room - len(e.text.encode())) < 0:
             lines += ["", "The log of the job has the rest."]
             break
         fence = "`" * max(3, 1 + max(map(len, re.findall("`+", e.text)), default=0))
-        lines += ["", f"### {_cell(e.name)}", "", f"{fence}text", e.text.rstrip(), fence]
+        lines += ["", f"### {_escape_cell(e.name)}", "", f"{fence}text", e.text.rstrip(), fence]
     return "\n".join([*lines, ""])
 
 
-def _cell(text: str) -> str:
+def _escape_cell(text: str) -> str:
     """Escape Markdown and HTML in a table cell."""
     return re.sub(r"([\\`*_{}\[\]<>|#&~$])", r"\\\1", " ".join(text.split()))
 
 
-FORMATS = {"junit": junit, "sarif": sarif, "gitlab": code_quality, "markdown": markdown}
+FORMATS = {
+    "junit": format_junit,
+    "sarif": format_sarif,
+    "gitlab": format_code_quality,
+    "markdown": format_markdown,
+}

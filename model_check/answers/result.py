@@ -11,14 +11,14 @@ from ...spec.lang.errors import UsageError, shown_path
 from ...spec.lang.model import Model
 from ...spec.lang.source import class_ast
 from ..files import write_text
-from ..frontend.discover import SPEC, Found
+from ..frontend.discover import SPEC, FoundModel
 from ..models import AnyModel, FoundModule, TlaModel
 from .counterexample import Behaviour, Counterexample
 from .document import format_first_trace, violations_of
 from .drawing import page, part, svg
 from .expectation import outcome_of
 from .paint import PLAIN
-from .player import Story, story_of
+from .player import TraceData, build_trace_data
 from .summary import Examined, told, warnings
 from .terminal import marks_for, width
 from .verdict import Verdict, headline
@@ -62,7 +62,7 @@ class Result:
 
     def __str__(self) -> str:
         outcome = outcome_of(self.verdict, self.model.expect)
-        examined = Examined(self._found(), outcome)
+        examined = Examined(self._found_model(), outcome)
         return "\n".join(told(examined, PLAIN, width=width(), marks=marks_for(sys.stdout)))
 
     def warn(self) -> None:
@@ -81,7 +81,7 @@ class Result:
         return f"<{self._name}: {self.headline}>"
 
     def _repr_html_(self) -> str:
-        return part(self.headline, self._behaviour, str(self), self._story())
+        return part(self.headline, self._behaviour, str(self), self._trace_data())
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write a file, by its suffix: ``.html`` is a page with all there is to say, ``.svg`` a
@@ -100,7 +100,7 @@ class Result:
                 assert self._behaviour is not None
                 write_text(file, svg(self._behaviour))
             case ".json":
-                text = format_first_trace(self._found(), self.verdict)
+                text = format_first_trace(self._found_model(), self.verdict)
                 assert text is not None
                 write_text(file, text)
             case _:
@@ -111,7 +111,9 @@ class Result:
 
         **Errors** UsageError when the file cannot be written.
         """
-        write_text(file, page(headline(self.verdict), self._behaviour, str(self), self._story()))
+        write_text(
+            file, page(headline(self.verdict), self._behaviour, str(self), self._trace_data())
+        )
 
     @property
     def _name(self) -> str:
@@ -121,20 +123,20 @@ class Result:
     def _behaviour(self) -> Behaviour | None:
         return None if self.counterexample is None else self.counterexample.behaviour
 
-    def _story(self) -> Story | None:
+    def _trace_data(self) -> TraceData | None:
         found = self.counterexample
         if found is None or found.behaviour is None:
             return None
         protocol = self.model.protocol if isinstance(self.model, Model) else None
-        return story_of(headline(self.verdict), found.behaviour, protocol, found.claim)
+        return build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
 
-    def _found(self) -> Found | FoundModule:
+    def _found_model(self) -> FoundModel | FoundModule:
         """The model with where its protocol is written."""
         if isinstance(self.model, TlaModel):
             return FoundModule(str(self.model.path), self.model)
         protocol = self.model.protocol
         module = protocol.__module__
         if module.startswith(f"{SPEC}."):
-            return Found(module.removeprefix(f"{SPEC}."), self.model)
+            return FoundModel(module.removeprefix(f"{SPEC}."), self.model)
         file, _ = class_ast(protocol)
-        return Found(shown_path(file), self.model)
+        return FoundModel(shown_path(file), self.model)

@@ -35,7 +35,7 @@ from .verdict import (
 from .words import count
 
 if TYPE_CHECKING:
-    from ..frontend.discover import Found
+    from ..frontend.discover import FoundModel
 
 __all__ = [
     "Examined",
@@ -60,14 +60,14 @@ class Examined:
 
     def __init__(
         self,
-        found: Found | FoundModule,
+        found: FoundModel | FoundModule,
         outcome: Outcome | None,
         error: BallotproofError | None = None,
     ) -> None:
         self.found = found
         self.outcome = outcome
         self.error = error
-        self.same_as: Found | FoundModule | None = (
+        self.same_as: FoundModel | FoundModule | None = (
             None  # the model whose search was reused for this one
         )
 

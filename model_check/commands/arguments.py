@@ -11,20 +11,39 @@ from click.core import ParameterSource
 from .shell import Ballotproof
 
 __all__ = [
-    "CLAIMS", "DEBUG", "EVERY", "INSTANCE", "LIMITS", "MACHINE", "OUTPUT", "POSITIVE",
-    "RESOURCES", "SOLVER", "TARGETS", "Duration", "Memory", "options", "ANEW", "JOBS",
-    "JSON", "PROPERTIES", "file_to_write", "typed", "CONFIG", "TLA_CONSTANTS",
+    "ANEW",
+    "CLAIMS",
+    "CONFIG",
+    "DEBUG",
+    "EVERY",
+    "INSTANCE",
+    "JOBS",
+    "JSON",
+    "LIMITS",
+    "MACHINE",
+    "OUTPUT",
+    "POSITIVE",
+    "PROPERTIES",
+    "RESOURCES",
+    "SOLVER",
+    "TARGETS",
+    "TLA_CONSTANTS",
+    "Duration",
+    "MemorySize",
+    "combine_options",
+    "given_options",
+    "output_file_option",
 ]  # fmt: skip
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-def ask_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
+def enable_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
     root = context.find_root().command
     if value and isinstance(root, Ballotproof):
         root.debug = True
 
 
-def typed() -> dict[str, str]:
+def given_options() -> dict[str, str]:
     """Map the name of each parameter that the user gave to the running command to its flag."""
     context = click.get_current_context()
     return {
@@ -55,7 +74,7 @@ class Duration(click.ParamType[float]):
         return seconds
 
 
-class Memory(click.ParamType[int]):
+class MemorySize(click.ParamType[int]):
     """An amount of memory such as ``500MiB``, ``4GiB`` or ``4G``, converted to bytes."""
 
     name = "memory"
@@ -74,7 +93,7 @@ class Memory(click.ParamType[int]):
 POSITIVE = click.IntRange(min=1)
 
 
-def options(*declared: Callable[[F], F]) -> Callable[[F], F]:
+def combine_options(*declared: Callable[[F], F]) -> Callable[[F], F]:
     """Combine several options into one decorator, in the order in which the help shows them."""
 
     def decorate(command: F) -> F:
@@ -85,7 +104,7 @@ def options(*declared: Callable[[F], F]) -> Callable[[F], F]:
     return decorate
 
 
-def file_to_write(flag: str, said: str, metavar: str = "FILE") -> Callable[[F], F]:
+def output_file_option(flag: str, said: str, metavar: str = "FILE") -> Callable[[F], F]:
     """Declare an option that names an output file."""
     kind = click.Path(dir_okay=False, writable=True)
     return click.option(flag, type=kind, metavar=metavar, help=said)
@@ -106,7 +125,7 @@ RESOURCES = click.option(
 )
 
 
-def with_value(
+def validate_assignments(
     _: click.Context, option: click.Parameter, given: tuple[str, ...]
 ) -> tuple[str, ...]:
     """Require NAME=VALUE before targets are resolved: in `--size Client 2`, the 2 is a target."""
@@ -125,12 +144,12 @@ def with_value(
     return given
 
 
-INSTANCE = options(
+INSTANCE = combine_options(
     click.option(
         "--size",
         "sizes",
         metavar="SORT=N",
-        callback=with_value,
+        callback=validate_assignments,
         multiple=True,
         help="Number of elements of a sort, such as Acceptor=3. May be repeated.",
     ),
@@ -138,7 +157,7 @@ INSTANCE = options(
         "--quorum",
         "quorums",
         metavar="SORT=SYSTEM",
-        callback=with_value,
+        callback=validate_assignments,
         multiple=True,
         help="Quorum system of a sort: majority, at_least:2, explicit:1,2/2,3, weighted:2,1,1, "
         "rows:2x3, columns:2x3, grid:2x3, any_set.",
@@ -147,7 +166,7 @@ INSTANCE = options(
         "--const",
         "constants",
         metavar="NAME=VALUE",
-        callback=with_value,
+        callback=validate_assignments,
         multiple=True,
         help="Value of a constant; give elements by number, and separate several by commas. "
         "For a TLA+ module, any TLA+ expression.",
@@ -187,7 +206,7 @@ PROPERTIES = click.option(
     help="Check only this property. May be repeated.",
 )
 
-CLAIMS = options(
+CLAIMS = combine_options(
     PROPERTIES,
     click.option(
         "--deadlock/--no-deadlock",
@@ -220,7 +239,7 @@ CLAIMS = options(
     click.option("--keep-going", is_flag=True, help="Find a counterexample for each property."),
 )
 
-LIMITS = options(
+LIMITS = combine_options(
     click.option(
         "--max-states", type=POSITIVE, metavar="N", help="Stop after N states (exit code 20)."
     ),
@@ -233,7 +252,7 @@ LIMITS = options(
     ),
 )
 
-MACHINE = options(
+MACHINE = combine_options(
     click.option(
         "--threads",
         type=click.IntRange(1, 256),
@@ -243,7 +262,7 @@ MACHINE = options(
     click.option(
         "--memory",
         "memory_bytes",
-        type=Memory(),
+        type=MemorySize(),
         metavar="SIZE",
         help="Memory limit of the native engine, such as 500MiB or 4GiB. States that do not fit "
         "spill to disk, except for liveness. [default: the available memory]",
@@ -267,7 +286,7 @@ EVERY = click.option(
 
 JSON = click.option("--json", is_flag=True, help="Print one JSON document and nothing else.")
 
-OUTPUT = options(
+OUTPUT = combine_options(
     JSON,
     click.option("--quiet", "-q", is_flag=True, help="Print no progress and no line per model."),
     click.option(
@@ -301,7 +320,7 @@ DEBUG = click.option(
     "--debug",
     is_flag=True,
     expose_value=False,
-    callback=ask_debug,
+    callback=enable_debug,
     help="Show the traceback when something goes wrong.",
 )
 

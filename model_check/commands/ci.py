@@ -19,14 +19,20 @@ from msgspec.structs import replace as changed
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
-from ..answers.reports import FORMATS, Entry, Place, github, markdown
+from ..answers.reports import (
+    FORMATS,
+    ReportEntry,
+    SourceLocation,
+    format_github_annotations,
+    format_markdown,
+)
 from ..answers.verdict import ExitCode, worst
 from ..cache_keys import CacheKeys, verdict_cache
 from ..explore.resources import processors
-from ..files import text_of, write_text
+from ..files import read_text, write_text
 from ..frontend.contents import line_of, list_models_and_proofs
-from ..frontend.discover import Found, FoundProof
-from ..frontend.specifications import skipped_files, specifications
+from ..frontend.discover import FoundModel, FoundProof
+from ..frontend.specifications import find_specifications, skipped_files
 from ..frontend.unused import warn_of_unused
 from .arguments import Duration
 from .options import Options
@@ -38,7 +44,7 @@ FINAL = {0, 1, 10, 11, 12, 13, 15}
 errors."""
 
 
-class Configured(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class ProjectSettings(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """``[tool.ballotproof]`` of pyproject.toml. ``specs`` are files, folders and patterns."""
 
     specs: list[str] = msgspec.field(default_factory=list)
@@ -48,18 +54,18 @@ class Configured(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class Job:
     """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
     key, because it may read files and the environment during the search."""
 
-    found: Found | FoundProof | Path
-    at: Place
+    found: FoundModel | FoundProof | Path
+    at: SourceLocation
     key: str | None
 
 
 def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     """Check and prove everything that the project names, uncached jobs first; write the reports."""
-    options = configured(options)
+    options = with_project_settings(options)
     files = [file for file in reports.values() if file]
     if len({Path(file).resolve() for file in files}) < len(files):
         raise UsageError("two reports would be written to one file; give each its own")
@@ -67,27 +73,27 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
         # No report of an earlier run outlives one that is cut off.
         write_text(Path(file), "", folders=True)
     kept = verdict_cache(enabled=options.cache)
-    questions, entries = everything(options)
+    questions, entries = collect_jobs(options)
     if not questions and not entries:
         raise UsageError("nothing was checked, since every model and proof is slow; add --all")
-    known: list[Entry] = []
-    new: list[Question] = []
+    known: list[ReportEntry] = []
+    new: list[Job] = []
     for question in questions:
         if question.key is None or (answer := kept.get(question.key)) is None:
             new.append(question)
         else:
-            known.append(msgspec.json.decode(answer, type=Entry))
+            known.append(msgspec.json.decode(answer, type=ReportEntry))
     for entry in entries:
-        click.echo(line(entry))
-    for question, entry in answered(new, options) if new else ():
+        click.echo(format_entry(entry))
+    for question, entry in run_jobs(new, options) if new else ():
         if entry.code == ExitCode.INTERRUPTED:
             raise KeyboardInterrupt
-        click.echo(line(entry))
+        click.echo(format_entry(entry))
         if question.key is not None and entry.code in FINAL:
             kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
         entries.append(entry)
     for entry in known:
-        click.echo(line(entry))
+        click.echo(format_entry(entry))
     entries += known
     wrong = [e for e in entries if e.code]
     for entry in wrong:
@@ -98,20 +104,20 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     )
     for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
         click.echo(f"but in {many} of them {why}")
-    report(list(told_apart(entries)), reports)
+    write_reports(list(with_unique_names(entries)), reports)
     return worst(ExitCode(e.code) for e in entries)
 
 
 # ------------------------------------------------------------------------------- what is meant
-def configured(options: Options) -> Options:
+def with_project_settings(options: Options) -> Options:
     """Fill in missing options from pyproject.toml. **Errors** UsageError."""
     file = Path("pyproject.toml")
-    found = Configured()
+    found = ProjectSettings()
     try:
         if file.exists():
-            tables = tomllib.loads(text_of(file))
+            tables = tomllib.loads(read_text(file))
             tools = msgspec.convert(tables.get("tool", {}), dict[str, object])
-            found = msgspec.convert(tools.get("ballotproof", {}), Configured)
+            found = msgspec.convert(tools.get("ballotproof", {}), ProjectSettings)
         limit = None if found.time is None else Duration().convert(found.time, None, None)
     except (ValueError, msgspec.ValidationError, click.BadParameter) as error:
         raise UsageError(f"pyproject.toml, [tool.ballotproof]: {error}") from None
@@ -130,29 +136,29 @@ def configured(options: Options) -> Options:
     )
 
 
-def everything(options: Options) -> tuple[list[Question], list[Entry]]:
+def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
     """Return a job per model and proof, and an entry per unreadable file. **Errors** UsageError."""
-    questions: list[Question] = []
-    mistakes: list[Entry] = []
+    questions: list[Job] = []
+    mistakes: list[ReportEntry] = []
     keys, slow = CacheKeys(), 0
-    files = list(specifications(options.targets))
+    files = list(find_specifications(options.targets))
     for file in files:
-        at = Place(Path(shown_path(str(file))).as_posix())
+        at = SourceLocation(Path(shown_path(str(file))).as_posix())
         if file.suffix == ".tla":
-            questions.append(Question(file, at, None))
+            questions.append(Job(file, at, None))
             continue
         try:
             for found in list_models_and_proofs(file):
-                subject = found.model if isinstance(found, Found) else found.proof
+                subject = found.model if isinstance(found, FoundModel) else found.proof
                 if subject.slow and not options.every_model:
                     slow += 1
                     continue
-                at = Place(at.file, line_of(found, file))
+                at = SourceLocation(at.file, line_of(found, file))
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.key_for(subject, *asked)
-                if options.strict and isinstance(found, Found):  # looks at other files too
+                if options.strict and isinstance(found, FoundModel):  # looks at other files too
                     name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
-                questions.append(Question(found, at, name))
+                questions.append(Job(found, at, name))
         except BallotproofError as error:
             from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 
@@ -165,19 +171,19 @@ def everything(options: Options) -> tuple[list[Question], list[Entry]]:
 
 
 # ------------------------------------------------------------------------------------- answers
-def answered(new: Sequence[Question], options: Options) -> Iterator[tuple[Question, Entry]]:
+def run_jobs(new: Sequence[Job], options: Options) -> Iterator[tuple[Job, ReportEntry]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
     from .report_entries import check_for_report  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or processors())
-    for kind, jobs in (((Found, Path), options.jobs), (FoundProof, 1)):
+    for kind, jobs in (((FoundModel, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
         tasks = [partial(check_for_report, q.found, q.at, options) for q in some]
         yield from zip(some, run_in_parallel(tasks, jobs), strict=True)
 
 
-def told_apart(entries: Sequence[Entry]) -> Iterator[Entry]:
+def with_unique_names(entries: Sequence[ReportEntry]) -> Iterator[ReportEntry]:
     """Make the names unique, because a code host shows only one of several with the same name."""
     met: Counter[str] = Counter()
     for entry in entries:
@@ -185,19 +191,19 @@ def told_apart(entries: Sequence[Entry]) -> Iterator[Entry]:
         yield changed(entry, name=entry.name + f"[{met[entry.name]}]" * (met[entry.name] > 1))
 
 
-def line(entry: Entry) -> str:
+def format_entry(entry: ReportEntry) -> str:
     mark = "FAIL" if entry.code else "open" if entry.unearned else "ok  "
     took = "known" if entry.known else f"{entry.seconds:.1f} s"
     return f"{mark}  {entry.name}: {entry.headline}, {took}"
 
 
-def report(entries: list[Entry], reports: Mapping[str, str | None]) -> None:
+def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None]) -> None:
     """Write the requested files. On GitHub, also annotate the change and write the job summary
     (``GITHUB_STEP_SUMMARY``). **Errors** UsageError if a file cannot be written."""
     for form, file in reports.items():
         if file is not None:
             write_text(Path(file), FORMATS[form](entries), folders=True)
     if os.environ.get("GITHUB_ACTIONS") == "true":
-        click.echo(github(entries))
+        click.echo(format_github_annotations(entries))
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
-            write_text(Path(summary), markdown(entries), "a", folders=True)
+            write_text(Path(summary), format_markdown(entries), "a", folders=True)

@@ -20,34 +20,43 @@ from ..explore.search import Limits, Walks
 from ..explore.system import NoEffect
 from .options import Options
 
-__all__ = ["complain", "describe", "limits", "note_slow", "say", "say_json", "walks_of", "warn"]
+__all__ = [
+    "describe_error",
+    "echo_json",
+    "echo_lines",
+    "note_skipped_slow",
+    "print_error",
+    "print_warnings",
+    "search_limits",
+    "walk_settings",
+]
 
 
-def say(lines: Sequence[str] | str) -> None:
+def echo_lines(lines: Sequence[str] | str) -> None:
     click.echo(lines if isinstance(lines, str) else "\n".join(lines))
 
 
-def warn(warnings: Iterable[NoEffect]) -> None:
+def print_warnings(warnings: Iterable[NoEffect]) -> None:
     """Print warnings on stderr."""
     for warning in warnings:
         place = "" if warning.place is None else f"{warning.place}: "
         click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
 
 
-def note_slow(number: int, what: str) -> None:
+def note_skipped_slow(number: int, what: str) -> None:
     """Print on stderr how many slow models, proofs or instances were skipped, if any."""
     if number:
         them = "it" if number == 1 else "them"
         click.echo(f"{count(number, f'slow {what}')} left out; --all takes {them} too", err=True)
 
 
-def say_json(answer: object) -> None:
+def echo_json(answer: object) -> None:
     import msgspec  # noqa: PLC0415  # slow to load
 
-    say(msgspec.json.format(msgspec.json.encode(answer)).decode())
+    echo_lines(msgspec.json.format(msgspec.json.encode(answer)).decode())
 
 
-def describe(error: BallotproofError) -> tuple[str, ExitCode]:
+def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
     """Return the message and exit code of an error."""
     match error:
         case SpecError():
@@ -60,18 +69,18 @@ def describe(error: BallotproofError) -> tuple[str, ExitCode]:
             return f"internal error: {error}\nPlease report it.", ExitCode.INTERNAL
 
 
-def complain(error: BallotproofError) -> ExitCode:
+def print_error(error: BallotproofError) -> ExitCode:
     """Print an error on stderr, and return its exit code."""
-    text, code = describe(error)
+    text, code = describe_error(error)
     click.echo(text, err=True)
     return code
 
 
-def limits(options: Options) -> Limits:
+def search_limits(options: Options) -> Limits:
     return Limits(states=options.max_states, seconds=options.time_s, depth=options.depth)
 
 
-def walks_of(options: Options) -> Walks:
+def walk_settings(options: Options) -> Walks:
     seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
     number = options.walks or (100 if options.time_s is None else Walks.MANY)
     return Walks(seed=seed, number=number, steps=options.steps, first=options.first)

@@ -16,7 +16,14 @@ from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import claims_of_long_run
-from ..answers.comparison import Compared, Comparison, Difference, Side, Standing, side_of
+from ..answers.comparison import (
+    Comparison,
+    Difference,
+    InstanceComparison,
+    ProofReuse,
+    ProtocolResult,
+    summarise_verdict,
+)
 from ..answers.counterexample import Behaviour
 from ..answers.paint import PLAIN, Paint, paint_for
 from ..answers.progress import Progress
@@ -24,22 +31,22 @@ from ..answers.replay import replay
 from ..answers.verdict import ExitCode, code_of
 from ..cache_keys import CacheKeys, verdict_cache
 from ..check import Mistake, check, property_names
-from ..compare import Pair, in_place_of
+from ..compare import ProtocolPair, with_protocol
 from ..explore.search import Limits
-from ..frontend.discover import Found, find
-from ..inclusion import Direction
+from ..frontend.discover import FoundModel, find_models
+from ..inclusion import Inclusion
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
 from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
-from .common import describe, say
+from .common import describe_error, echo_lines
 from .options import Options
 from .run import instance
-from .targets import models_of
+from .targets import models_of_target
 from .tla import refuse_misplaced_options
 
 __all__ = ["run_compare"]
 
-Task = Callable[[], Compared | Standing]
+Task = Callable[[], InstanceComparison | ProofReuse]
 
 Failure = tuple[str, int]
 """An error as text and exit code."""
@@ -58,23 +65,23 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     if all(map(is_tla, options.targets)):
         whole, tasks = plan_module_comparison(options, paint)
         if proof_s is not None:
-            whole.proof = Standing(reason="a TLA+ module has no proof to reuse")
+            whole.proof = ProofReuse(reason="a TLA+ module has no proof to reuse")
     else:
         whole, tasks = plan_protocol_comparison(options, paint, proof_s)
     progress = Progress(sys.stderr, quiet=options.json)
     progress.start_phase(f"comparing {whole.mine} with {whole.base}")
-    results = list(run_in_parallel([partial(tried, t) for t in tasks], options.jobs))
+    results = list(run_in_parallel([partial(catch_failure, t) for t in tasks], options.jobs))
     progress.clear()
     for result in results:
         match result:
-            case Compared():
+            case InstanceComparison():
                 whole.instances.insert(0, result)
-            case Standing():
+            case ProofReuse():
                 whole.proof = result
             case (text, code):
                 click.echo(text, err=True)
                 return code
-    say(whole.json() if options.json else list(whole.text(paint)))
+    echo_lines(whole.json() if options.json else list(whole.text(paint)))
     return whole.code
 
 
@@ -83,22 +90,22 @@ def plan_protocol_comparison(
 ) -> tuple[Comparison, list[Task]]:
     """Prepare the comparison of two protocols, of which one may be imported from TLA+."""
     *first, last = options.targets
-    found = [import_comparable(last, options)] if is_tla(last) else variant(last, options)
+    found = [import_comparable(last, options)] if is_tla(last) else variant_instances(last, options)
     mine = found[0].model.protocol
     if first and is_tla(first[0]):
         base = import_comparable(first[0], options).model.protocol
     else:
-        base = base_of(mine, first[0]) if first else parent_of(mine, last)
+        base = nearest_base(mine, first[0]) if first else parent_of(mine, last)
     # Files list their large models last; started first, they leave no processor idle at the end.
     tasks: list[Task] = [
-        partial(compared, base, one.model, options, paint) for one in reversed(found)
+        partial(compare_instance, base, one.model, options, paint) for one in reversed(found)
     ]
     if proof_s is not None:
         tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
     return Comparison(base=base.__name__, mine=mine.__name__), tasks
 
 
-def import_comparable(target: str, options: Options) -> Found:
+def import_comparable(target: str, options: Options) -> FoundModel:
     """Import a module to compare it with Python. **Errors** UsageError unless that is exact."""
     from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
@@ -133,36 +140,38 @@ def plan_module_comparison(options: Options, paint: Paint) -> tuple[Comparison, 
     return Comparison(base=names[0], mine=names[1]), [partial(run_on_suitable_stack, mine, work)]
 
 
-def compare_modules(base: TlaModel, mine: TlaModel, options: Options, paint: Paint) -> Compared:
+def compare_modules(
+    base: TlaModel, mine: TlaModel, options: Options, paint: Paint
+) -> InstanceComparison:
     from ..compare_tla import ModulePair  # noqa: PLC0415  # loads the parser
 
     pair = ModulePair(base, mine)
-    found = pair.differences(options.time_s)
+    found = pair.find_differences(options.time_s)
     there_names, here_names = pair.property_names()
     there = check_every_property(base, there_names, options)
-    return Compared(
+    return InstanceComparison(
         name=mine.name,
         base=there,
         mine=check_variant(partial(check_every_property, mine, here_names, options), there),
-        gained=difference(found.gained, base, paint),
-        lost=difference(found.lost, mine, paint),
+        gained=describe_difference(found.gained, base, paint),
+        lost=describe_difference(found.lost, mine, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
     )
 
 
-def tried(task: Task) -> Compared | Standing | Failure:
+def catch_failure(task: Task) -> InstanceComparison | ProofReuse | Failure:
     try:
         return task()
     except BallotproofError as error:
-        return describe(error)
+        return describe_error(error)
 
 
 # ----------------------------------------------------------------------------- what is meant
-def variant(target: str, options: Options) -> list[Found]:
+def variant_instances(target: str, options: Options) -> list[FoundModel]:
     """Return the instances of the protocol that a target names; only the first if options change
     it."""
-    found = models_of(target)
+    found = models_of_target(target)
     mine = found[0].model.protocol
     if others := {f.model.protocol.__name__: f for f in found if f.model.protocol is not mine}:
         click.echo(
@@ -176,9 +185,9 @@ def variant(target: str, options: Options) -> list[Found]:
     return found if first.model == found[0].model else [first]
 
 
-def base_of(mine: type[Protocol], target: str) -> type[Protocol]:
+def nearest_base(mine: type[Protocol], target: str) -> type[Protocol]:
     """Among the protocols that a target names, choose the variant's nearest ancestor."""
-    there = list(dict.fromkeys(f.model.protocol for f in find(target)))
+    there = list(dict.fromkeys(f.model.protocol for f in find_models(target)))
     near = [cls for cls in mine.__mro__ if cls in there]
     return near[0] if near else there[0]
 
@@ -195,48 +204,56 @@ def parent_of(mine: type[Protocol], target: str) -> type[Protocol]:
 
 
 # ------------------------------------------------------------------------------ one instance
-def compared(base: type[Protocol], model: Model, options: Options, paint: Paint) -> Compared:
-    ours, theirs = in_place_of(model, model.protocol), in_place_of(model, base)
-    pair = Pair(theirs, ours)
-    found = pair.differences(options.time_s)
+def compare_instance(
+    base: type[Protocol], model: Model, options: Options, paint: Paint
+) -> InstanceComparison:
+    ours, theirs = with_protocol(model, model.protocol), with_protocol(model, base)
+    pair = ProtocolPair(theirs, ours)
+    found = pair.find_differences(options.time_s)
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not claims_of_long_run(ours) and not claims_of_long_run(theirs)
-    there = here = side(replace(theirs, symmetry=orbits), options)
+    there = here = check_all_properties(replace(theirs, symmetry=orbits), options)
     if found.identical:  # by their translations, so that of the variant is validated all the same
         check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
     else:
-        here = check_variant(partial(side, replace(ours, symmetry=orbits), options), there)
-    return Compared(
+        here = check_variant(
+            partial(check_all_properties, replace(ours, symmetry=orbits), options), there
+        )
+    return InstanceComparison(
         name=model.name,
         base=there,
         mine=here,
-        gained=difference(found.gained, theirs, paint),
-        lost=difference(found.lost, ours, paint),
+        gained=describe_difference(found.gained, theirs, paint),
+        lost=describe_difference(found.lost, ours, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
-        remarked=tuple(x for x in there.claims if kind_of(base, x) != kind_of(model.protocol, x)),
+        remarked=tuple(
+            x for x in there.claims if decorator_kind(base, x) != decorator_kind(model.protocol, x)
+        ),
     )
 
 
-def check_variant(check_up_to: Callable[[int | None], Side], base: Side) -> Side:
+def check_variant(
+    check_up_to: Callable[[int | None], ProtocolResult], base: ProtocolResult
+) -> ProtocolResult:
     """Check the variant, but stop early if it has many more states and a new violation."""
     most = base.states + FEW_STATES
     result = check_up_to(most)
-    if not result.complete and result.states >= most and not result.loses(base):
+    if not result.complete and result.states >= most and not result.newly_violated(base):
         return check_up_to(None)
     return result
 
 
-def kind_of(protocol: type[Protocol], name: str) -> str | None:
+def decorator_kind(protocol: type[Protocol], name: str) -> str | None:
     """The kind of property or action that a method is decorated as."""
     return getattr(getattr(protocol, name, None), "__kind__", None)
 
 
-def side(model: Model, options: Options, most: int | None = None) -> Side:
+def check_all_properties(model: Model, options: Options, most: int | None = None) -> ProtocolResult:
     """Check every property. The result is cached, since the base rarely changes between runs."""
     kept, name = verdict_cache(enabled=options.cache), CacheKeys().key_for(model, "compare")
     if (known := kept.get(name)) is not None:
-        return msgspec.json.decode(known, type=Side)
+        return msgspec.json.decode(known, type=ProtocolResult)
     made = check_every_property(model, property_names(model), options, most)
     if made.complete:
         kept.put(name, msgspec.json.encode(made))
@@ -245,7 +262,7 @@ def side(model: Model, options: Options, most: int | None = None) -> Side:
 
 def check_every_property(
     model: AnyModel, names: Sequence[str], options: Options, most: int | None = None
-) -> Side:
+) -> ProtocolResult:
     limits = Limits(states=most, seconds=options.time_s)
     try:
         verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
@@ -253,18 +270,18 @@ def check_every_property(
         verdict = check(model, limits=limits, cache=options.cache)
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    return side_of(verdict, names)
+    return summarise_verdict(verdict, names)
 
 
-def difference(found: Direction, other: AnyModel, paint: Paint) -> Difference:
+def describe_difference(found: Inclusion, other: AnyModel, paint: Paint) -> Difference:
     if found.run is None:
         return Difference(found=False, complete=found.complete, steps=found.steps)
     text = found.run.text(paint)
-    text += reasons(other, found.run) if isinstance(other, Model) else ()
+    text += explain_rejected_step(other, found.run) if isinstance(other, Model) else ()
     return Difference(found=True, complete=True, steps=len(found.run.steps), text=text)
 
 
-def reasons(other: Model, run: Behaviour) -> Iterator[str]:
+def explain_rejected_step(other: Model, run: Behaviour) -> Iterator[str]:
     """Explain why the other protocol rejects the last step, if the run has all of its fields."""
     if fields_of(other.protocol).keys() <= run.last.keys():
         last = replay(other, run).states[-1]

@@ -17,12 +17,12 @@ from ..answers.bounds import bounds_of
 from ..answers.verdict import ExitCode
 from ..answers.words import count
 from ..explore.system import NoEffect
-from ..frontend.discover import SPEC, find
+from ..frontend.discover import SPEC, find_models
 from ..frontend.overrides import Overrides, apply_overrides
 from ..frontend.unchecked import warn_of_lost_methods, warn_of_unchecked_methods
 from ..observed.logs.read import LogHeader, read_logs
 from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
-from .common import warn
+from .common import print_warnings
 
 __all__ = ["model_for_log", "run_conform"]
 
@@ -47,7 +47,7 @@ def run_conform(
         module = model.protocol.__module__
         invariants = not module.startswith(f"{SPEC}.") or module.startswith(f"{SPEC}.broken")
     if invariants:
-        warn(
+        print_warnings(
             [
                 *warn_of_lost_methods(model),
                 *warn_of_unchecked_methods(model.protocol),
@@ -125,10 +125,10 @@ def model_for_log(head: LogHeader, spec: str | None) -> Model:
     target = spec or head.spec
     if not target:
         raise UsageError("the log names no specification; give one with --spec")
-    found = find(target)
+    found = find_models(target)
     modules = list(dict.fromkeys(f.module for f in found))
     if len(modules) > 1:  # a folder: what the log says of itself decides
-        own = [f for f in (find(head.spec) if head.spec else ()) if f.module in modules]
+        own = [f for f in (find_models(head.spec) if head.spec else ()) if f.module in modules]
         if not own:
             raise UsageError(f"{target} has several specifications: {', '.join(modules)}; name one")
         found = own

@@ -14,7 +14,7 @@ import click
 
 from ...spec.lang.errors import SpecError, UsageError
 from ..answers.drawing import document
-from ..answers.player import Explorer, World, element, script, style
+from ..answers.player import Explorer, ExplorerData, player_element, player_script, player_style
 from ..answers.verdict import ExitCode
 from ..files import write_text
 from ..models import run_on_suitable_stack
@@ -39,32 +39,32 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
     explorer = run_on_suitable_stack(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
-    world = run_on_suitable_stack(model, lambda: explorer.world(MOST))
+    world = run_on_suitable_stack(model, lambda: explorer.full_page_data(MOST))
     if world is None:
         raise UsageError(
             f"the model has more than {MOST:,} states, too many for a page; leave --html out, or "
             "make it smaller with --size, --const or --network"
         )
-    write_text(Path(html), page(world))
+    write_text(Path(html), render_page(world))
     click.echo(f"{html} is written: {len(world['places']):,} states; open it in a browser")
     return int(ExitCode.HOLDS)
 
 
-def page(world: World) -> str:
+def render_page(world: ExplorerData) -> str:
     """Render a self-contained HTML page."""
     without = "<p>Scripts are off; this page needs them.</p>"
     quiet = ".ballotproof h1 { color: inherit; font-size: 1.3rem; }"  # nothing is broken yet
     parts = [
-        f"<style>{style()}{quiet}</style>",
-        element(world, without, "step"),
-        f"<script>{script()}</script>",
+        f"<style>{player_style()}{quiet}</style>",
+        player_element(world, without, "step"),
+        f"<script>{player_script()}</script>",
     ]
     return document(world["title"], "\n".join(parts))
 
 
 def serve(explorer: Explorer, port: int) -> int:
     """Serve requests until interrupted."""
-    with server_of(explorer, port) as server:
+    with create_server(explorer, port) as server:
         click.echo(f"http://{HERE}:{server.server_port}/ has {explorer.title}; Ctrl+C ends it")
         try:
             server.serve_forever()
@@ -73,16 +73,16 @@ def serve(explorer: Explorer, port: int) -> int:
     return int(ExitCode.HOLDS)
 
 
-def server_of(explorer: Explorer, port: int) -> ThreadingHTTPServer:
+def create_server(explorer: Explorer, port: int) -> ThreadingHTTPServer:
     """Create a server that listens on localhost only. **Errors** UsageError if the port is
     taken."""
     try:
-        return ThreadingHTTPServer((HERE, port), partial(Answer, explorer, Lock()))
+        return ThreadingHTTPServer((HERE, port), partial(RequestHandler, explorer, Lock()))
     except OSError as error:
         raise UsageError(f"port {port}: {error.strerror or error}; choose another --port") from None
 
 
-class Answer(BaseHTTPRequestHandler):
+class RequestHandler(BaseHTTPRequestHandler):
     """Serves the page at ``/``, and state number 7 at ``/places/7``."""
 
     def __init__(self, explorer: Explorer, lock: Lock, *given: object) -> None:
@@ -105,14 +105,14 @@ class Answer(BaseHTTPRequestHandler):
 
     def respond(self, asked: re.Match[str] | None) -> None:
         if self.path == "/":
-            self.answer("text/html; charset=utf-8", page(self.explorer.begun()))
+            self.send_text("text/html; charset=utf-8", render_page(self.explorer.page_data()))
         elif asked is not None and int(asked[1]) < len(self.explorer.states):
-            place = self.explorer.place(int(asked[1]))
-            self.answer("application/json", json.dumps(place, ensure_ascii=False))
+            place = self.explorer.describe_state(int(asked[1]))
+            self.send_text("application/json", json.dumps(place, ensure_ascii=False))
         else:
             self.send_error(HTTPStatus.NOT_FOUND)
 
-    def answer(self, kind: str, text: str) -> None:
+    def send_text(self, kind: str, text: str) -> None:
         body = text.encode()
         self.send_response(HTTPStatus.OK)
         self.send_header("Content-Type", kind)

@@ -10,19 +10,19 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..answers.document import format_first_trace
-from ..answers.itf import document_of
+from ..answers.itf import behaviour_to_document
 from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
 from ..check import Walks, check, sample
 from ..explore.search import Limits
-from ..export.dot import MOST_STATES, dot
-from ..export.latex import latex
-from ..frontend.discover import Found
+from ..export.dot import MOST_STATES, export_dot
+from ..export.latex import export_latex
+from ..frontend.discover import FoundModel
 from ..frontend.read import read
 from ..models import FoundModule, is_tla, run_on_suitable_stack
-from .common import say
+from .common import echo_lines
 from .options import Options
 from .run import instance, selected_in_any_language
-from .targets import models_of
+from .targets import models_of_target
 from .tla import itf_text
 
 __all__ = ["run_export"]
@@ -39,7 +39,7 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
     first, *others = _find_models(options, to)
     found = instance(first, options)
-    texts, notes = written(found, to, steps, options)
+    texts, notes = render_files(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
     try:
         old = {p: p.read_text("utf-8-sig", "replace") for p in files if p.exists()}
@@ -50,19 +50,19 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
             path.write_text(text, encoding="utf-8")
     except OSError as error:
         raise UsageError(f"{error.filename or folder}: {error.strerror}") from None
-    say([f"{first.identity}: {', '.join(map(str, files))}", *notes])
+    echo_lines([f"{first.identity}: {', '.join(map(str, files))}", *notes])
     if others and to not in ("smt2", "latex"):
         named = ", ".join(f.identity for f in others[:3])
-        say(f"other instances: {named}{', ...' * (len(others) > 3)}")
+        echo_lines(f"other instances: {named}{', ...' * (len(others) > 3)}")
     return ExitCode.HOLDS
 
 
-def _find_models(options: Options, to: str) -> Sequence[Found | FoundModule]:
+def _find_models(options: Options, to: str) -> Sequence[FoundModel | FoundModule]:
     target = options.targets[0]
     if not is_tla(target):
         if options.config is not None:
             raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
-        return models_of(target)
+        return models_of_target(target)
     if to not in ("dot", "itf"):
         raise UsageError(
             f"--to {to} is for specifications in Python; write --to dot or --to itf, or translate "
@@ -71,24 +71,26 @@ def _find_models(options: Options, to: str) -> Sequence[Found | FoundModule]:
     return selected_in_any_language(options)[0]
 
 
-def _file_stem(found: Found | FoundModule) -> str:
+def _file_stem(found: FoundModel | FoundModule) -> str:
     return found.model.name if isinstance(found, FoundModule) else found.model.protocol.__name__
 
 
-def written(found: Found | FoundModule, to: str, steps: int | None, options: Options) -> Written:
+def render_files(
+    found: FoundModel | FoundModule, to: str, steps: int | None, options: Options
+) -> Written:
     name = _file_stem(found)
     if to == "dot":
-        draw = partial(dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
+        draw = partial(export_dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
         return {f"{name}.dot": run_on_suitable_stack(found.model, draw)}, []
     if to == "itf":
-        return trace(found, steps, options.max_states or SEARCHED)
-    assert isinstance(found, Found)
+        return export_trace(found, steps, options.max_states or SEARCHED)
+    assert isinstance(found, FoundModel)
     model = found.model
     match to:
         case "latex":
-            return {f"{name}.tex": latex(read(model.protocol, model))}, []
+            return {f"{name}.tex": export_latex(read(model.protocol, model))}, []
         case "smt2":
-            return conditions(found, options)
+            return export_obligations(found, options)
         case _:
             from ..tla.export.module import export  # noqa: PLC0415  # brings the parser
 
@@ -96,9 +98,9 @@ def written(found: Found | FoundModule, to: str, steps: int | None, options: Opt
             return dict(made.files()), [f"left out: {left}" for left in made.left]
 
 
-def conditions(found: Found, options: Options) -> Written:
+def export_obligations(found: FoundModel, options: Options) -> Written:
     """Export the obligations of the protocol's proof, or else those of its own invariants."""
-    from ..export.smt2 import smt2  # noqa: PLC0415  # brings the solver
+    from ..export.smt2 import export_smt2  # noqa: PLC0415  # brings the solver
     from ..induction.proof_reuse import find_proof  # noqa: PLC0415  # likewise
 
     if options.sizes or options.quorums or options.constants:
@@ -111,10 +113,10 @@ def conditions(found: Found, options: Options) -> Written:
     if options.restarts is not None:
         proof = replace(proof, restarts=bool(options.restarts))
     said = f"the invariants of {proof.protocol.__name__} are inductive if every answer is unsat"
-    return {f"{protocol.__name__}.smt2": smt2(proof)}, [said]
+    return {f"{protocol.__name__}.smt2": export_smt2(proof)}, [said]
 
 
-def trace(found: Found | FoundModule, steps: int | None, most: int) -> Written:
+def export_trace(found: FoundModel | FoundModule, steps: int | None, most: int) -> Written:
     """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
@@ -130,5 +132,5 @@ def trace(found: Found | FoundModule, steps: int | None, most: int) -> Written:
     if isinstance(found, FoundModule):
         text = itf_text(run, found)
     else:
-        text = document_of(found.model, run, found.source, seed=0).text()
+        text = behaviour_to_document(found.model, run, found.source, seed=0).text()
     return {file: text}, [f"a sample behaviour, since no counterexample was found ({said})"]

@@ -2,10 +2,10 @@
 
 from ...cluster_commands import cluster, serve
 from ...impl_commands import impl, live
-from . import proofs, running, searches, texts
+from . import authoring_commands, checking_commands, proofs, validation_commands
 from .shell import main
 
-__all__ = ["main", "proofs", "running", "searches", "texts"]
+__all__ = ["authoring_commands", "checking_commands", "main", "proofs", "validation_commands"]
 
 for command in (serve, cluster, live, impl):
     main.add_command(command)

@@ -29,8 +29,8 @@ from ..induction.mutation.search import SearchLimits
 from ..induction.prover import ProverSettings
 from ..induction.worker_pool import run_in_parallel
 from ..prove import ProofResult, cpu_time_s, prove
-from .attempts import attempted, named_proofs
-from .common import say, say_json
+from .common import echo_json, echo_lines
+from .proof_runs import attempt_proofs, named_proofs
 
 __all__ = ["MutateOptions", "run_mutate"]
 
@@ -87,7 +87,7 @@ def run_mutate(options: MutateOptions) -> int:
     codes: list[ExitCode] = []
     results: list[MutationResult] = []
     work = partial(_classify_mutants, options=options, progress=progress)
-    attempts = attempted(named_proofs(options.targets), work, lambda made: made.code, progress)
+    attempts = attempt_proofs(named_proofs(options.targets), work, lambda made: made.code, progress)
     for number, attempt in enumerate(attempts):
         found, made = attempt.found, attempt.made
         codes.append(attempt.code)
@@ -100,7 +100,7 @@ def run_mutate(options: MutateOptions) -> int:
         elif made is not None:
             results.append(made)
             if not options.json:
-                say(
+                echo_lines(
                     [
                         *[""] * bool(number and not options.quiet),
                         *_format_result(made, paint, options),
@@ -113,7 +113,7 @@ def run_mutate(options: MutateOptions) -> int:
             proofs=[_json_answer(r) for r in results],
             versions={"z3": z3_version()},
         )
-        say_json(answer)
+        echo_json(answer)
     return int(code)
 
 

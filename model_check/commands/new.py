@@ -18,7 +18,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.nearest import hint_for
 from ..files import write_text
-from ..frontend.discover import find
+from ..frontend.discover import find_models
 
 __all__ = ["run_new"]
 
@@ -94,7 +94,9 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
     if base is None:
         if change is not None:
             raise UsageError("--change is for a variant; say of which protocol, with --base")
-        write({Path(f"{module}.py"): BEGINNING.format(name=own), Path(f"test_{module}.py"): test})
+        write_new_files(
+            {Path(f"{module}.py"): BEGINNING.format(name=own), Path(f"test_{module}.py"): test}
+        )
         click.echo(
             f"{module}.py and test_{module}.py are written. {own} is a small protocol of your own; "
             f"to begin with Raft or Paxos, add --base raft.\n\n"
@@ -102,7 +104,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
             f"  pytest test_{module}.py            the same as a test"
         )
         return 0
-    protocol = meant(base)
+    protocol = resolve_base_protocol(base)
     actions = methods_of(protocol, "action")
     helpers = [
         name
@@ -116,10 +118,10 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
     if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:
         raise UsageError(f"the base has a {own} already; choose another name: my_{module}")
     files = {
-        Path(f"{module}.py"): variant(own, protocol, changed),
+        Path(f"{module}.py"): variant_source(own, protocol, changed),
         Path(f"test_{module}.py"): test,
     }
-    write(files)
+    write_new_files(files)
     others = [action for action in actions if action != changed]
     click.echo(
         f"{' and '.join(map(str, files))} are written. {own} is {protocol.__name__} with "
@@ -135,15 +137,15 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
     return 0
 
 
-def meant(base: str) -> type[Protocol]:
+def resolve_base_protocol(base: str) -> type[Protocol]:
     """Return the protocol that a target names. Among several, prefer the one with that name, and
     then the one that most of the others extend."""
-    there = list(dict.fromkeys(found.model.protocol for found in find(base)))
+    there = list(dict.fromkeys(found.model.protocol for found in find_models(base)))
     named = [p for p in there if p.__name__.lower() == base.lower()]
     return named[0] if named else max(there, key=lambda p: sum(issubclass(q, p) for q in there))
 
 
-def write(files: dict[Path, str]) -> None:
+def write_new_files(files: dict[Path, str]) -> None:
     """Write files without overwriting any. **Errors** UsageError if one exists or is unwritable."""
     for file in files:
         if file.exists():
@@ -152,20 +154,20 @@ def write(files: dict[Path, str]) -> None:
         write_text(file, text, "x")
 
 
-def variant(name: str, protocol: type[Protocol], action: str) -> str:
+def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
     """Generate a subclass with a copy of one action, and with the models of the protocol."""
     method = getattr(protocol, action)
     home = sys.modules[method.__module__]
     source = textwrap.dedent(inspect.getsource(method)).rstrip()
     if "super" in method.__code__.co_names:
-        source = delegating(source)
+        source = make_delegating_method(source)
     models = getattr(sys.modules[protocol.__module__], "MODELS", ())
     slow = [model.slow for model in models if model.protocol is protocol]
     if not slow:
         raise UsageError(f"the file of {protocol.__name__} has no MODELS of it to begin with")
     names = {node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)}
     used = [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
-    lines = imports(used, protocol)
+    lines = import_lines(used, protocol)
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
     also = "".join(f' or model.name == "{x}"' for x in needed)
     quick = f"\n    and (not model.slow{also})" if also else " and not model.slow"
@@ -196,7 +198,7 @@ def variant(name: str, protocol: type[Protocol], action: str) -> str:
     )
 
 
-def delegating(source: str) -> str:
+def make_delegating_method(source: str) -> str:
     """Replace a method's body by a call of ``super()``. A copy of a method that itself calls
     ``super()`` would reach the original and do its work twice."""
     (method,) = ast.parse(source).body
@@ -208,7 +210,9 @@ def delegating(source: str) -> str:
     return ast.unparse(method)
 
 
-def imports(used: Iterable[tuple[str, object, str]], protocol: type[Protocol]) -> Iterator[str]:
+def import_lines(
+    used: Iterable[tuple[str, object, str]], protocol: type[Protocol]
+) -> Iterator[str]:
     """Generate one import per module for the used names, the protocol and its models."""
     of = {protocol.__module__: [protocol.__name__]}
     for name, value, home in used:

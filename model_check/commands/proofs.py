@@ -17,8 +17,8 @@ from .arguments import (
     POSITIVE,
     RESOURCES,
     TLA_CONSTANTS,
-    file_to_write,
-    typed,
+    given_options,
+    output_file_option,
 )
 from .options import Options, ProveOptions
 from .shell import main
@@ -118,7 +118,7 @@ from .shell import main
     is_flag=True,
     help="Not with --bounded: find the redundant lemmas, and say why the others are needed.",
 )
-@file_to_write(
+@output_file_option(
     "--graph",
     "Not with --bounded: write the lemmas' dependency graph; .svg draws one proof, .dot, .json "
     "and .txt take several.",
@@ -173,7 +173,7 @@ def prove(**given: Any) -> int:
     """
     elsewhere = EVERY_SIZE if given["bounded"] else FINITE
     for name, advice in elsewhere.items():
-        if name in typed():
+        if name in given_options():
             raise click.UsageError(advice)
     if given["bounded"]:
         if given["solver"] == "both":

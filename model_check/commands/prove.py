@@ -27,10 +27,10 @@ from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
 from ..induction.minimise import MinimalProof
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
 from ..prove import ProofResult, prove
-from .attempts import Attempt, attempted, lookup_with_import, selected_proofs
 from .certify import CertificateAnswer, Certifier
-from .common import note_slow, say, say_json, warn
+from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
 from .options import ProveOptions
+from .proof_runs import ProofAttempt, attempt_proofs, lookup_with_import, selected_proofs
 
 __all__ = ["format_headline", "format_proof_report", "run_proofs", "run_prove"]
 
@@ -62,14 +62,14 @@ def run_prove(options: ProveOptions) -> int:
     )
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
-    attempts: list[Attempt[ProofResult]] = []
+    attempts: list[ProofAttempt[ProofResult]] = []
     for attempt in run_proofs(found, settings, options, progress, certifier):
         if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
-                say("")
-            say(list(format_proof_report(attempt.found, attempt.made, options, paint)))
+                echo_lines("")
+            echo_lines(list(format_proof_report(attempt.found, attempt.made, options, paint)))
             if certifier is not None:
-                say(list(certifier.report_lines(attempt.found.identity, paint)))
+                echo_lines(list(certifier.report_lines(attempt.found.identity, paint)))
         attempts.append(attempt)
     code = worst(a.code for a in attempts)
     if graph is not None:
@@ -87,11 +87,11 @@ def run_prove(options: ProveOptions) -> int:
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
         errors = [failure_answer(a.found, a.error, a.code) for a in attempts if a.error is not None]
         made = ProveAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
-        say_json(made)
+        echo_json(made)
     elif len(attempts) > 1:
-        say(["", *proofs_table(attempts, paint)])
+        echo_lines(["", *proofs_table(attempts, paint)])
     if not options.json:
-        note_slow(slow, "proof")
+        note_skipped_slow(slow, "proof")
     return int(code)
 
 
@@ -101,7 +101,7 @@ def run_proofs(
     options: ProveOptions,
     progress: Progress,
     certifier: Certifier | None = None,
-) -> Iterator[Attempt[ProofResult]]:
+) -> Iterator[ProofAttempt[ProofResult]]:
     """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
     certified is inconclusive."""
 
@@ -114,14 +114,14 @@ def run_proofs(
             selection=options.cells, cache=options.cache, least=options.minimise,
             report=report_progress,
         )  # fmt: skip
-        warn(warn_of_unchecked_methods(one.proof.protocol))
+        print_warnings(warn_of_unchecked_methods(one.proof.protocol))
         if one.proof.span is not None:
-            warn(warn_of_overwritten_list(one.proof.span.file, "PROOFS"))
+            print_warnings(warn_of_overwritten_list(one.proof.span.file, "PROOFS"))
         if certifier is not None:
             certifier.certify(one.identity, made, settings, report_progress)
         return made
 
-    for a in attempted(
+    for a in attempt_proofs(
         found, prove_one, lambda made: made.code, progress, keep_errors=options.json
     ):
         held = a.code is ExitCode.HOLDS
@@ -462,7 +462,7 @@ def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[s
             yield from wrap_list("      from ", used.split(", "))
 
 
-def proofs_table(attempts: Sequence[Attempt[ProofResult]], paint: Paint) -> list[str]:
+def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Paint) -> list[str]:
     """Tabulate all proofs: obligations proved, time taken, and logical fragment."""
     asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
     seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())

@@ -38,9 +38,9 @@ from ..induction.bounded_json import (
 from ..induction.conditions import VerificationConditions, conditions_of
 from ..induction.reachability import InstanceExploration
 from ..induction.worker_pool import run_in_parallel
-from .attempts import lookup_with_import, named_proofs
-from .common import complain, describe, note_slow, say_json
+from .common import describe_error, echo_json, note_skipped_slow, print_error
 from .options import Options
+from .proof_runs import lookup_with_import, named_proofs
 
 __all__ = ["run_bounded"]
 
@@ -78,7 +78,7 @@ def run_bounded(options: Options) -> int:
         try:
             proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:
-            errors.append(failure_answer(found, error, complain(error)))
+            errors.append(failure_answer(found, error, print_error(error)))
     tasks = [
         partial(_check_instance, found, conditions, model, options)
         for found, conditions in proofs
@@ -95,9 +95,11 @@ def run_bounded(options: Options) -> int:
     if options.json:
         answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
         tools = {**versions(), options.solver: solver_version(SolverName(options.solver))}
-        say_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
+        echo_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
     elif options.targets:
-        note_slow(sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance")
+        note_skipped_slow(
+            sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance"
+        )
     return int(code)
 
 
@@ -146,7 +148,7 @@ def _check_instance(
         if made.outcome is InstanceOutcome.INDUCTIVE:
             _cross_check(conditions, made)
     except (SpecError, Unsupported) as error:
-        said, code = describe(error)
+        said, code = describe_error(error)
         return _InstanceResult(
             found.identity, code, said, failure_answer(found, error, code, model)
         )

@@ -11,15 +11,15 @@ from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ..answers.counterexample import Behaviour
 from ..answers.document import ReplayAnswer, ReplayedAnswer
-from ..answers.itf import Codec, Document, model_of, read_document
-from ..answers.itf_others import behaviour_of_others, is_of_others
+from ..answers.itf import Codec, Document, model_from_meta, read_document
+from ..answers.itf_foreign import decode_foreign_trace, is_foreign_trace
 from ..answers.paint import paint_for
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, code_of_kind, worst
 from ..explore.claims import Kind
-from ..frontend.discover import Found, find_protocol, models_for
+from ..frontend.discover import FoundModel, find_protocol, models_for
 from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
-from .common import say
+from .common import echo_lines
 from .options import Options
 from .run import tell_chart
 
@@ -51,13 +51,13 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
 
             settings = _recorded_module(Document(vars=[], states=[]), module, file, options)
             imported = import_model(FoundModule(module, settings)).model.protocol
-            model, behaviour, taken = _taken(document, imported)
+            model, behaviour, taken = _replay_document(document, imported)
         else:
-            model, behaviour, taken = _taken(document, find_protocol(source))
+            model, behaviour, taken = _replay_document(document, find_protocol(source))
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
-    code = worst(code_of_kind(b.kind) for b in taken.broken)
-    if not taken.real:
+    code = worst(code_of_kind(b.kind) for b in taken.violations)
+    if not taken.is_valid:
         code = ExitCode.UNEXPECTED
     if options.json:
         states = [
@@ -73,30 +73,30 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             file=file,
             source=source,
             exit_code=int(code),
-            real=taken.real,
+            real=taken.is_valid,
             states=states,
             loop=document.loop if behaviour is None else behaviour.loop,
             long_run=[b.name for b in taken.long_run],
             unfair=list(taken.unfair),
         )
-        say(answer.encode().decode())
+        echo_lines(answer.encode().decode())
         return int(code)
     paint = paint_for(sys.stdout)
-    if model is not None and is_of_others(document):
+    if model is not None and is_foreign_trace(document):
         sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
-        say(
+        echo_lines(
             f"{file} names no actions; those that explain it, of {source}{sizes and f', {sizes}'}\n"
         )
-    say(taken.text(paint))
+    echo_lines(taken.text(paint))
     if behaviour is not None:
         tell_chart(behaviour, options)
     steps = len(taken.states) - 1
     every = "the one step is real" if steps == 1 else f"all {steps} steps are real"
-    real = every if taken.real else "not every step is real"
+    real = every if taken.is_valid else "not every step is real"
     real += ", but the behaviour is not fair" * bool(taken.unfair)
-    broken = ", ".join(b.name for b in taken.broken)
+    broken = ", ".join(b.name for b in taken.violations)
     said = f"{real}; broken: {broken}" if broken else f"{real}; nothing is broken"
-    say(paint("good" if code is ExitCode.HOLDS else "bad", said))
+    echo_lines(paint("good" if code is ExitCode.HOLDS else "bad", said))
     return int(code)
 
 
@@ -126,32 +126,34 @@ def _replay_module(document: Document, model: TlaModel) -> Replay:
     return run_on_suitable_stack(model, lambda: replay_tla_trace(model, document))
 
 
-def _taken(document: Document, protocol: type[Protocol]) -> tuple[Model, Behaviour, Replay]:
+def _replay_document(
+    document: Document, protocol: type[Protocol]
+) -> tuple[Model, Behaviour, Replay]:
     """Replay the behaviour in a file. Other tools do not record the instance, so the first model of
     the protocol in which every step is valid is used, or else the first that the values fit.
 
     **Errors** UsageError if the trace does not fit the protocol.
     """
-    if not is_of_others(document):
-        model = model_of(document.meta, protocol)
-        behaviour = Codec(model.protocol, model.universe()).behaviour(document)
+    if not is_foreign_trace(document):
+        model = model_from_meta(document.meta, protocol)
+        behaviour = Codec(model.protocol, model.universe()).decode_behaviour(document)
         deadlock = document.meta.kind == Kind.DEADLOCK.value
         return model, behaviour, replay(replace(model, deadlock=deadlock), behaviour)
     shown = protocol.__name__
     own = getattr(sys.modules[protocol.__module__], "MODELS", ())
-    models = [one.model for one in models_for(protocol, shown, [Found(shown, m) for m in own])]
+    models = [one.model for one in models_for(protocol, shown, [FoundModel(shown, m) for m in own])]
     if document.meta.sizes:
-        models = [model_of(document.meta, protocol)]
+        models = [model_from_meta(document.meta, protocol)]
     found: tuple[Model, Behaviour, Replay] | None = None
     why: UsageError | None = None
     for one in models:
         try:
-            model, behaviour = behaviour_of_others(document, replace(one, deadlock=False))
+            model, behaviour = decode_foreign_trace(document, replace(one, deadlock=False))
         except UsageError as error:
             why = why or error
             continue
         taken = replay(model, behaviour)
-        if taken.real:
+        if taken.is_valid:
             return model, behaviour, taken
         found = found or (model, behaviour, taken)
     if found is None:

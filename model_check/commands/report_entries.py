@@ -14,28 +14,30 @@ from ...spec.lang.source import span_of
 from ..answers.counterexample import Step
 from ..answers.document import violations_of
 from ..answers.paint import PLAIN
-from ..answers.reports import Entry, Place
+from ..answers.reports import ReportEntry, SourceLocation
 from ..answers.summary import told
 from ..answers.terminal import marks_for, width
 from ..answers.verdict import ExitCode, headline, unearned
-from ..frontend.discover import Found, FoundProof
+from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specifications import has_configuration
 from ..models import FoundModule, TlaModel
-from .common import describe
+from .common import describe_error
 from .options import Options, ProveOptions
 from .run import searching
 
 __all__ = ["check_for_report", "make_error_entries"]
 
 
-def check_for_report(found: Found | FoundProof | Path, at: Place, options: Options) -> Entry:
+def check_for_report(
+    found: FoundModel | FoundProof | Path, at: SourceLocation, options: Options
+) -> ReportEntry:
     """Check the model, proof or TLA+ module that is defined at ``at``, and return its entry."""
     start_s = time.monotonic()
     name = f"{at.file}/{found.stem}" if isinstance(found, Path) else found.identity
     try:
         if isinstance(found, Path):
             entry = _check_tla_module(name, found, at, options)
-        elif isinstance(found, Found):
+        elif isinstance(found, FoundModel):
             entry = _check_python_model(found, at, options)
         else:
             entry = _run_proof(found, at, options)
@@ -44,14 +46,14 @@ def check_for_report(found: Found | FoundProof | Path, at: Place, options: Optio
     return changed(entry, seconds=time.monotonic() - start_s)
 
 
-def make_error_entries(name: str, at: Place, error: BallotproofError) -> list[Entry]:
+def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -> list[ReportEntry]:
     """Return an entry for each error in a specification, or one for any other error."""
     if not isinstance(error, SpecError):
-        text, code = describe(error)
+        text, code = describe_error(error)
         first = text.partition("\n")[0]
-        return [Entry(name=name, code=code, headline=first, text=text, at=at, rule="error")]
+        return [ReportEntry(name=name, code=code, headline=first, text=text, at=at, rule="error")]
     return [
-        Entry(
+        ReportEntry(
             name=name,
             code=ExitCode.SPEC,
             headline=f"{one.message}; {one.advice}",
@@ -63,13 +65,13 @@ def make_error_entries(name: str, at: Place, error: BallotproofError) -> list[En
     ]
 
 
-def _check_python_model(found: Found, at: Place, options: Options) -> Entry:
+def _check_python_model(found: FoundModel, at: SourceLocation, options: Options) -> ReportEntry:
     result = searching(replace(options, quiet=True)).examine(found)
     if result.outcome is None:
         assert result.error is not None
         raise result.error
     verdict, protocol = result.outcome.verdict, found.model.protocol
-    entry = Entry(
+    entry = ReportEntry(
         name=found.identity,
         code=result.code,
         headline="; ".join([headline(verdict), *result.outcome.differences]),
@@ -80,7 +82,7 @@ def _check_python_model(found: Found, at: Place, options: Options) -> Entry:
     if not result.code or not (broken := violations_of(verdict)):
         return entry
 
-    def locate_method(method: str) -> Place:
+    def locate_method(method: str) -> SourceLocation:
         return (
             _locate_in_project(span_of(getattr(protocol, method)), at)
             if hasattr(protocol, method)
@@ -93,7 +95,7 @@ def _check_python_model(found: Found, at: Place, options: Options) -> Entry:
     return changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
 
 
-def _check_tla_module(name: str, file: Path, at: Place, options: Options) -> Entry:
+def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Options) -> ReportEntry:
     if not has_configuration(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
     result = searching(replace(options, quiet=True)).examine(FoundModule(str(file), TlaModel(file)))
@@ -104,7 +106,7 @@ def _check_tla_module(name: str, file: Path, at: Place, options: Options) -> Ent
         result.outcome.verdict,
         "\n".join(told(result, PLAIN, width=width(), marks=None)),
     )
-    entry = Entry(name=name, code=result.code, headline=headline(verdict), text=text, at=at)
+    entry = ReportEntry(name=name, code=result.code, headline=headline(verdict), text=text, at=at)
     if not (broken := violations_of(verdict)):
         return changed(entry, unearned=unearned(verdict))
     run = broken[0].counterexample.behaviour
@@ -114,18 +116,18 @@ def _check_tla_module(name: str, file: Path, at: Place, options: Options) -> Ent
     if stated := broken[0].counterexample.claim.place:
         home, line, column = stated.rsplit(":", 2)
         if Path(home).is_file():
-            at = Place(Path(home).as_posix(), int(line), int(column))
+            at = SourceLocation(Path(home).as_posix(), int(line), int(column))
     return changed(entry, rule=broken[0].name, at=at, steps=steps)
 
 
-def _run_proof(found: FoundProof, at: Place, options: Options) -> Entry:
+def _run_proof(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
     from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise
 
     answer = prove(found.proof, ProverSettings(jobs=options.jobs or 1), cache=options.cache)
     said = list(told_of_proof(found, answer, ProveOptions(), PLAIN))
-    return Entry(
+    return ReportEntry(
         name=found.identity,
         code=answer.code,
         headline=said[0].partition(": ")[2],
@@ -135,7 +137,7 @@ def _run_proof(found: FoundProof, at: Place, options: Options) -> Entry:
     )
 
 
-def _locate_in_project(span: Span | None, otherwise: Place) -> Place:
+def _locate_in_project(span: Span | None, otherwise: SourceLocation) -> SourceLocation:
     """Convert a span to a place in the project, or return ``otherwise``. A property inherited from
     an installed package has no such place: no code host or editor would show a mark there."""
     if span is None:
@@ -144,4 +146,4 @@ def _locate_in_project(span: Span | None, otherwise: Place) -> Place:
     if file.as_posix() != otherwise.file and (file.is_absolute() or "site-packages" in file.parts):
         return otherwise
     end = span.end_column + 1 if span.end_line == span.line else None
-    return Place(file.as_posix(), span.line, span.column + 1, end)
+    return SourceLocation(file.as_posix(), span.line, span.column + 1, end)

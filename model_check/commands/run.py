@@ -44,13 +44,13 @@ from ..check import Order, Walks, check, sample, simulate, versions, with_option
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..models import AnyModel, FoundModule, TlaModel, is_tla
-from .common import describe, limits, note_slow, say, walks_of
+from .common import describe_error, echo_lines, note_skipped_slow, search_limits, walk_settings
 from .options import Options
 from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_counterexample_files
 
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
-    from ..frontend.discover import Found
+    from ..frontend.discover import FoundModel
 
 __all__ = [
     "Run",
@@ -79,27 +79,27 @@ def marks(options: Options) -> Marks | None:
 
 
 # ------------------------------------------------------------------------------------- models
-def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[Found], int]:
+def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[FoundModel], int]:
     """Return the Python models that the targets name, each once, and the number of skipped slow
     ones.
 
     A slow model is included if it is named itself, if the target has no other, or with ``--all``.
     With ``skips_tla``, there is a warning for a folder that has TLA+ modules.
     """
-    from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
-    from .targets import found_by  # noqa: PLC0415  # likewise
+    from ..frontend.discover import find_models, shipped_models  # noqa: PLC0415  # TLA+ does not need it
+    from .targets import resolve_targets  # noqa: PLC0415  # likewise
 
     if not options.targets:
-        everything = shipped()
+        everything = shipped_models()
         quick = [f for f in everything if options.every_model or not f.model.slow]
         return quick, len(everything) - len(quick)
 
-    def key(f: Found) -> tuple[str, str, type]:
+    def key(f: FoundModel) -> tuple[str, str, type]:
         return f.identity, f.model.name, f.model.protocol
 
-    chosen: dict[tuple[str, str, type], Found] = {}
+    chosen: dict[tuple[str, str, type], FoundModel] = {}
     left_out: set[tuple[str, str, type]] = set()
-    for target, found in found_by(find, options.targets, skips_tla=skips_tla).items():
+    for target, found in resolve_targets(find_models, options.targets, skips_tla=skips_tla).items():
         quick = [f for f in found if not f.model.slow]
         named = [f for f in found if target.lower() in (f.model.name.lower(), f.slug, f.identity)]
         taken = found if options.every_model or named or not quick else quick
@@ -115,7 +115,7 @@ def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[Found], 
 
 def selected_in_any_language(
     options: Options, *, in_folders: bool = True
-) -> tuple[list[Found | FoundModule], int]:
+) -> tuple[list[FoundModel | FoundModule], int]:
     """Like :func:`selected`, but the targets may include TLA+ modules, which come last.
 
     With ``in_folders``, a folder also stands for its configured modules, unless an option is given
@@ -141,10 +141,10 @@ def selected_in_any_language(
 
 
 @overload
-def instance(found: Found, options: Options) -> Found: ...
+def instance(found: FoundModel, options: Options) -> FoundModel: ...
 @overload
 def instance(found: FoundModule, options: Options) -> FoundModule: ...
-def instance(found: Found | FoundModule, options: Options) -> Found | FoundModule:
+def instance(found: FoundModel | FoundModule, options: Options) -> FoundModel | FoundModule:
     """Apply the options that change the instance, and those that select what is checked."""
     if isinstance(found, FoundModule):
         module = replace(
@@ -223,7 +223,7 @@ def searching(options: Options) -> Run:
             model,
             engine=Engine(options.engine),
             order=order,
-            limits=limits(options),
+            limits=search_limits(options),
             cache=options.cache,
             checked=options.checked,
             resources=resources(options),
@@ -303,7 +303,7 @@ def left_of(most: int | None, states: int) -> int | None:
 
 def run_simulate(options: Options) -> int:
     """``ballotproof simulate``."""
-    walks = walks_of(options)
+    walks = walk_settings(options)
     if options.sample:
         return run_sample(options, walks)
 
@@ -312,7 +312,7 @@ def run_simulate(options: Options) -> int:
             model,
             walks,
             engine=Engine(options.engine),
-            limits=limits(options),
+            limits=search_limits(options),
             keep_going=options.keep_going,
             cache=options.cache,
             checked=options.checked,
@@ -387,11 +387,11 @@ class Run:
         except BallotproofError as error:
             if not self.options.json:
                 raise
-            _, code = describe(error)
+            _, code = describe_error(error)
             self.document(code, error)
             return code
 
-    def check_all(self, found: Sequence[Found | FoundModule], left_out: int) -> int:
+    def check_all(self, found: Sequence[FoundModel | FoundModule], left_out: int) -> int:
         alone = self.alone = len(found) == 1
         self.examine_all(found, alone=alone)
         code = worst(r.code for r in self.results)
@@ -400,10 +400,12 @@ class Run:
         elif not alone:
             self.tell_all(code, left_out)
         else:
-            note_slow(left_out, "model")
+            note_skipped_slow(left_out, "model")
         return int(code)
 
-    def examine_all(self, found: Sequence[Found | FoundModule], *, alone: bool = False) -> None:
+    def examine_all(
+        self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False
+    ) -> None:
         """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
             self.progress.start_phase(
@@ -418,7 +420,7 @@ class Run:
             if result.code is ExitCode.INTERRUPTED:
                 break
 
-    def examine(self, found: Found | FoundModule) -> Examined:
+    def examine(self, found: FoundModel | FoundModule) -> Examined:
         """Check one model. An error in its specification is its result, and the others go on."""
         is_module = isinstance(found, FoundModule)
         try:
@@ -435,7 +437,7 @@ class Run:
             if self.options.json:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
 
-                self.answers.append(failed_answer(found, error, describe(error)[1]))
+                self.answers.append(failed_answer(found, error, describe_error(error)[1]))
             return Examined(found, None, error)
         outcome = outcome_of(
             verdict,
@@ -451,7 +453,7 @@ class Run:
         result.same_as = same_as
         return result
 
-    def known(self, found: Found | FoundModule) -> tuple[Found, Verdict] | None:
+    def known(self, found: FoundModel | FoundModule) -> tuple[FoundModel, Verdict] | None:
         """Return an earlier model with the same instance, and its verdict renamed for this one."""
         model = found.model
         for earlier in self.results:
@@ -467,7 +469,7 @@ class Run:
     # ---------------------------------------------------------------------------- output
     def tell(self, result: Examined, *, alone: bool) -> None:
         if result.error is not None:
-            text, _ = describe(result.error)
+            text, _ = describe_error(result.error)
             each = result.error.each if isinstance(result.error, SpecError) else ()
             # An error is printed once, although each model of the file raises it.
             new = [t for t in (map(str, each) if len(each) > 1 else [text]) if t not in self._said]
@@ -478,40 +480,40 @@ class Run:
                 return
         if not alone:
             if not self.options.quiet:
-                say(line(result, self.paint))
+                echo_lines(line(result, self.paint))
             news = result.outcome is not None and result.same_as is None
             if not (news and (result.surprising or self.options.coverage)):
                 return
         tell = told if alone else paragraph
         shown = tell(result, self.paint, width=width(), marks=marks(self.options))
-        say(shown if alone else ["", *shown, ""])
+        echo_lines(shown if alone else ["", *shown, ""])
         if not self.options.coverage or result.outcome is None:
             return
         if isinstance(result.found, FoundModule):
             from ..tla.coverage import coverage_table  # noqa: PLC0415  # when asked for
 
-            say(["", *coverage_table(result.found.model.load, limits(self.options))])
+            echo_lines(["", *coverage_table(result.found.model.load, search_limits(self.options))])
         else:
-            from ..coverage import table, whole_coverage  # noqa: PLC0415  # when asked for
+            from ..coverage import format_coverage_table, measure_full_coverage  # noqa: PLC0415  # when asked for
 
-            say(["", *table(whole_coverage(result.found.model))])
+            echo_lines(["", *format_coverage_table(measure_full_coverage(result.found.model))])
 
     def tell_all(self, code: ExitCode, left_out: int) -> None:
         if self.results:
-            say(["", *format_results_table(self.results, width=width()), ""])
-            say(format_closing_line(self.results, code, self.paint))
+            echo_lines(["", *format_results_table(self.results, width=width()), ""])
+            echo_lines(format_closing_line(self.results, code, self.paint))
         else:
-            say("there is no model to check")
+            echo_lines("there is no model to check")
         if left_out:
             them = "it" if left_out == 1 else "them"
-            say(f"{count(left_out, 'slow model')} left out; --all checks {them} too")
+            echo_lines(f"{count(left_out, 'slow model')} left out; --all checks {them} too")
 
     def document(self, code: ExitCode, error: BaseException | None = None) -> None:
         seconds = time.monotonic() - self.start_s
         from ..answers.document import answer_of  # noqa: PLC0415  # slow to load
 
         made = answer_of(self.command, code, seconds, versions(), self.answers, error)
-        say(made.decode())
+        echo_lines(made.decode())
 
     def write_files(self, result: Examined) -> None:
         """Write the files of ``--itf``, ``--replay-module`` and ``--html``."""
@@ -549,69 +551,75 @@ def run_sample(options: Options, walks: Walks) -> int:
         behaviour = sample(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
-            say("null" if options.json else [heading, "  there is no initial state"])
+            echo_lines("null" if options.json else [heading, "  there is no initial state"])
             continue
         if not options.json:
-            say([heading, *behaviour.text(paint)])
+            echo_lines([heading, *behaviour.text(paint)])
             if not isinstance(made, FoundModule):
                 tell_chart(behaviour, options)
-            say(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
+            echo_lines(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.json or options.itf is not None:
             write_sample(made, behaviour, options, walks.seed)
     return int(ExitCode.HOLDS)
 
 
 def write_sample(
-    found: Found | FoundModule, behaviour: Behaviour, options: Options, seed: int
+    found: FoundModel | FoundModule, behaviour: Behaviour, options: Options, seed: int
 ) -> None:
     """Write a sampled behaviour as ITF: to the file of ``--itf``, and with ``--json`` to stdout."""
-    from ..answers.itf import document_of  # noqa: PLC0415  # slow to load
+    from ..answers.itf import behaviour_to_document  # noqa: PLC0415  # slow to load
     from ..files import write_text  # noqa: PLC0415  # likewise
 
     if isinstance(found, FoundModule):
         text = itf_text(behaviour, found)
     else:
-        trace = document_of(found.model, behaviour, found.source, engine=options.engine, seed=seed)
+        trace = behaviour_to_document(
+            found.model, behaviour, found.source, engine=options.engine, seed=seed
+        )
         text = trace.text()
     if options.itf is not None:
         write_text(Path(options.itf), text)
     if options.json:
-        say(text.rstrip())
+        echo_lines(text.rstrip())
 
 
 def tell_chart(behaviour: Behaviour, options: Options) -> None:
     drawn = marks(options)
     chart = [] if drawn is None else space_time(behaviour, width=width(), marks=drawn)
     if behaviour.steps and chart:
-        say(["", *chart, ""])
+        echo_lines(["", *chart, ""])
 
 
 # ------------------------------------------------------------------------------ list and show
 def run_list(options: Options) -> int:
     """``ballotproof list``."""
-    from ..frontend.discover import find, shipped  # noqa: PLC0415  # TLA+ does not need it
+    from ..frontend.discover import find_models, shipped_models  # noqa: PLC0415  # TLA+ does not need it
 
-    found = [f for t in options.targets for f in find(t)] if options.targets else shipped()
+    found = (
+        [f for t in options.targets for f in find_models(t)]
+        if options.targets
+        else shipped_models()
+    )
     if options.json:
         from ..answers.document import listed_answer  # noqa: PLC0415  # slow to load
 
-        say(listed_answer(found).decode())
+        echo_lines(listed_answer(found).decode())
         return int(ExitCode.HOLDS)
     paint = paint_for(sys.stdout)
     module = ""
     for one in found:
         if one.module != module:
             module = one.module
-            say(f"{paint('action', module)}  {title(one)}")
+            echo_lines(f"{paint('action', module)}  {title(one)}")
         model = one.model
         sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
         expected = "" if model.expect is None else shown_expectation(model.expect)
         details = "; ".join(text for text in (sizes, expected, "slow" * model.slow) if text)
-        say(f"  {one.slug}  {paint('dim', details)}")
+        echo_lines(f"  {one.slug}  {paint('dim', details)}")
     return int(ExitCode.HOLDS)
 
 
-def title(found: Found) -> str:
+def title(found: FoundModel) -> str:
     """Return the first line of the module's docstring."""
     from ..frontend.discover import SPEC  # noqa: PLC0415  # TLA+ does not need it
 
@@ -622,16 +630,16 @@ def title(found: Found) -> str:
 
 def run_show(options: Options) -> int:
     """``ballotproof show``."""
-    from ..frontend.discover import find  # noqa: PLC0415  # TLA+ does not need it
+    from ..frontend.discover import find_models  # noqa: PLC0415  # TLA+ does not need it
 
-    found = find(options.targets[0])
+    found = find_models(options.targets[0])
     one = found[0]
     if options.form == "text":
         file = inspect.getsourcefile(one.model.protocol)
         if file is None:
             raise UsageError(f"there is no source text of {one.model.protocol.__name__}")
         click.echo(f"# {shown_path(file)}", err=True)
-        say("".join(linecache.getlines(file)).rstrip("\n"))
+        echo_lines("".join(linecache.getlines(file)).rstrip("\n"))
         return int(ExitCode.HOLDS)
     from ..backends.interpret import generated_source  # noqa: PLC0415  # only for this form
     from ..frontend.read import read  # noqa: PLC0415  # likewise
@@ -651,5 +659,5 @@ def run_show(options: Options) -> int:
         )
     else:
         text = show(spec) if options.form == "ir" else generated_source(spec, made.model)
-    say(text.rstrip("\n"))
+    echo_lines(text.rstrip("\n"))
     return int(ExitCode.HOLDS)

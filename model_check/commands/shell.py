@@ -93,12 +93,12 @@ class Ballotproof(click.Group):
         import traceback  # noqa: PLC0415
 
         from ...spec.lang.errors import BallotproofError  # noqa: PLC0415
-        from .common import complain  # noqa: PLC0415
+        from .common import print_error  # noqa: PLC0415
 
         if self.debug:
             traceback.print_exception(error)
         if isinstance(error, BallotproofError):
-            return complain(error)
+            return print_error(error)
         with tempfile.NamedTemporaryFile(
             "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"
         ) as report:

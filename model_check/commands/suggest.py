@@ -16,12 +16,12 @@ from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst
 from ..answers.words import count
 from ..backends.fol.solver import z3_version
-from ..frontend.discover import FoundProof, find, find_proofs
+from ..frontend.discover import FoundProof, find_models, find_proofs
 from ..induction.prover import ProverSettings
 from ..induction.suggestion.candidates import Candidate, invariant_source, missing_imports
 from ..induction.suggestion.houdini import InferenceLimits, LemmaSuggester, Suggestions
-from .attempts import attempted
-from .common import say, say_json
+from .common import echo_json, echo_lines
+from .proof_runs import attempt_proofs
 
 __all__ = ["SuggestOptions", "format_suggestions", "run_suggest"]
 
@@ -59,7 +59,7 @@ def run_suggest(options: SuggestOptions) -> int:
         ).run()
 
     for number, attempt in enumerate(
-        attempted(list(found.values()), suggest_for, exit_code_of, progress)
+        attempt_proofs(list(found.values()), suggest_for, exit_code_of, progress)
     ):
         codes.append(attempt.code)
         if attempt.made is None:
@@ -67,11 +67,13 @@ def run_suggest(options: SuggestOptions) -> int:
         if options.json:
             answers.append(json_answer(attempt.found, attempt.made))
         else:
-            say([*[""] * bool(number), *format_suggestions(attempt.found, attempt.made, paint)])
+            echo_lines(
+                [*[""] * bool(number), *format_suggestions(attempt.found, attempt.made, paint)]
+            )
     code = worst(codes)
     if options.json:
         whole = SuggestAnswer(exit_code=int(code), proofs=answers, versions={"z3": z3_version()})
-        say_json(whole)
+        echo_json(whole)
     return int(code)
 
 
@@ -84,7 +86,7 @@ def proofs_or_defaults(target: str) -> list[FoundProof]:
         return find_proofs(target)
     except UsageError as error:
         try:
-            models = [f for f in find(target) if not f.model.slow]
+            models = [f for f in find_models(target) if not f.model.slow]
         except UsageError:
             raise error from None
         made: dict[str, FoundProof] = {}

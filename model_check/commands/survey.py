@@ -25,20 +25,20 @@ from ..bound import unsupported_properties
 from ..explore.resources import processors
 from ..frontend.discover import (
     SPEC,
-    Found,
+    FoundModel,
     FoundProof,
     example_modules,
     find_proofs,
     is_shipped,
     shipped_proofs,
 )
-from ..frontend.specifications import specifications
+from ..frontend.specifications import find_specifications
 from ..induction.prover import ProverSettings
 from ..prove import ProofResult
-from .abreast import Judged, judged
-from .attempts import Attempt
-from .common import note_slow, say
+from .common import echo_lines, note_skipped_slow
 from .options import Options, ProveOptions
+from .parallel_models import ModelSummary, check_models
+from .proof_runs import ProofAttempt
 from .prove import format_headline, format_proof_report, run_proofs
 from .run import bounding, searching, selected
 
@@ -49,60 +49,60 @@ WHOLE_S = 135.0
 
 
 @dataclass
-class Row:
+class SurveyRow:
     """The results for one specification."""
 
-    explored: list[Judged] = field(default_factory=list)
-    bounded: list[Judged] = field(default_factory=list)
-    proofs: list[Attempt[ProofResult]] = field(default_factory=list)
+    explored: list[ModelSummary] = field(default_factory=list)
+    bounded: list[ModelSummary] = field(default_factory=list)
+    proofs: list[ProofAttempt[ProofResult]] = field(default_factory=list)
 
 
 def run_survey(options: Options) -> int:
     """Run the survey, and return the worst exit code."""
     paint = paint_for(sys.stdout)
     found, left_out = selected(options)
-    about = proofs_about(found, replace(options, every_model=True))
+    about = proofs_for_models(found, replace(options, every_model=True))
     proofs = [p for p in about if options.every_model or not p.proof.slow]
-    table: dict[str, Row] = {f.module: Row() for f in found}
+    table: dict[str, SurveyRow] = {f.module: SurveyRow() for f in found}
     for one in proofs:
-        table.setdefault(row_of(one), Row())
+        table.setdefault(row_name(one), SurveyRow())
 
     jobs = processors()
     if not options.targets:
-        foretell(len(found), len(proofs), jobs)
-    announce("every state of the instances", options, paint)
+        print_time_estimate(len(found), len(proofs), jobs)
+    print_heading("every state of the instances", options, paint)
     told_of: set[str] = set()
-    for result in judged(searching(options), found, jobs):
+    for result in check_models(searching(options), found, jobs):
         table[result.module].explored.append(result)
-        pass_on(result, told_of)
-    announce(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
-    if not interrupted(table):
+        print_model_output(result, told_of)
+    print_heading(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
+    if not is_interrupted(table):
         asked = [f for f in found if not unsupported_properties(f.model)]
-        for result in judged(bounding(options), asked, jobs):
+        for result in check_models(bounding(options), asked, jobs):
             table[result.module].bounded.append(result)
-            pass_on(result, told_of)
+            print_model_output(result, told_of)
 
-    announce("every size", options, paint)
-    if not interrupted(table):
-        for attempt in attempts(proofs, options):
-            table[row_of(attempt.found)].proofs.append(attempt)
-            tell(attempt, options, paint)
+    print_heading("every size", options, paint)
+    if not is_interrupted(table):
+        for attempt in attempt_all_proofs(proofs, options):
+            table[row_name(attempt.found)].proofs.append(attempt)
+            print_proof_result(attempt, options, paint)
 
-    say(["", *shown(table, options.steps), ""])
-    code = worst(c for row in table.values() for c in codes(row))
-    say(closing(table, options.steps, code, paint))
+    echo_lines(["", *format_table(table, options.steps), ""])
+    code = worst(c for row in table.values() for c in exit_codes(row))
+    echo_lines(format_conclusion(table, options.steps, code, paint))
     if left_out:
         them = "it" if left_out == 1 else "them"
-        say(f"{count(left_out, 'slow model')} left out; --all takes {them} too")
-    note_slow(len(about) - len(proofs), "proof")
+        echo_lines(f"{count(left_out, 'slow model')} left out; --all takes {them} too")
+    note_skipped_slow(len(about) - len(proofs), "proof")
     return int(code)
 
 
-def proofs_about(found: Sequence[Found], options: Options) -> list[FoundProof]:
+def proofs_for_models(found: Sequence[FoundModel], options: Options) -> list[FoundProof]:
     """The proofs of the protocols in these modules: the shipped ones, and those in files."""
     modules = {f.model.protocol.__module__ for f in found}
     chosen = [p for p in shipped_proofs() if p.proof.of.__module__ in modules]
-    for target in files_of(options.targets):
+    for target in files_in_targets(options.targets):
         try:
             chosen += find_proofs(target)
         except UsageError:  # a file need not have any
@@ -111,34 +111,36 @@ def proofs_about(found: Sequence[Found], options: Options) -> list[FoundProof]:
     return [p for p in once.values() if options.every_model or not p.proof.slow]
 
 
-def files_of(targets: Sequence[str]) -> Iterator[str]:
+def files_in_targets(targets: Sequence[str]) -> Iterator[str]:
     """Yield the targets that name a file or an example, and the specifications in each folder."""
     for target in targets:
         place = target.partition("::")[0]
         if place.lower().endswith(".py") or place in example_modules():
             yield target
         elif Path(target).is_dir() and not is_shipped(target):
-            yield from (str(file) for file in specifications([target]) if file.suffix == ".py")
+            yield from (str(file) for file in find_specifications([target]) if file.suffix == ".py")
 
 
-def row_of(one: FoundProof) -> str:
+def row_name(one: FoundProof) -> str:
     """Name the row of a proof: its protocol's module if both are shipped, or else its own file."""
     home = one.proof.of.__module__
     return home.removeprefix(f"{SPEC}.") if not one.module.endswith(".py") else one.module
 
 
-def attempts(proofs: Sequence[FoundProof], options: Options) -> Iterable[Attempt[ProofResult]]:
+def attempt_all_proofs(
+    proofs: Sequence[FoundProof], options: Options
+) -> Iterable[ProofAttempt[ProofResult]]:
     quiet = ProveOptions(cache=options.cache, quiet=True)
     progress = Progress(sys.stderr, quiet=options.quiet)
     return run_proofs(proofs, ProverSettings(jobs=processors()), quiet, progress)
 
 
-def interrupted(table: Mapping[str, Row]) -> bool:
-    return any(ExitCode.INTERRUPTED in codes(row) for row in table.values())
+def is_interrupted(table: Mapping[str, SurveyRow]) -> bool:
+    return any(ExitCode.INTERRUPTED in exit_codes(row) for row in table.values())
 
 
 # ------------------------------------------------------------------------------- as it goes on
-def foretell(models: int, proofs: int, jobs: int) -> None:
+def print_time_estimate(models: int, proofs: int, jobs: int) -> None:
     """Announce how many shipped models and proofs are checked, and how long that takes."""
     minutes = max(1, round(WHOLE_S / jobs / 60))
     click.echo(
@@ -148,7 +150,7 @@ def foretell(models: int, proofs: int, jobs: int) -> None:
     )
 
 
-def pass_on(result: Judged, told_of: set[str]) -> None:
+def print_model_output(result: ModelSummary, told_of: set[str]) -> None:
     """Print the captured output of a model. An error that several models share is printed once."""
     click.echo(result.said, nl=False)
     if result.mistakes not in told_of:
@@ -156,23 +158,27 @@ def pass_on(result: Judged, told_of: set[str]) -> None:
         told_of.add(result.mistakes)
 
 
-def announce(text: str, options: Options, paint: Paint) -> None:
+def print_heading(text: str, options: Options, paint: Paint) -> None:
     if not options.quiet:
-        say(paint("action", text))
+        echo_lines(paint("action", text))
 
 
-def tell(attempt: Attempt[ProofResult], options: Options, paint: Paint) -> None:
+def print_proof_result(attempt: ProofAttempt[ProofResult], options: Options, paint: Paint) -> None:
     """Print one line for a proof that holds, and the full report for one that fails."""
     if attempt.made is None:
         return
     if attempt.code is not ExitCode.HOLDS:
-        say(["", *format_proof_report(attempt.found, attempt.made, ProveOptions(), paint), ""])
+        echo_lines(
+            ["", *format_proof_report(attempt.found, attempt.made, ProveOptions(), paint), ""]
+        )
     elif not options.quiet:
-        say(f"{paint('good', 'ok   ')}  {format_headline(attempt.found, attempt.made, paint)}")
+        echo_lines(
+            f"{paint('good', 'ok   ')}  {format_headline(attempt.found, attempt.made, paint)}"
+        )
 
 
 # -------------------------------------------------------------------------------- the one table
-def shown(table: Mapping[str, Row], steps: int) -> list[str]:
+def format_table(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
     """Format one row per specification, plus one per proof if it has several."""
     rows = [
         ("specification", "models", "states", "explored", f"{steps} steps", "every size", "time")
@@ -185,30 +191,32 @@ def shown(table: Mapping[str, Row], steps: int) -> list[str]:
                 name,
                 f"{len(row.explored):,}" if row.explored else "",
                 f"{states:,}" if row.explored else "",
-                verdicts(row.explored),
-                verdicts(row.bounded),
-                "" if several else "".join(map(closed, row.proofs)) or "-",
-                duration(seconds(row)),
+                summarise_verdicts(row.explored),
+                summarise_verdicts(row.bounded),
+                "" if several else "".join(map(format_proved_count, row.proofs)) or "-",
+                duration(total_seconds(row)),
             )
         )
-        rows += [(f"  {a.found.identity}", "", "", "", "", closed(a), "") for a in several]
+        rows += [
+            (f"  {a.found.identity}", "", "", "", "", format_proved_count(a), "") for a in several
+        ]
     return columns(rows)
 
 
-def is_limited(attempt: Attempt[ProofResult]) -> bool:
+def is_limited(attempt: ProofAttempt[ProofResult]) -> bool:
     """Whether an assumption or a restriction keeps the proof from being for every size."""
     scope = None if attempt.made is None else attempt.made.scope
     return scope is not None and bool(scope.limits or scope.is_restricted)
 
 
-def verdicts(results: Sequence[Judged]) -> str:
+def summarise_verdicts(results: Sequence[ModelSummary]) -> str:
     """Summarise the verdicts of a specification's models, with counts if they differ."""
     words = Counter(r.word for r in results)
     said = ", ".join(x if len(words) == 1 else f"{n} {x}" for x, n in words.items())
     return said + "!" * any(r.code is not ExitCode.HOLDS for r in results)
 
 
-def closed(attempt: Attempt[ProofResult]) -> str:
+def format_proved_count(attempt: ProofAttempt[ProofResult]) -> str:
     """Format how many of a proof's obligations are proved."""
     if attempt.made is None:
         return "error!"
@@ -218,20 +226,22 @@ def closed(attempt: Attempt[ProofResult]) -> str:
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
-def seconds(row: Row) -> float:
+def total_seconds(row: SurveyRow) -> float:
     """The wall time spent on a row."""
     proofs = [a.made.seconds for a in row.proofs if a.made is not None]
     return sum(r.seconds for r in (*row.explored, *row.bounded)) + sum(proofs)
 
 
-def codes(row: Row) -> list[ExitCode]:
+def exit_codes(row: SurveyRow) -> list[ExitCode]:
     models = [r.code for r in (*row.explored, *row.bounded)]
     return [*models, *(a.code for a in row.proofs)]
 
 
-def closing(table: Mapping[str, Row], steps: int, code: ExitCode, paint: Paint) -> str:
+def format_conclusion(
+    table: Mapping[str, SurveyRow], steps: int, code: ExitCode, paint: Paint
+) -> str:
     """Summarise the whole survey in one line."""
-    wrong = [name for name, row in table.items() if worst(codes(row)) is not ExitCode.HOLDS]
+    wrong = [name for name, row in table.items() if worst(exit_codes(row)) is not ExitCode.HOLDS]
     if wrong:
         names = ", ".join(wrong)
         return paint("bad", f"to look at (!): {names} (exit code {int(code)})")

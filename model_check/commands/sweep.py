@@ -21,23 +21,25 @@ from ..answers.verdict import ExitCode, Unknown, Verdict, code_of, headline
 from ..answers.words import count
 from ..check import with_options
 from ..explore.search import Why
-from ..frontend.discover import Found
+from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network, parse_network
 from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
-from .common import say, say_json
+from .common import echo_json, echo_lines
 from .options import Options
 from .run import marks
-from .targets import models_of
+from .targets import models_of_target
 
 __all__ = ["run_sweep"]
 
 
 def run_sweep(options: Options, seconds: float, networks: Sequence[str], restarts: str) -> int:
-    first, *others = models_of(options.targets[0])
+    first, *others = models_of_target(options.targets[0])
     models = [with_options(first.model, properties=options.properties)]
     models += [f.model for f in others if f.model.protocol is first.model.protocol]
-    given = [axis("size", x) for x in options.sizes] + [axis("const", x) for x in options.constants]
-    given += [axis("restarts", f"restarts={restarts}")] if restarts else []
+    given = [parse_axis("size", x) for x in options.sizes] + [
+        parse_axis("const", x) for x in options.constants
+    ]
+    given += [parse_axis("restarts", f"restarts={restarts}")] if restarts else []
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
@@ -56,24 +58,24 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
         missed = uncovered_known_bugs(
             grid.model.protocol, [grid.model_at(p) for p in swept.verified_points]
         )
-    code = ending(grid, swept)
+    code = exit_code_of(grid, swept)
     if options.json:
-        say_json(document(grid, swept, missed, code))
+        echo_json(json_document(grid, swept, missed, code))
         return code
-    say([*table(grid, swept), ""])
+    echo_lines([*format_table(grid, swept), ""])
     if swept.broken is None:
-        say([*closing(grid, swept, code), *warnings(grid, missed)])
+        echo_lines([*format_conclusion(grid, swept, code), *uncovered_bug_warnings(grid, missed)])
         return code
     found = replace(first, model=grid.model_at(swept.broken))
     result = Examined(found, outcome_of(swept.verdicts[swept.broken], None))
-    say(told(result, paint_for(sys.stdout), width=width(), marks=marks(options)))
-    again = [first.identity, *arguments(grid, swept.broken)]
+    echo_lines(told(result, paint_for(sys.stdout), width=width(), marks=marks(options)))
+    again = [first.identity, *instance_arguments(grid, swept.broken)]
     again += [word for name in options.properties for word in ("--property", name)]
-    say(["", f"again: ballotproof check {shlex.join(again)}"])
+    echo_lines(["", f"again: ballotproof check {shlex.join(again)}"])
     return code
 
 
-def axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
+def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     """Parse ``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
     parts = re.fullmatch(r"(\w+)=([0-9]{1,6})(?:\.\.([0-9]{0,6}))?", said)
     if parts is None or (parts[3] and int(parts[3]) < int(parts[2])):
@@ -86,7 +88,7 @@ def axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     return Axis(kind, name, int(low), None if high == "" else int(high or low))
 
 
-def ending(grid: Grid, swept: SweepResult) -> ExitCode:
+def exit_code_of(grid: Grid, swept: SweepResult) -> ExitCode:
     if swept.broken is not None:
         return code_of(swept.verdicts[swept.broken])
     if swept.interrupted:
@@ -96,19 +98,19 @@ def ending(grid: Grid, swept: SweepResult) -> ExitCode:
     return ExitCode.HOLDS if swept.verified_points else ExitCode.INCONCLUSIVE
 
 
-def arguments(grid: Grid, point: GridPoint) -> Iterator[str]:
+def instance_arguments(grid: Grid, point: GridPoint) -> Iterator[str]:
     for a, value in zip(grid.axes, point.values, strict=True):
         yield from (f"--{a.kind}", str(value) if a.kind == "restarts" else f"{a.name}={value}")
     if point.network:
         yield from ("--network", point.network)
 
 
-def word_of(verdict: Verdict) -> str:
+def format_verdict(verdict: Verdict) -> str:
     postponed = isinstance(verdict, Unknown) and verdict.why in (Why.STATES, Why.TIME)
     return "not finished" if postponed else headline(verdict)
 
 
-def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
+def format_table(grid: Grid, swept: SweepResult) -> Iterator[str]:
     """Tabulate the results. Of the instances that hold only the largest are listed, since all
     smaller ones hold too or were skipped."""
     covered = set(swept.verified_points)
@@ -119,7 +121,7 @@ def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
             seen = swept.verdicts[point].evidence
             figures = [f"{seen.states:,}", f"{seen.seconds:.1f} s"]
             rows.append([point.network, *map(str, point.values), *figures])
-            words.append(word_of(swept.verdicts[point]))
+            words.append(format_verdict(swept.verdicts[point]))
     yield from (f"{row}  {word}".rstrip() for row, word in zip(columns(rows), words, strict=True))
     if swept.skipped:
         point, reason = next(iter(swept.skipped.items()))
@@ -127,7 +129,7 @@ def table(grid: Grid, swept: SweepResult) -> Iterator[str]:
         yield f"{len(swept.skipped):,} skipped, such as {example}: {reason}"
 
 
-def closing(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
+def format_conclusion(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
     if swept.verified_points:
         claims = _count_properties(len(list(grid.model.properties or ())))
         least = ", ".join(f"{a.name}={a.low}" for a in grid.axes)
@@ -152,7 +154,7 @@ def _count_properties(number: int) -> str:
     return f"{number} safety {'property' if number == 1 else 'properties'}"
 
 
-def needs(grid: Grid, known: Model) -> str:
+def describe_required_instance(grid: Grid, known: Model) -> str:
     said = [f"{sort.__name__}={size}" for sort, size in known.sizes.items()]
     said += [f"{a.name}={known.constants[a.name]}" for a in grid.axes if a.name in known.constants]
     said += [count(known.restarts, "restart")] * bool(known.restarts)
@@ -160,16 +162,21 @@ def needs(grid: Grid, known: Model) -> str:
     return ", ".join(said)
 
 
-def warnings(grid: Grid, missed: Sequence[Found]) -> Iterator[str]:
+def uncovered_bug_warnings(grid: Grid, missed: Sequence[FoundModel]) -> Iterator[str]:
     if missed:
         yield ""
         yield "warning: these known bugs appear only in instances that were not covered:"
         widest = max(len(found.module) for found in missed)
-        yield from (f"  {found.module:{widest}}  {needs(grid, found.model)}" for found in missed)
+        yield from (
+            f"  {found.module:{widest}}  {describe_required_instance(grid, found.model)}"
+            for found in missed
+        )
 
 
-def document(grid: Grid, swept: SweepResult, missed: Sequence[Found], code: ExitCode) -> object:
-    def where(point: GridPoint) -> dict[str, object]:
+def json_document(
+    grid: Grid, swept: SweepResult, missed: Sequence[FoundModel], code: ExitCode
+) -> object:
+    def encode_point(point: GridPoint) -> dict[str, object]:
         values = dict(zip((a.name for a in grid.axes), point.values, strict=True))
         return {"values": values, "network": point.network or None}
 
@@ -177,11 +184,17 @@ def document(grid: Grid, swept: SweepResult, missed: Sequence[Found], code: Exit
         "exit_code": code,
         "properties": list(grid.model.properties or ()),
         "instances": [
-            where(point)
-            | {"verdict": word_of(v), "states": v.evidence.states, "seconds": v.evidence.seconds}
+            encode_point(point)
+            | {
+                "verdict": format_verdict(v),
+                "states": v.evidence.states,
+                "seconds": v.evidence.seconds,
+            }
             | {"cross_checked": v.evidence.cross_checked}
             for point, v in swept.verdicts.items()
         ],
-        "skipped": [where(point) | {"reason": why} for point, why in swept.skipped.items()],
-        "not_covered": {found.module: needs(grid, found.model) for found in missed},
+        "skipped": [encode_point(point) | {"reason": why} for point, why in swept.skipped.items()],
+        "not_covered": {
+            found.module: describe_required_instance(grid, found.model) for found in missed
+        },
     }

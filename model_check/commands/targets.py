@@ -8,21 +8,21 @@ from typing import TypeVar
 
 import click
 
-from ..frontend.discover import Found, FoundProof, find, is_shipped, module_of
+from ..frontend.discover import FoundModel, FoundProof, find_models, import_file, is_shipped
 from ..frontend.specifications import (
     files_in,
     has_models,
-    is_ours,
+    imports_ballotproof,
     is_specification,
     skipped_files,
 )
 
-__all__ = ["expand_tla_folders", "found_by", "models_of"]
+__all__ = ["expand_tla_folders", "models_of_target", "resolve_targets"]
 
-T = TypeVar("T", Found, FoundProof)
+T = TypeVar("T", FoundModel, FoundProof)
 
 
-def found_by(
+def resolve_targets(
     look: Callable[[str], list[T]], targets: Sequence[str], *, skips_tla: bool = True
 ) -> dict[str, list[T]]:
     """Resolve each target, with a warning for the user's files that are skipped.
@@ -34,8 +34,8 @@ def found_by(
         named[target] = look(target)
         file = Path("".join(target.rpartition(".py")[:2]))
         if len(targets) > 1 and file.is_file():
-            module_of(file)
-        if own := _hidden_by(target):
+            import_file(file)
+        if own := _shadowed_user_path(target):
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif skips_tla and _tla_modules_in(target):
             _warn(f"the TLA+ modules there are left out; `ballotproof check {target}` checks them")
@@ -71,17 +71,17 @@ def _warn_of_skipped_files(targets: Sequence[str]) -> None:
         _warn(f"{reason}, so it was not checked")
 
 
-def models_of(target: str) -> list[Found]:
+def models_of_target(target: str) -> list[FoundModel]:
     """Resolve one target to its models."""
-    return found_by(find, [target])[target]
+    return resolve_targets(find_models, [target])[target]
 
 
-def _hidden_by(target: str) -> str | None:
+def _shadowed_user_path(target: str) -> str | None:
     """Return the user's own file or folder that a shipped name hides, if any."""
     name = target.partition("::")[0]
     if not is_shipped(name):
         return None
-    if is_ours(Path(f"{name}.py")):
+    if imports_ballotproof(Path(f"{name}.py")):
         return target.replace(name, f"{name}.py", 1)
     files = [*files_in(name), *files_in(name, ".tla")] if Path(name).is_dir() else []
     return f"./{name}" if any(map(is_specification, files)) else None

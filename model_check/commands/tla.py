@@ -10,7 +10,7 @@ from ...spec.lang.errors import UsageError
 from ..answers.counterexample import Behaviour, Claim
 from ..answers.verdict import ExitCode, Verdict, violations_of
 from ..models import FoundModule
-from .common import say
+from .common import echo_lines
 from .options import Options
 
 __all__ = [
@@ -60,14 +60,14 @@ def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Op
     behaviour = first.behaviour
     from ..files import write_text  # noqa: PLC0415  # only on request
     from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # likewise
-    from ..tla.replay import replaying  # noqa: PLC0415  # likewise
+    from ..tla.replay_module import build_replay_module  # noqa: PLC0415  # likewise
 
     if options.itf is not None:
         write_text(Path(options.itf), itf_text(behaviour, found, first.claim))
     if options.replay_module is not None:
         file = Path(options.replay_module)
         module, configuration = with_large_stack(
-            lambda: replaying(behaviour, found.model.load(), file.stem)
+            lambda: build_replay_module(behaviour, found.model.load(), file.stem)
         )
         write_text(file, module)
         write_text(file.with_suffix(".cfg"), configuration)
@@ -81,7 +81,7 @@ def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int
 
     configuration = None if config is None else Path(config)
     made = with_large_stack(lambda: import_model(load(Path(file), configuration, constants)))
-    say(made.text.rstrip("\n"))
+    echo_lines(made.text.rstrip("\n"))
     for warning in made.warnings:
         click.echo(f"warning: {warning}", err=True)
     return int(ExitCode.HOLDS)

@@ -26,7 +26,7 @@ from ...spec.lang.restriction import drop_properties, restrict
 from ..answers.verdict import AssumptionFalse
 from ..check import check
 from ..explore.search import Limits
-from ..frontend.discover import Found, FoundProof, find
+from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..models import FoundModule, TlaModel
 from ..tla import model as tla
 from ..tla.large_stack import with_large_stack
@@ -37,7 +37,7 @@ from ..tla.translate.comparison import NOT_COMPARED
 __all__ = ["import_model", "import_proof"]
 
 
-def import_model(found: FoundModule) -> Found:
+def import_model(found: FoundModule) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
@@ -60,7 +60,7 @@ def import_model(found: FoundModule) -> Found:
     if found.model.properties:
         selected = ", ".join(found.model.properties)
         restrict(main.protocol, conditions=[f"the properties are limited to {selected}"])
-    return Found(found.module, replace(main, properties=None, expect=None))
+    return FoundModel(found.module, replace(main, properties=None, expect=None))
 
 
 def import_proof(found: FoundModule) -> FoundProof:
@@ -93,7 +93,7 @@ def _load(text: str, source: tla.Model) -> list[Model]:
     file = folder / f"{folder.name}.py"
     file.write_text(text, encoding="utf-8")
     SOURCE_MAPS[str(file)] = _build_source_map(text, source)
-    return [found.model for found in find(str(file))]
+    return [found.model for found in find_models(str(file))]
 
 
 def _build_source_map(text: str, source: tla.Model) -> Callable[[Span], Span]:

@@ -17,13 +17,13 @@ from ..explore.reachable import ReachableStates, Visit, without_cut_steps
 from ..explore.system import State, Transition
 from ..models import AnyModel
 
-__all__ = ["MOST_STATES", "dot"]
+__all__ = ["MOST_STATES", "export_dot"]
 
 MOST_STATES = 2_000
 """Graphviz takes minutes to lay out more states, and the result is unreadable."""
 
 
-def dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -> str:
+def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -> str:
     """Draw the states within ``steps`` steps. Violations are red, and unexpanded states are dotted.
 
     **Errors** UsageError for more than ``most`` states; SpecError.
@@ -32,8 +32,8 @@ def dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -
     notation = notation_of(system)
     name = model.protocol.__name__ if isinstance(model, Model) else model.name
     lines = [
-        f"digraph {_quoted([name], '')} {{",
-        f"  label={_quoted([model.name])}; labelloc=t;",
+        f"digraph {_quote([name], '')} {{",
+        f"  label={_quote([model.name])}; labelloc=t;",
         '  node [shape=box, fontname="monospace", fontsize=10];',
         '  edge [fontname="monospace", fontsize=10];',
     ]
@@ -60,8 +60,8 @@ def dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -
         broken = [f"breaks {b.name}" for b in claims.state(visit.state)]
         look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
         look += ", style=dotted" * (not is_expanded(visit.state))
-        whole = _quoted(notation.initial_lines(system.show(visit.state)), r"\n")
-        lines.append(f"  {visit.number} [label={_quoted(label + broken)}, tooltip={whole}{look}];")
+        whole = _quote(notation.initial_lines(system.show(visit.state)), r"\n")
+        lines.append(f"  {visit.number} [label={_quote(label + broken)}, tooltip={whole}{look}];")
 
     for visit in states.visits:
         declare(visit, notation.initial_lines(system.show(visit.state)))
@@ -79,11 +79,11 @@ def dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_STATES) -
                 declare(target, notation.differences(before, after))
             if target is not source or broken:
                 edge = f"{source.number} -> {target.number}"
-                lines.append(f"  {edge} [label={_quoted(label + broken)}{look}];")
+                lines.append(f"  {edge} [label={_quote(label + broken)}{look}];")
     return "\n".join([*lines, "}", ""])
 
 
-def _quoted(lines: Iterable[str], end: str = r"\l") -> str:
+def _quote(lines: Iterable[str], end: str = r"\l") -> str:
     """Quote lines as a DOT string, in which backslashes and HTML entities are special."""
     escapes = {ord("\\"): r"\\", ord('"'): r"\"", ord("&"): "&amp;", ord("\n"): " "}
     return '"' + "".join(line.translate(escapes) + end for line in lines) + '"'

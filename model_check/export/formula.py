@@ -16,7 +16,7 @@ from typing import assert_never, cast
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, EnumSort
 
-__all__ = ["commands", "formula"]
+__all__ = ["format_property", "format_statements"]
 
 # How tightly an operator holds its operands together, loosest first.
 SCOPE, IMPLIES, OR, AND, NOT, COMPARE, JOIN, SUM, PRODUCT, ATOM = range(10)
@@ -33,110 +33,115 @@ PREFIX = {
 }
 
 
-def formula(p: n.Property) -> list[str]:
+def format_property(p: n.Property) -> list[str]:
     """Format a property as lines."""
     if p.kind is n.PropertyKind.LEADS_TO:
-        return list(commands(p.body, _leads_to))
-    return list(commands(p.body, lambda e: _lines(e, prefix=PREFIX.get(p.kind, ""))))
+        return list(format_statements(p.body, _format_leads_to))
+    return list(
+        format_statements(p.body, lambda e: _wrap_expression(e, prefix=PREFIX.get(p.kind, "")))
+    )
 
 
-def commands(
+def format_statements(
     body: tuple[n.Stmt, ...], returned: Callable[[n.Expr], list[str]] | None = None
 ) -> Iterator[str]:
     """Format the body of an action or helper as a guarded command, one statement per line."""
     for s in body:
         match s:
             case n.Return(value):
-                yield from ["stop"] if value is None else (returned or _lines)(value)
+                yield from ["stop"] if value is None else (returned or _wrap_expression)(value)
             case n.Require(condition):
-                yield f"when {_expr(condition)}"
+                yield f"when {_format(condition)}"
             case n.Choose(name, _, domain):
-                yield f"when {_name(name)} ∈ {_expr(domain)}"
+                yield f"when {_format_name(name)} ∈ {_format(domain)}"
             case n.Let(name, value):
-                yield f"{_name(name)} ≔ {_expr(value)}"
+                yield f"{_format_name(name)} ≔ {_format(value)}"
             case n.Assign(field, value):
                 place: n.Expr = n.Field(field, value.sort)
                 while isinstance(value, n.Put) and value.of == place:
                     place, value = n.Get(place, value.key, value.value.sort), value.value
-                yield f"{_expr(place)} ← {_expr(value)}"
+                yield f"{_format(place)} ← {_format(value)}"
             case n.Branch(test, then, orelse):
-                yield f"if {_expr(test)}:"
-                yield from (f"  {line}" for line in commands(then, returned))
+                yield f"if {_format(test)}:"
+                yield from (f"  {line}" for line in format_statements(then, returned))
                 if orelse:
                     yield "otherwise:"
-                    yield from (f"  {line}" for line in commands(orelse, returned))
+                    yield from (f"  {line}" for line in format_statements(orelse, returned))
             case n.Loop(name, _, domain, inner):
-                yield f"for each {_name(name)} ∈ {_expr(domain)}:"
-                yield from (f"  {line}" for line in commands(inner, returned))
+                yield f"for each {_format_name(name)} ∈ {_format(domain)}:"
+                yield from (f"  {line}" for line in format_statements(inner, returned))
             case n.Perform(function, args):
-                yield f"{_name(function)}({_list(args)})"
+                yield f"{_format_name(function)}({_format_list(args)})"
             case _:
                 assert_never(s)
 
 
-def _leads_to(pair: n.Expr) -> list[str]:
+def _format_leads_to(pair: n.Expr) -> list[str]:
     halves = pair.items if isinstance(pair, n.Tuple) else [n.Item(pair, i, BOOL) for i in (0, 1)]
-    return [" ⤳ ".join(_expr(half, IMPLIES + 1) for half in halves)]
+    return [" ⤳ ".join(_format(half, IMPLIES + 1) for half in halves)]
 
 
-def _lines(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
+def _wrap_expression(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
     """Format on one line if that fits, and otherwise with one quantifier or operand per line."""
-    text, tightness = _piece(e)
-    lines = [text] if len(prefix + text) <= WIDTH else [*_broken(e)] or [text]
+    text, tightness = _format_with_precedence(e)
+    lines = [text] if len(prefix + text) <= WIDTH else [*_break_lines(e)] or [text]
     if tightness < (ATOM if prefix else needed):
         lines[0] = f"({lines[0]}"
         lines[-1] += ")"
     return [prefix + lines[0], *lines[1:]]
 
 
-def _broken(e: n.Expr) -> Iterator[str]:
+def _break_lines(e: n.Expr) -> Iterator[str]:
     match e:
         case n.Fold(op=n.Op.ALL | n.Op.ANY):
-            head, rest = _quantified(e)
+            head, rest = _format_quantifier(e)
             yield head
             yield from (f"  {line}" for line in rest)
         case n.And(parts) | n.Or(parts):
             sign, level = ("∧ ", AND) if isinstance(e, n.And) else ("∨ ", OR)
             for i, part in enumerate(parts):
-                first, *rest = _lines(part, level)
+                first, *rest = _wrap_expression(part, level)
                 yield f"{sign * bool(i)}{first}"
                 yield from (f"  {line}" for line in rest)
         case n.Implies(left, right):
-            yield f"{_expr(left, IMPLIES + 1)} ⇒"
-            yield from (f"  {line}" for line in _lines(right))
+            yield f"{_format(left, IMPLIES + 1)} ⇒"
+            yield from (f"  {line}" for line in _wrap_expression(right))
         case _:
             pass
 
 
-def _quantified(e: n.Fold) -> tuple[str, list[str]]:
+def _format_quantifier(e: n.Fold) -> tuple[str, list[str]]:
     """Return the binder of ∀ or ∃, and the lines of its body."""
     sign = "∀" if e.op is n.Op.ALL else "∃"
-    head = f"{sign} {_bound(e.generators)} :"
+    head = f"{sign} {_format_binders(e.generators)} :"
     given = [g.where for g in e.generators if g.where is not None]
     if not given:
-        return head, _lines(e.body)
+        return head, _wrap_expression(e.body)
     level = IMPLIES + 1 if len(given) == 1 and e.op is n.Op.ALL else AND
-    such = " ∧ ".join(_expr(where, level) for where in given)
+    such = " ∧ ".join(_format(where, level) for where in given)
     such += " ⇒" if e.op is n.Op.ALL else " ∧"
-    body = _expr(e.body, IMPLIES if e.op is n.Op.ALL else AND)
+    body = _format(e.body, IMPLIES if e.op is n.Op.ALL else AND)
     if len(such) + len(body) < WIDTH:
         return head, [f"{such} {body}"]
-    return head, [such, *(f"  {x}" for x in _lines(e.body, SCOPE if e.op is n.Op.ALL else AND))]
+    return head, [
+        such,
+        *(f"  {x}" for x in _wrap_expression(e.body, SCOPE if e.op is n.Op.ALL else AND)),
+    ]
 
 
-def _bound(generators: Iterable[n.Generator]) -> str:
+def _format_binders(generators: Iterable[n.Generator]) -> str:
     """Format ``v, w ∈ Value, q ∈ Quorum``: adjacent variables share their domain."""
     groups: list[tuple[list[str], str]] = []
     for g in generators:
-        domain = _expr(g.domain, JOIN)
+        domain = _format(g.domain, JOIN)
         if groups and groups[-1][1] == domain:
-            groups[-1][0].append(_name(g.name))
+            groups[-1][0].append(_format_name(g.name))
         else:
-            groups.append(([_name(g.name)], domain))
+            groups.append(([_format_name(g.name)], domain))
     return ", ".join(f"{', '.join(names)} ∈ {domain}" for names, domain in groups)
 
 
-def _name(name: str) -> str:
+def _format_name(name: str) -> str:
     """Turn the front end's suffixes into subscripts (``m_2``) and primes (next-state helpers)."""
     stem, _, number = name.rpartition("_")
     if stem and number.isdecimal():
@@ -144,179 +149,209 @@ def _name(name: str) -> str:
     return name.replace("'", "′")
 
 
-def _list(parts: Iterable[n.Expr]) -> str:
-    return ", ".join(_expr(e) for e in parts)
+def _format_list(parts: Iterable[n.Expr]) -> str:
+    return ", ".join(_format(e) for e in parts)
 
 
-def _expr(e: n.Expr, needed: int = SCOPE) -> str:
+def _format(e: n.Expr, needed: int = SCOPE) -> str:
     """Format ``e``, in parentheses if its precedence is lower than ``needed``."""
-    text, tightness = _piece(e)
+    text, tightness = _format_with_precedence(e)
     return f"({text})" if tightness < needed else text
 
 
-def _infix(sign: str, e: n.Binary, level: int) -> tuple[str, int]:
-    return f"{_expr(e.left, level + (level == COMPARE))} {sign} {_expr(e.right, level + 1)}", level
+def _format_infix(sign: str, e: n.Binary, level: int) -> tuple[str, int]:
+    return (
+        f"{_format(e.left, level + (level == COMPARE))} {sign} {_format(e.right, level + 1)}",
+        level,
+    )
 
 
-def _joined(sign: str, parts: tuple[n.Expr, ...], level: int) -> tuple[str, int]:
-    return f" {sign} ".join(_expr(p, level) for p in parts), level
+def _join_operands(sign: str, parts: tuple[n.Expr, ...], level: int) -> tuple[str, int]:
+    return f" {sign} ".join(_format(p, level) for p in parts), level
 
 
-def _piece(e: n.Expr) -> tuple[str, int]:
+def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
     e = cast("n.AnyExpr", e)
     match e:
         case n.Literal():
-            return _literal(e), ATOM
+            return _format_literal(e), ATOM
         case n.First():
             return f"min {e.sort}", ATOM
         case n.Var():
-            return _name(e.name), ATOM
+            return _format_name(e.name), ATOM
         case n.Field() | n.Constant():
             return e.name, ATOM
         case n.After():
             return f"{e.name}′", ATOM
         case n.Record():
-            return f"{e.sort.name}({_list(e.args)})", ATOM
+            return f"{e.sort.name}({_format_list(e.args)})", ATOM
         case n.Attr():
-            return f"{_expr(e.of, ATOM)}.{e.name}", ATOM
+            return f"{_format(e.of, ATOM)}.{e.name}", ATOM
         case n.IsRecord():
-            return f"{_expr(e.of, JOIN)} ∈ {e.record}", COMPARE
+            return f"{_format(e.of, JOIN)} ∈ {e.record}", COMPARE
         case n.As() | n.Some() | n.Unwrap() | n.Members():
-            return _piece(e.of)
+            return _format_with_precedence(e.of)
         case n.Tuple():
-            return f"({_list(e.items)})", ATOM
+            return f"({_format_list(e.items)})", ATOM
         case n.Item():
-            return f"{_expr(e.of, ATOM)}.{e.index}", ATOM
+            return f"{_format(e.of, ATOM)}.{e.index}", ATOM
         case n.IsNone():
-            return f"{_expr(e.of, JOIN)} = ⊥", COMPARE
+            return f"{_format(e.of, JOIN)} = ⊥", COMPARE
         case n.Not():
-            return _negation(e.of)
+            return _format_negation(e.of)
         case n.And():
-            return _joined("∧", e.parts, AND)
+            return _join_operands("∧", e.parts, AND)
         case n.Or():
-            return _joined("∨", e.parts, OR)
+            return _join_operands("∨", e.parts, OR)
         case n.Implies():
-            return f"{_expr(e.left, IMPLIES + 1)} ⇒ {_expr(e.right, IMPLIES)}", IMPLIES
+            return (
+                f"{_format(e.left, IMPLIES + 1)} ⇒ {_format(e.right, IMPLIES)}",
+                IMPLIES,
+            )
         case n.If():
-            return f"if {_expr(e.test)} then {_expr(e.then)} else {_expr(e.orelse)}", SCOPE
+            return (
+                f"if {_format(e.test)} then {_format(e.then)} else {_format(e.orelse)}",
+                SCOPE,
+            )
         case n.Eq():
-            return _infix("=", e, COMPARE)
+            return _format_infix("=", e, COMPARE)
         case n.Lt():
-            return _infix("<", e, COMPARE)
+            return _format_infix("<", e, COMPARE)
         case n.Le():
-            return _infix("≤", e, COMPARE)
+            return _format_infix("≤", e, COMPARE)
         case n.Add():
-            return _infix("+", e, SUM)
+            return _format_infix("+", e, SUM)
         case n.Sub():
-            return _infix("−", e, SUM)
+            return _format_infix("−", e, SUM)
         case n.Mul():
-            return _infix("·", e, PRODUCT)
+            return _format_infix("·", e, PRODUCT)
         case n.Div():
-            return f"⌊{_expr(e.left, PRODUCT)} / {_expr(e.right, PRODUCT + 1)}⌋", ATOM
+            return (
+                f"⌊{_format(e.left, PRODUCT)} / {_format(e.right, PRODUCT + 1)}⌋",
+                ATOM,
+            )
         case n.Mod():
-            return _infix("mod", e, PRODUCT)
+            return _format_infix("mod", e, PRODUCT)
         case n.Min():
-            return f"min({_list((e.left, e.right))})", ATOM
+            return f"min({_format_list((e.left, e.right))})", ATOM
         case n.Max():
-            return f"max({_list((e.left, e.right))})", ATOM
+            return f"max({_format_list((e.left, e.right))})", ATOM
         case n.Get():
-            key = _list(e.key.items) if isinstance(e.key, n.Tuple) else _expr(e.key)
-            return f"{_expr(e.of, ATOM)}[{key}]", ATOM
+            key = _format_list(e.key.items) if isinstance(e.key, n.Tuple) else _format(e.key)
+            return f"{_format(e.of, ATOM)}[{key}]", ATOM
         case n.Put():
-            return f"{_expr(e.of, ATOM)}[{_expr(e.key)} ↦ {_expr(e.value)}]", ATOM
+            return (
+                f"{_format(e.of, ATOM)}[{_format(e.key)} ↦ {_format(e.value)}]",
+                ATOM,
+            )
         case n.Fill():
-            return f"[_ ↦ {_expr(e.value)}]", ATOM
+            return f"[_ ↦ {_format(e.value)}]", ATOM
         case n.MapOf():
-            return f"[{', '.join(e.names)} ↦ {_expr(e.value)}]", ATOM
+            return f"[{', '.join(e.names)} ↦ {_format(e.value)}]", ATOM
         case n.In():
-            return f"{_expr(e.of, JOIN)} ∈ {_expr(e.collection, JOIN)}", COMPARE
+            return (
+                f"{_format(e.of, JOIN)} ∈ {_format(e.collection, JOIN)}",
+                COMPARE,
+            )
         case n.With():
-            return f"{_expr(e.collection, JOIN)} ∪ {{{_expr(e.element)}}}", JOIN
+            return (
+                f"{_format(e.collection, JOIN)} ∪ {{{_format(e.element)}}}",
+                JOIN,
+            )
         case n.Without():
-            return f"{_expr(e.collection, JOIN)} ∖ {{{_expr(e.element)}}}", JOIN
+            return (
+                f"{_format(e.collection, JOIN)} ∖ {{{_format(e.element)}}}",
+                JOIN,
+            )
         case n.Count():
-            return f"count({_list((e.bag, e.element))})", ATOM
+            return f"count({_format_list((e.bag, e.element))})", ATOM
         case n.UnionOf():
-            return _infix("∪", e, JOIN)
+            return _format_infix("∪", e, JOIN)
         case n.Intersect():
-            return _infix("∩", e, JOIN)
+            return _format_infix("∩", e, JOIN)
         case n.Minus():
-            return _infix("∖", e, JOIN)
+            return _format_infix("∖", e, JOIN)
         case n.Within():
-            return _infix("⊆", e, COMPARE)
+            return _format_infix("⊆", e, COMPARE)
         case n.SetOf():
-            return f"{{{_list(e.items)}}}" if e.items else "∅", ATOM
+            return f"{{{_format_list(e.items)}}}" if e.items else "∅", ATOM
         case n.Size():
-            return f"|{_expr(e.of)}|", ATOM
+            return f"|{_format(e.of)}|", ATOM
         case n.At():
-            return f"{_expr(e.of, ATOM)}[{_expr(e.index)}]", ATOM
+            return f"{_format(e.of, ATOM)}[{_format(e.index)}]", ATOM
         case n.Slice():
-            low = "0" if e.low is None else _expr(e.low)
-            high = "" if e.high is None else _expr(e.high)
-            return f"{_expr(e.of, ATOM)}[{low}, {high})", ATOM
+            low = "0" if e.low is None else _format(e.low)
+            high = "" if e.high is None else _format(e.high)
+            return f"{_format(e.of, ATOM)}[{low}, {high})", ATOM
         case n.Concat():
-            return _infix("∘", e, SUM)
+            return _format_infix("∘", e, SUM)
         case n.Seq():
-            return f"⟨{_list(e.items)}⟩", ATOM
+            return f"⟨{_format_list(e.items)}⟩", ATOM
         case n.All():
             return str(e.of), ATOM
         case n.Range():
-            return f"[{_expr(e.low)}, {_expr(e.high)})", ATOM
+            return f"[{_format(e.low)}, {_format(e.high)})", ATOM
         case n.Of():
-            return f"{e.record} ∩ {_expr(e.collection, JOIN + 1)}", JOIN
+            return f"{e.record} ∩ {_format(e.collection, JOIN + 1)}", JOIN
         case n.Fold():
-            return _fold(e)
+            return _format_fold(e)
         case n.Bind():
-            return f"let {_name(e.name)} = {_expr(e.value)} in {_expr(e.body)}", SCOPE
+            return (
+                f"let {_format_name(e.name)} = {_format(e.value)} in {_format(e.body)}",
+                SCOPE,
+            )
         case n.Call():
-            return f"{_name(e.function)}({_list(e.args)})", ATOM
+            return f"{_format_name(e.function)}({_format_list(e.args)})", ATOM
         case _:
             assert_never(e)
 
 
-def _negation(e: n.Expr) -> tuple[str, int]:
+def _format_negation(e: n.Expr) -> tuple[str, int]:
     """Format ``¬ e``, with a negated operator such as ≠ where one exists."""
     match e:
         case n.Eq():
-            return _infix("≠", e, COMPARE)
+            return _format_infix("≠", e, COMPARE)
         case n.In():
-            return f"{_expr(e.of, JOIN)} ∉ {_expr(e.collection, JOIN)}", COMPARE
+            return (
+                f"{_format(e.of, JOIN)} ∉ {_format(e.collection, JOIN)}",
+                COMPARE,
+            )
         case n.IsNone():
-            return f"{_expr(e.of, JOIN)} ≠ ⊥", COMPARE
+            return f"{_format(e.of, JOIN)} ≠ ⊥", COMPARE
         case n.IsRecord():
-            return f"{_expr(e.of, JOIN)} ∉ {e.record}", COMPARE
+            return f"{_format(e.of, JOIN)} ∉ {e.record}", COMPARE
         case n.Fold(op=n.Op.ANY):
-            text, _ = _fold(e)
+            text, _ = _format_fold(e)
             return f"∄{text.removeprefix('∃')}", SCOPE
         case _:
-            return f"¬{_expr(e, ATOM)}", NOT
+            return f"¬{_format(e, ATOM)}", NOT
 
 
-def _fold(e: n.Fold) -> tuple[str, int]:
-    such = "".join(f", {_expr(g.where, AND)}" for g in e.generators if g.where is not None)
-    over = _bound(e.generators) + such
+def _format_fold(e: n.Fold) -> tuple[str, int]:
+    such = "".join(f", {_format(g.where, AND)}" for g in e.generators if g.where is not None)
+    over = _format_binders(e.generators) + such
     match e.op:
         case n.Op.ALL | n.Op.ANY:
-            head, rest = _quantified(e)
+            head, rest = _format_quantifier(e)
             return f"{head} {' '.join(line.strip() for line in rest)}", SCOPE
         case n.Op.SUM if isinstance(e.body, n.Literal) and e.body.value == 1:
             return f"|{{{over}}}|", ATOM
         case n.Op.LOOP:
-            return f"loop({_expr(e.body)} : {over})", ATOM
+            return f"loop({_format(e.body)} : {over})", ATOM
         case n.Op.SUM:
-            return f"∑({_expr(e.body)} : {over})", ATOM
+            return f"∑({_format(e.body)} : {over})", ATOM
         case n.Op.MIN | n.Op.MAX:
-            default = "" if e.default is None else f", or {_expr(e.default)}"
-            return f"{e.op.value}{{{_expr(e.body)} : {over}}}{default}", ATOM
+            default = "" if e.default is None else f", or {_format(e.default)}"
+            return f"{e.op.value}{{{_format(e.body)} : {over}}}{default}", ATOM
         case n.Op.SET:
-            return f"{{{_expr(e.body)} : {over}}}", ATOM
+            return f"{{{_format(e.body)} : {over}}}", ATOM
         case n.Op.SEQ:
-            return f"⟨{_expr(e.body)} : {over}⟩", ATOM
+            return f"⟨{_format(e.body)} : {over}⟩", ATOM
         case _:
             assert_never(e.op)
 
 
-def _literal(e: n.Literal) -> str:
+def _format_literal(e: n.Literal) -> str:
     if isinstance(e.sort, EnumSort) and type(e.value) is int:
         return e.sort.members[e.value]
     match e.value:

@@ -11,9 +11,9 @@ from collections.abc import Iterable, Iterator
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .formula import commands, formula
+from .formula import format_property, format_statements
 
-__all__ = ["latex"]
+__all__ = ["export_latex"]
 
 PREAMBLE = r"""\documentclass{article}
 \usepackage[margin=2.5cm]{geometry}
@@ -45,42 +45,56 @@ TOKENS = re.compile(rf"({WORDS.pattern})|([^\W\d][^\W₀-₉]*)([₀-₉]*)|(.)"
 DIGITS = str.maketrans("₀₁₂₃₄₅₆₇₈₉", "0123456789")
 
 
-def latex(spec: n.Spec) -> str:
+def export_latex(spec: n.Spec) -> str:
     """Typeset types, state, helpers, actions and properties, each with its docstring's summary."""
-    lines = [PREAMBLE, r"\begin{document}", rf"\section*{{{_text(spec.name)}}}", _text(spec.doc)]
-    for title, parts in _sections(spec).items():
+    lines = [
+        PREAMBLE,
+        r"\begin{document}",
+        rf"\section*{{{_escape_first_paragraph(spec.name)}}}",
+        _escape_first_paragraph(spec.doc),
+    ]
+    for title, parts in _typeset_sections(spec).items():
         if parts:
             lines += ["", rf"\subsection*{{{title}}}", *parts]
     return "\n".join([*lines, r"\end{document}", ""])
 
 
-def _sections(spec: n.Spec) -> dict[str, list[str]]:
+def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
     made = {
-        "Sorts and constants": [_line(x) for x in _given(spec)],
-        "Records": [_line(_head(r.name, r.fields)) for r in spec.records],
+        "Sorts and constants": [_typeset_line(x) for x in _sorts_and_constants(spec)],
+        "Records": [_typeset_line(_format_signature(r.name, r.fields)) for r in spec.records],
         "State": [
-            _line(f"{f.name} ∈ {_set(f.sort)}", f.persistence.value if f.persistence else "")
+            _typeset_line(
+                f"{f.name} ∈ {_format_sort(f.sort)}", f.persistence.value if f.persistence else ""
+            )
             for f in spec.fields
         ],
         "Definitions": [
-            _definition(_head(f.name, f.parameters), f.doc, commands(f.body))
+            _typeset_definition(
+                _format_signature(f.name, f.parameters), f.doc, format_statements(f.body)
+            )
             for f in spec.functions
         ],
         "Actions": [
-            _definition(_head_of(a), a.doc, commands(a.body)) for a in (spec.init, *spec.actions)
+            _typeset_definition(_signature_of(a), a.doc, format_statements(a.body))
+            for a in (spec.init, *spec.actions)
         ],
     }
     for p in spec.properties:
         title = p.kind.value.replace("_", " ").capitalize()
         title += "s" * title.endswith(("nt", "tion"))
-        made.setdefault(title, []).append(_definition(_head_of(p), p.doc, formula(p)))
+        made.setdefault(title, []).append(
+            _typeset_definition(_signature_of(p), p.doc, format_property(p))
+        )
     for r in spec.refinements:
         body = (*r.bindings, *(n.Let(f"{r.abstract.name}.{f}", e) for f, e in r.mapping))
-        made.setdefault("Refinements", []).append(_definition(r.name, r.doc, commands(body)))
+        made.setdefault("Refinements", []).append(
+            _typeset_definition(r.name, r.doc, format_statements(body))
+        )
     return made
 
 
-def _given(spec: n.Spec) -> Iterator[str]:
+def _sorts_and_constants(spec: n.Spec) -> Iterator[str]:
     for sort in spec.sorts:
         if isinstance(sort, ir.SubsetSort):
             yield f"{sort} ⊆ Set({sort.of})"
@@ -88,10 +102,10 @@ def _given(spec: n.Spec) -> Iterator[str]:
                 yield f"  ∀ p, q ∈ {sort} : p ∩ q ≠ ∅"
         else:
             yield f"({sort}, <)" if sort.ordered else str(sort)
-    yield from (f"{name} ∈ {_set(sort)}" for name, sort in spec.constants)
+    yield from (f"{name} ∈ {_format_sort(sort)}" for name, sort in spec.constants)
 
 
-def _set(sort: ir.Sort) -> str:
+def _format_sort(sort: ir.Sort) -> str:
     """Format a sort as the set of its values."""
     match sort:
         case ir.EnumSort():
@@ -99,53 +113,61 @@ def _set(sort: ir.Sort) -> str:
         case ir.UnionSort():
             return " ∪ ".join(map(str, sort.records))
         case ir.OptionSort():
-            return f"({_set(sort.of)} ∪ {{⊥}})"
+            return f"({_format_sort(sort.of)} ∪ {{⊥}})"
         case ir.TupleSort():
-            return f"({' × '.join(map(_set, sort.items))})"
+            return f"({' × '.join(map(_format_sort, sort.items))})"
         case ir.SeqSort() | ir.SetSort() | ir.BagSort():
-            return f"{type(sort).__name__.removesuffix('Sort')}({_set(sort.of)})"
+            return f"{type(sort).__name__.removesuffix('Sort')}({_format_sort(sort.of)})"
         case ir.MapSort():
-            return f"[{_set(sort.key)} → {_set(sort.value)}]"
+            return f"[{_format_sort(sort.key)} → {_format_sort(sort.value)}]"
         case _:
             return str(sort)
 
 
-def _head_of(part: n.Action | n.Property) -> str:
-    return _head(part.name, [(p.name, p.sort) for p in part.parameters])
+def _signature_of(part: n.Action | n.Property) -> str:
+    return _format_signature(part.name, [(p.name, p.sort) for p in part.parameters])
 
 
-def _head(name: str, parameters: Iterable[tuple[str, ir.Sort]]) -> str:
-    inside = ", ".join(f"{x} ∈ {_set(sort)}" for x, sort in parameters)
+def _format_signature(name: str, parameters: Iterable[tuple[str, ir.Sort]]) -> str:
+    inside = ", ".join(f"{x} ∈ {_format_sort(sort)}" for x, sort in parameters)
     return f"{name}({inside})" if inside else name
 
 
-def _definition(head: str, doc: str, body: Iterable[str]) -> str:
-    lines = [rf"\speccomment{{{_text(doc)}}}"] * bool(doc) + [_line(x) for x in body]
-    return "\n  ".join([rf"\begin{{specdef}}{{{_math(head)}}}", *lines]) + "\n\\end{specdef}"
+def _typeset_definition(head: str, doc: str, body: Iterable[str]) -> str:
+    lines = [rf"\speccomment{{{_escape_first_paragraph(doc)}}}"] * bool(doc) + [
+        _typeset_line(x) for x in body
+    ]
+    return (
+        "\n  ".join([rf"\begin{{specdef}}{{{_to_math_mode(head)}}}", *lines]) + "\n\\end{specdef}"
+    )
 
 
-def _line(line: str, note: str = "") -> str:
+def _typeset_line(line: str, note: str = "") -> str:
     depth = 1 + (len(line) - len(line.lstrip())) // 2
     behind = rf"\quad\text{{({note})}}" if note else ""
-    return rf"\specline{{{depth}}}{{{_math(line.strip())}{behind}}}"
+    return rf"\specline{{{depth}}}{{{_to_math_mode(line.strip())}{behind}}}"
 
 
-def _math(line: str) -> str:
-    def token(found: re.Match[str]) -> str:
+def _to_math_mode(line: str) -> str:
+    def convert_token(found: re.Match[str]) -> str:
         word, name, index, sign = found.groups()
         if word:
             return r"\ " * bool(found.start()) + rf"\textbf{{{word.strip()}}}\ "
         if name:
             letter = re.fullmatch("[A-Za-z]", name)
             below = f"_{{{index.translate(DIGITS)}}}" if index else ""
-            return f"{name}{below}" if letter else rf"\textit{{{_text(name)}}}{below}"
+            return (
+                f"{name}{below}"
+                if letter
+                else rf"\textit{{{_escape_first_paragraph(name)}}}{below}"
+            )
         made = r",\allowbreak" if sign == "," else SIGNS.get(sign, str(sign))
         return made + " " * made[-1].isalpha()
 
-    return re.sub(" +", " ", TOKENS.sub(token, line))
+    return re.sub(" +", " ", TOKENS.sub(convert_token, line))
 
 
-def _text(doc: str) -> str:
+def _escape_first_paragraph(doc: str) -> str:
     """Return the first paragraph of a docstring, with LaTeX's special characters escaped."""
     words = " ".join(doc.partition("\n\n")[0].split())
     words = re.sub(r"(?::\w+:)?`+~?\.?([^`]*)`+", r"\1", words)

@@ -13,10 +13,10 @@ from ..backends.fol.signature import EncodingOptions
 from ..induction.conditions import conditions_of
 from ..induction.queries import QueryEncoder, is_trivially_preserved
 
-__all__ = ["smt2"]
+__all__ = ["export_smt2"]
 
 
-def smt2(proof: Proof) -> str:
+def export_smt2(proof: Proof) -> str:
     """Return the script. **Errors** SpecError; Unsupported for a construct without a first-order
     form; UsageError if the protocol has no invariant."""
     conditions = conditions_of(proof)

@@ -6,25 +6,25 @@ import ast
 from pathlib import Path
 
 from ...spec.lang.errors import UsageError
-from .discover import Found, FoundProof, find, find_proofs, module_of
+from .discover import FoundModel, FoundProof, find_models, find_proofs, import_file
 
 __all__ = ["line_of", "list_models_and_proofs"]
 
 
-def list_models_and_proofs(file: Path) -> list[Found | FoundProof]:
+def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     """Return all models and proofs of a file. **Errors** SpecError, UsageError."""
     if file.suffix != ".py":
         raise UsageError(f"{file} is not a Python file")
-    module = module_of(file)
+    module = import_file(file)
     proofs = find_proofs(str(file)) if getattr(module, "PROOFS", None) else []
-    return [*(find(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
+    return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 
-def line_of(found: Found | FoundProof, file: Path) -> int:
+def line_of(found: FoundModel | FoundProof, file: Path) -> int:
     """Return the line on which a file defines a model or proof. For an imported one, return the
     line of its list or of its class."""
     subject, listed = (
-        (found.model, "MODELS") if isinstance(found, Found) else (found.proof, "PROOFS")
+        (found.model, "MODELS") if isinstance(found, FoundModel) else (found.proof, "PROOFS")
     )
     if subject.span is not None and Path(subject.span.file).resolve() == file.resolve():
         return subject.span.line

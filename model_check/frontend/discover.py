@@ -47,11 +47,23 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
 from ...spec.lang.values import SubsetOf
-from .specifications import neighbours, specifications
+from .specifications import find_specifications, local_imports
 
 __all__ = [
-    "EXAMPLES", "PROOFS", "SPEC", "Found", "FoundProof", "example_modules", "find", "find_proofs",
-    "find_protocol", "is_shipped", "module_of", "shipped", "shipped_modules", "shipped_proofs",
+    "EXAMPLES",
+    "PROOFS",
+    "SPEC",
+    "FoundModel",
+    "FoundProof",
+    "example_modules",
+    "find_models",
+    "find_proofs",
+    "find_protocol",
+    "import_file",
+    "is_shipped",
+    "shipped_models",
+    "shipped_modules",
+    "shipped_proofs",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -67,7 +79,7 @@ NOT_SPECIFICATIONS = ("lang", "consistency")
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class FoundModel:
     """A model with its origin: ``paxos.single_decree``, or the file as it was given."""
 
     module: str
@@ -115,21 +127,21 @@ def example_modules() -> list[str]:
 
 
 def is_shipped(name: str) -> bool:
-    """Whether :func:`find` resolves a name to shipped modules; none is imported."""
+    """Whether :func:`find_models` resolves a name to shipped modules; none is imported."""
     examples = () if Path(name).is_dir() else example_modules()
-    return any(_names_module(name.lower(), m) for m in (*shipped_modules(), *examples))
+    return any(_matches_module(name.lower(), m) for m in (*shipped_modules(), *examples))
 
 
-def shipped(modules: Iterable[str] | None = None) -> list[Found]:
+def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
     """Load the models of all shipped specifications, or of some. **Errors** SpecError."""
     found = []
     for name in shipped_modules() if modules is None else modules:
-        module = _imported(partial(importlib.import_module, f"{SPEC}.{name}"))
+        module = _import_with_diagnostics(partial(importlib.import_module, f"{SPEC}.{name}"))
         found += _models_of(module, name)
     return found
 
 
-def _models_of(module: ModuleType, name: str) -> list[Found]:
+def _models_of(module: ModuleType, name: str) -> list[FoundModel]:
     models = getattr(module, "MODELS", ())
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
         raise Diagnostic.NO_MODELS.error(_file_span(module), name=name)
@@ -140,7 +152,7 @@ def _models_of(module: ModuleType, name: str) -> list[Found]:
             mistakes.add(Diagnostic.MODEL_TWICE.error(model.span, name=model.name, protocol=shown))
         seen.add((model.name, model.protocol))
     mistakes.raise_if_any()
-    return [Found(name, model) for model in models]
+    return [FoundModel(name, model) for model in models]
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +174,7 @@ class FoundProof:
         folder = "proofs." if module in shipped_modules(PROOFS) else ""
         return f"{folder}{module}::{self.proof.protocol.__name__}"
 
-    def of_class(self) -> FoundProof:
+    def qualified_by_class(self) -> FoundProof:
         """Add the class to the identity, to distinguish proofs that have the same name."""
         return replace(self, module=f"{self.module}::{self.proof.protocol.__name__}")
 
@@ -171,7 +183,7 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
     """The shipped proofs, or those of some modules of ``proofs``. **Errors** SpecError."""
     found = []
     for name in shipped_modules(PROOFS) if modules is None else modules:
-        module = _imported(partial(importlib.import_module, f"{PROOFS}.{name}"))
+        module = _import_with_diagnostics(partial(importlib.import_module, f"{PROOFS}.{name}"))
         found += _proofs_of(module, name)
     return found
 
@@ -184,7 +196,7 @@ def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
         proof.check_arguments("name", "protocol", "of")
     found = [FoundProof(name, proof) for proof in proofs]
     alike = Counter(f.identity for f in found)
-    found = [f.of_class() if alike[f.identity] > 1 else f for f in found]
+    found = [f.qualified_by_class() if alike[f.identity] > 1 else f for f in found]
     seen: set[str] = set()
     for f in found:
         if f.identity in seen:
@@ -205,32 +217,34 @@ def find_proofs(target: str) -> list[FoundProof]:
     if not separator and ".py/" in left and not Path(left).is_file():
         left, _, slug = left.rpartition("/")
     if separator or left.lower().endswith(".py") or left in example_modules():
-        shown, module = _module(left)
+        shown, module = _import_target(left)
         proofs = _proofs_of(module, shown)
         chosen = [
             p
             for p in proofs
-            if (not name or name in _classes_of(p)) and slug in ("", slug_of(p.proof.name))
+            if (not name or name in _class_names_of(p)) and slug in ("", slug_of(p.proof.name))
         ]
         if not chosen:
             known = list(dict.fromkeys(f"{left}::{p.proof.protocol.__name__}" for p in proofs))
             if not known:
-                raise UsageError("\n".join(_how_to_prove(left, module, name)))
+                raise UsageError("\n".join(_missing_proofs_advice(left, module, name)))
             raise UsageError(f"nothing is called {target!r}; its proofs are {', '.join(known)}")
         return chosen
     modules = shipped_modules(PROOFS)
     pattern, _, slug = left.lower().partition("/")
-    named = [m for m in modules if _names_module(pattern, m)]
+    named = [m for m in modules if _matches_module(pattern, m)]
     found = shipped_proofs(named or None)
     if named:
         found = [f for f in found if slug in ("", slug_of(f.proof.name))]
     else:
         found = [
-            f for f in found if any(fnmatch.fnmatchcase(c.lower(), pattern) for c in _classes_of(f))
+            f
+            for f in found
+            if any(fnmatch.fnmatchcase(c.lower(), pattern) for c in _class_names_of(f))
         ]
     if found:
         return found
-    classes = [c for f in shipped_proofs() for c in _classes_of(f)]
+    classes = [c for f in shipped_proofs() for c in _class_names_of(f)]
     known = [*modules, *(part for m in modules for part in m.split(".")), *classes]
     raise UsageError(
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"
@@ -238,7 +252,7 @@ def find_proofs(target: str) -> list[FoundProof]:
     )
 
 
-def _how_to_prove(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
+def _missing_proofs_advice(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
     """Explain that a file has no proofs, with code to paste."""
     yield f"{place} has no PROOFS, a list of Proof(...); nothing to prove"
     for protocol in [p for p in _protocols_in(module) if wanted in ("", p.__name__)][-1:]:
@@ -270,11 +284,11 @@ def _refuse_tla(target: str) -> None:
         )
 
 
-def _classes_of(found: FoundProof) -> tuple[str, str]:
+def _class_names_of(found: FoundProof) -> tuple[str, str]:
     return found.proof.of.__name__, found.proof.protocol.__name__
 
 
-def find(target: str) -> list[Found]:
+def find_models(target: str) -> list[FoundModel]:
     """Return all models that a target names. **Errors** UsageError if there is none; SpecError."""
     _refuse_tla(target)
     left, separator, name = target.partition("::")
@@ -282,33 +296,35 @@ def find(target: str) -> list[Found]:
     if not separator and ".py/" in left and not Path(left).is_file():
         left, _, slug = left.rpartition("/")
     if separator or left.lower().endswith(".py"):
-        return _named(_find_in_module(left, name or None), slug, target)
+        return _filter_by_slug(_find_in_module(left, name or None), slug, target)
     modules = shipped_modules()
     pattern = left.lower()
-    if Path(left).is_dir() and not any(_names_module(pattern, m) for m in modules):
-        files = [file for file in specifications([left]) if file.suffix != ".tla"]
+    if Path(left).is_dir() and not any(_matches_module(pattern, m) for m in modules):
+        files = [file for file in find_specifications([left]) if file.suffix != ".tla"]
         if not files:
             raise UsageError(
                 f"{left} has TLA+ modules only; `ballotproof check {left}` checks them"
             )
         for file in files:
-            module_of(file)
+            import_file(file)
         return [f for file in files for f in _find_in_module(str(file), None)]
-    named = [m for m in modules if _names_module(pattern, m)]
+    named = [m for m in modules if _matches_module(pattern, m)]
     if named:
-        return shipped(named)
+        return shipped_models(named)
     # Module and slug is the name that `list` shows: no other specification need be imported for it.
     home, _, model = pattern.rpartition("/")
     if home in modules:
-        of_home = [f for f in shipped([home]) if fnmatch.fnmatchcase(f.slug, model)]
+        of_home = [f for f in shipped_models([home]) if fnmatch.fnmatchcase(f.slug, model)]
         if of_home:
             return of_home
     example, _, model = pattern.partition("/")
-    of_examples = [m for m in example_modules() if _names_module(example, m)]
+    of_examples = [m for m in example_modules() if _matches_module(example, m)]
     if of_examples:
-        return _named([f for m in of_examples for f in _find_in_module(m, None)], model, target)
-    everything = shipped()
-    matching = [f for f in everything if _names_model(pattern, f)]
+        return _filter_by_slug(
+            [f for m in of_examples for f in _find_in_module(m, None)], model, target
+        )
+    everything = shipped_models()
+    matching = [f for f in everything if _matches_model(pattern, f)]
     if matching:
         return matching
     own = f"{target}.py"
@@ -320,7 +336,7 @@ def find(target: str) -> list[Found]:
     )
 
 
-def _named(found: list[Found], slug: str, target: str) -> list[Found]:
+def _filter_by_slug(found: list[FoundModel], slug: str, target: str) -> list[FoundModel]:
     """Select the models with this slug, or all of them if it is empty."""
     chosen = [f for f in found if slug in ("", f.slug)]
     if chosen:
@@ -338,12 +354,14 @@ def find_protocol(source: str) -> type[Protocol]:
     folder, _, rest = left.partition(".")
     if folder == "proofs" and rest in shipped_modules(PROOFS):
         dotted = f"{PROOFS}.{rest}"
-        return _class_in(_imported(partial(importlib.import_module, dotted)), name, left)
-    _, module = _module(left)
-    return _class_in(module, name, left)
+        return _find_protocol_class(
+            _import_with_diagnostics(partial(importlib.import_module, dotted)), name, left
+        )
+    _, module = _import_target(left)
+    return _find_protocol_class(module, name, left)
 
 
-def _names_module(pattern: str, module: str) -> bool:
+def _matches_module(pattern: str, module: str) -> bool:
     """Whether a pattern matches a module's dotted name, its last component or its folder."""
     dotted = pattern.replace("/", ".")
     last = module.rpartition(".")[2]
@@ -354,13 +372,13 @@ def _names_module(pattern: str, module: str) -> bool:
     )
 
 
-def _names_model(pattern: str, found: Found) -> bool:
+def _matches_model(pattern: str, found: FoundModel) -> bool:
     names = [found.model.name, found.slug, found.identity, found.model.protocol.__name__]
     lowered = [name.lower() for name in names]
     return pattern in lowered or any(fnmatch.fnmatchcase(n, pattern) for n in lowered)
 
 
-def _all_names(modules: Sequence[str], models: Sequence[Found]) -> Iterator[str]:
+def _all_names(modules: Sequence[str], models: Sequence[FoundModel]) -> Iterator[str]:
     for module in modules:
         yield module
         yield from module.split(".")
@@ -375,14 +393,14 @@ def _did_you_mean(word: str, known: Iterable[str]) -> str:
 
 
 # ------------------------------------------------------------------------------ in one module
-def _find_in_module(place: str, name: str | None) -> list[Found]:
-    shown, module = _module(place)
+def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
+    shown, module = _import_target(place)
     models = _models_of(module, shown)
     if name is not None:
-        return models_for(_class_in(module, name, place), shown, models)
+        return models_for(_find_protocol_class(module, name, place), shown, models)
     protocols = _protocols_in(module)
-    if _is_imported(module):
-        models = [f for f in models if f.model.protocol in protocols or _is_written_in(module, f)]
+    if _has_imported_models(module):
+        models = [f for f in models if f.model.protocol in protocols or _is_defined_in(module, f)]
     if not protocols and not models:
         error = Diagnostic.NOT_A_PROTOCOL.error(_file_span(module), name=place)
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
@@ -390,7 +408,7 @@ def _find_in_module(place: str, name: str | None) -> list[Found]:
     extended = {base for p in protocols for base in p.__mro__[1:]}
     refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
     without = [p for p in protocols if p not in with_models | extended]
-    without = [p for p in without if p not in refined or _has_claims(p)]
+    without = [p for p in without if p not in refined or _has_properties(p)]
     found = models + [f for p in without for f in models_for(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
         named = [(f, f"{shown}::{f.model.protocol.__name__}") for f in found]
@@ -398,19 +416,19 @@ def _find_in_module(place: str, name: str | None) -> list[Found]:
     return found
 
 
-def _has_claims(protocol: type[Protocol]) -> bool:
+def _has_properties(protocol: type[Protocol]) -> bool:
     members = (x for cls in protocol.__mro__ for x in vars(cls).values())
     return any(getattr(x, "__kind__", "action") != "action" for x in members)
 
 
-def _is_imported(module: ModuleType) -> bool:
+def _has_imported_models(module: ModuleType) -> bool:
     """Whether a module's MODELS came from another module through a star import."""
     models = vars(module).get("MODELS", ())
     homes = {sys.modules.get(m.protocol.__module__) for m in models}
     return any(home not in (None, module) and vars(home).get("MODELS") is models for home in homes)
 
 
-def _is_written_in(module: ModuleType, found: Found) -> bool:
+def _is_defined_in(module: ModuleType, found: FoundModel) -> bool:
     """Whether a module has itself added this model to the list that it imported."""
     span, file = found.model.span, getattr(module, "__file__", None)
     return (
@@ -418,7 +436,9 @@ def _is_written_in(module: ModuleType, found: Found) -> bool:
     )
 
 
-def models_for(protocol: type[Protocol], shown: str, own: Sequence[Found] = ()) -> list[Found]:
+def models_for(
+    protocol: type[Protocol], shown: str, own: Sequence[FoundModel] = ()
+) -> list[FoundModel]:
     """Return a protocol's own models. Without any, return those of its nearest base class that has
     some, minus their expected verdicts; failing that, one without sizes for the options to fill."""
     mine = [f for f in own if f.model.protocol is protocol]
@@ -430,9 +450,10 @@ def models_for(protocol: type[Protocol], shown: str, own: Sequence[Found] = ()) 
         quick = [m for m in models if not m.slow] or models
         if quick:
             return [
-                Found(shown, replace(m, protocol=protocol, expect=None, slow=False)) for m in quick
+                FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
+                for m in quick
             ]
-    return [Found(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
+    return [FoundModel(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
 
 
 def _protocols_in(module: ModuleType) -> list[type[Protocol]]:
@@ -445,7 +466,7 @@ def _protocols_in(module: ModuleType) -> list[type[Protocol]]:
     ]
 
 
-def _class_in(module: ModuleType, name: str, place: str) -> type[Protocol]:
+def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Protocol]:
     value: Any = getattr(module, name, None)
     if isinstance(value, type) and issubclass(value, Protocol) and value is not Protocol:
         return value
@@ -457,18 +478,18 @@ def _class_in(module: ModuleType, name: str, place: str) -> type[Protocol]:
 
 
 # ----------------------------------------------------------------------------------- importing
-def module_of(file: Path) -> ModuleType:
+def import_file(file: Path) -> ModuleType:
     """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
     a file that it imports, with another of the same name."""
-    for name, neighbour in neighbours(file):
-        _is_itself(name, neighbour)  # or the import may fail, for a reason that is none
-    module = _module(str(file))[1]
-    for name, path in [(module.__name__, file), *neighbours(file)]:
-        _is_itself(name, path)
+    for name, neighbour in local_imports(file):
+        _refuse_name_clash(name, neighbour)  # or the import may fail, for a reason that is none
+    module = _import_target(str(file))[1]
+    for name, path in [(module.__name__, file), *local_imports(file)]:
+        _refuse_name_clash(name, path)
     return module
 
 
-def _is_itself(name: str, file: Path) -> None:
+def _refuse_name_clash(name: str, file: Path) -> None:
     """Python imports one module per name, so a second file would be checked as the first."""
     other = getattr(sys.modules.get(name), "__file__", None)
     if other is not None and Path(other).resolve() != file.resolve():
@@ -478,18 +499,20 @@ def _is_itself(name: str, file: Path) -> None:
         )
 
 
-def _module(place: str) -> tuple[str, ModuleType]:
+def _import_target(place: str) -> tuple[str, ModuleType]:
     """Import a module by file or by name; return its display name and the module."""
     if not place.lower().endswith(".py"):
         if place in example_modules():
             example = f"{EXAMPLES}.{place.partition('.')[2]}"
-            return place, _imported(partial(importlib.import_module, example))
+            return place, _import_with_diagnostics(partial(importlib.import_module, example))
         modules = shipped_modules()
-        named = [m for m in modules if _names_module(place.lower(), m)]
+        named = [m for m in modules if _matches_module(place.lower(), m)]
         if len(named) != 1:
             modules += example_modules()
             raise UsageError(f"there is no specification {place}{_did_you_mean(place, modules)}")
-        return named[0], _imported(lambda: importlib.import_module(f"{SPEC}.{named[0]}"))
+        return named[0], _import_with_diagnostics(
+            lambda: importlib.import_module(f"{SPEC}.{named[0]}")
+        )
     path = Path(place)
     if path.is_dir():
         raise UsageError(f"{place} is a folder; name a file in it, as in `{place}/lease.py`")
@@ -499,8 +522,8 @@ def _module(place: str) -> tuple[str, ModuleType]:
     dotted = _dotted_name(path.resolve())
     if dotted is not None:
         shown = dotted.removeprefix(SPEC + ".").removeprefix(PROOFS + ".")
-        return shown, _imported(lambda: importlib.import_module(dotted), path)
-    return place, _imported(lambda: _load(path.resolve()), path)
+        return shown, _import_with_diagnostics(lambda: importlib.import_module(dotted), path)
+    return place, _import_with_diagnostics(lambda: _import_by_path(path.resolve()), path)
 
 
 def _dotted_name(path: Path) -> str | None:
@@ -520,7 +543,7 @@ def _dotted_name(path: Path) -> str | None:
         folder = folder.parent
     if len(parts) == 1:
         return None
-    _put_on_path(folder)
+    _add_to_sys_path(folder)
     return ".".join(parts)
 
 
@@ -528,11 +551,11 @@ MOST_LINES = 100_000
 """A longer file is refused, because reading it would take minutes."""
 
 
-def _load(path: Path) -> ModuleType:
+def _import_by_path(path: Path) -> ModuleType:
     """Import a file by path, under its own name if that is free; it can import its neighbours."""
-    _put_on_path(path.parent)
+    _add_to_sys_path(path.parent)
     name = path.stem
-    if name in sys.stdlib_module_names or not _is_free(name, path):
+    if name in sys.stdlib_module_names or not _is_name_free(name, path):
         name = f"{path.stem}_{zlib.crc32(str(path).encode()):08x}"
     text = path.read_bytes()
     if text.count(b"\n") > MOST_LINES:
@@ -542,7 +565,9 @@ def _load(path: Path) -> ModuleType:
         )
     if name in sys.modules and getattr(sys.modules[name], "__text__", None) == text:
         return sys.modules[name]
-    spec = importlib.util.spec_from_file_location(name, path, loader=_FromText(name, str(path)))
+    spec = importlib.util.spec_from_file_location(
+        name, path, loader=_UncachedLoader(name, str(path))
+    )
     assert spec is not None
     assert spec.loader is not None
     module = importlib.util.module_from_spec(spec)
@@ -556,7 +581,7 @@ def _load(path: Path) -> ModuleType:
     return module
 
 
-class _FromText(SourceFileLoader):
+class _UncachedLoader(SourceFileLoader):
     """Compiles the current source. Python validates cached bytecode by whole seconds and file size,
     and so misses a quick edit of one character."""
 
@@ -569,7 +594,7 @@ _CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")
 _INSTALLED = frozenset({"site-packages", "dist-packages"})
 
 
-class _Neighbours(PathFinder):
+class _LocalImportFinder(PathFinder):
     """Finds the modules that a user's file imports from its own folder, and loads them uncached.
 
     The folder may also hold an environment, or the checker itself. These keep their bytecode, since
@@ -594,26 +619,28 @@ class _Neighbours(PathFinder):
         ways = (file.relative_to(x).parts for x in cls.folders if file.is_relative_to(x))
         if not any(map(_INSTALLED.isdisjoint, ways)):
             return None
-        spec.loader = _FromText(fullname, spec.origin)
+        spec.loader = _UncachedLoader(fullname, spec.origin)
         return spec
 
 
-def _put_on_path(folder: Path) -> None:
+def _add_to_sys_path(folder: Path) -> None:
     """Make the files of a folder importable."""
     if str(folder) not in sys.path:
         sys.path.insert(0, str(folder))
-    _Neighbours.folders.add(folder.resolve())
-    if _Neighbours not in sys.meta_path:
-        sys.meta_path.insert(0, _Neighbours)
+    _LocalImportFinder.folders.add(folder.resolve())
+    if _LocalImportFinder not in sys.meta_path:
+        sys.meta_path.insert(0, _LocalImportFinder)
 
 
-def _is_free(name: str, path: Path) -> bool:
+def _is_name_free(name: str, path: Path) -> bool:
     """Whether no other file has been imported under this name."""
     known = sys.modules.get(name)
     return known is None or getattr(known, "__file__", None) == str(path)
 
 
-def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> ModuleType:
+def _import_with_diagnostics(
+    load: Callable[[], ModuleType], path: Path | None = None
+) -> ModuleType:
     """Import a module, and turn any failure into a SpecError with its location."""
     try:
         return load()
@@ -628,17 +655,17 @@ def _imported(load: Callable[[], ModuleType], path: Path | None = None) -> Modul
         if (wrong := find_encoding_error(file)) is not None:
             raise wrong from None
         if not isinstance(error, SyntaxError):
-            raise _loading_fails(error) from None
+            raise _loading_error(error) from None
         line, column = error.lineno or 1, max(0, (error.offset or 1) - 1)
         span = Span(error.filename or str(path), line, column, line, column + 1)
         raise Diagnostic.NOT_PYTHON.error(span, error=error.msg) from None
     except ImportError as error:
         raise Diagnostic.IMPORT_FAILS.error(_author_span(error), error=error) from None
     except BaseException as error:  # SystemExit too: it is what the user's file does when imported
-        raise _loading_fails(error) from None
+        raise _loading_error(error) from None
 
 
-def _loading_fails(error: BaseException) -> SpecError:
+def _loading_error(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _author_span(error)
     from .advice import advise_on_import_error  # noqa: PLC0415  # only for an error

@@ -15,15 +15,15 @@ from pathlib import Path
 
 __all__ = [
     "files_in",
+    "find_specifications",
     "has_configuration",
     "has_models",
-    "is_ours",
+    "imports_ballotproof",
     "is_specification",
     "is_toolbox_copy",
     "lacks_models",
-    "neighbours",
+    "local_imports",
     "skipped_files",
-    "specifications",
     "unpaired_tla_files",
 ]
 
@@ -57,7 +57,7 @@ def is_toolbox_copy(file: Path) -> bool:
 
 def has_models(file: Path) -> bool:
     """Whether a file uses ballotproof and defines a list ``MODELS`` or ``PROOFS``."""
-    return has_list(file) and is_ours(file)
+    return defines_model_list(file) and imports_ballotproof(file)
 
 
 def has_configuration(module: Path) -> bool:
@@ -65,25 +65,32 @@ def has_configuration(module: Path) -> bool:
     return module.with_suffix(".cfg").is_file()
 
 
-def has_list(file: Path) -> bool:
+def defines_model_list(file: Path) -> bool:
     """Whether a file defines ``MODELS`` or ``PROOFS``; unrelated projects use these names too."""
-    return bool(LISTS.search(_text(file)))
+    return bool(LISTS.search(_source_without_strings(file)))
 
 
 def lacks_models(file: Path) -> bool:
     """Whether a file defines a protocol but neither list."""
-    text = _text(file)
+    text = _source_without_strings(file)
     shipped = " ".join(names for _, home, names in IMPORT.findall(text) if SHIPPED.match(home))
     varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
-    return bool(varies or PROTOCOL.search(text)) and not LISTS.search(text) and is_ours(file)
+    return (
+        bool(varies or PROTOCOL.search(text))
+        and not LISTS.search(text)
+        and imports_ballotproof(file)
+    )
 
 
-def is_ours(file: Path) -> bool:
+def imports_ballotproof(file: Path) -> bool:
     """Whether a file imports ballotproof, directly or through local modules."""
-    return any(OURS.search(_text(f)) for f in chain([file], (f for _, f in neighbours(file))))
+    return any(
+        OURS.search(_source_without_strings(f))
+        for f in chain([file], (f for _, f in local_imports(file)))
+    )
 
 
-def neighbours(file: Path) -> Iterator[tuple[str, Path]]:
+def local_imports(file: Path) -> Iterator[tuple[str, Path]]:
     """Yield the files of its folder or package that a file imports transitively, with their
     names."""
     waiting = [file.resolve()]
@@ -92,7 +99,7 @@ def neighbours(file: Path) -> Iterator[tuple[str, Path]]:
         root = root.parent
     for one in waiting:  # grows while it is read
         package = one.relative_to(root).parts[:-1]
-        for dots, module, names in IMPORT.findall(_text(one)):
+        for dots, module, names in IMPORT.findall(_source_without_strings(one)):
             above = package[: len(package) + 1 - len(dots)] if dots else ()
             for name in ["", *re.findall(r"(?:^|[,(])\s*([\w.]+)", names)]:
                 parts = [*above, *filter(None, f"{module}.{name}".split("."))]
@@ -103,7 +110,7 @@ def neighbours(file: Path) -> Iterator[tuple[str, Path]]:
                         yield ".".join(parts), found
 
 
-def _text(file: Path) -> str:
+def _source_without_strings(file: Path) -> str:
     """Read a file without its triple-quoted strings. A file in UTF-16 is recognised too, so that
     its encoding is reported and the file is not skipped."""
     try:
@@ -132,7 +139,7 @@ def files_in(name: str, suffix: str = ".py") -> list[Path]:
     return [f for f in found if f.suffix == suffix and installed.isdisjoint(f.parts)]
 
 
-def specifications(named: Iterable[str]) -> Iterator[Path]:
+def find_specifications(named: Iterable[str]) -> Iterator[Path]:
     """Yield each specification, in either language, that files, folders and patterns name.
 
     **Errors** UsageError for a name that matches none.
@@ -157,9 +164,9 @@ def skipped_files(named: Sequence[str], checked: Sequence[Path]) -> Iterator[str
     """Explain each file that looks like a specification, but is neither checked nor imported."""
     others = [file for name in named for file in files_in(name) if file not in checked]
     python = [file for file in checked if file.suffix != ".tla"] if others else []
-    imported = {path for file in python for _, path in neighbours(file)}
+    imported = {path for file in python for _, path in local_imports(file)}
     for file in others:
-        if has_list(file):
+        if defines_model_list(file):
             yield f"{file} has MODELS or PROOFS and does not import ballotproof"
         elif lacks_models(file) and file.resolve() not in imported:
             yield f"{file} has a protocol and no MODELS"

@@ -22,7 +22,7 @@ from ..answers.document import (
     error_of,
     violation_answer,
 )
-from ..answers.itf import document_of
+from ..answers.itf import behaviour_to_document
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof
 from .bounded import BoundedProof, DiagnosedCti
@@ -177,7 +177,9 @@ def encode_trace(
 ) -> msgspec.Raw:
     """Encode a behaviour as an ITF document that allows as many restarts as it contains."""
     restarts = max(model.restarts, sum(step.action == "restart" for step in behaviour.steps))
-    made = document_of(model, behaviour, source, claim, restarts=restarts, description=description)
+    made = behaviour_to_document(
+        model, behaviour, source, claim, restarts=restarts, description=description
+    )
     return msgspec.Raw(made.encode())
 
 

@@ -18,7 +18,7 @@ from types import ModuleType
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
-from ..answers.comparison import Standing
+from ..answers.comparison import ProofReuse
 from ..frontend.discover import PROOFS, shipped_proofs
 from ..ir import nodes as n
 from .cache import ProofCache
@@ -56,18 +56,18 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
 
 def check_proof_on_variant(
     base: type[Protocol], mine: type[Protocol], seconds: float, *, cache: bool = True
-) -> Standing:
+) -> ProofReuse:
     """Check the proof of ``base`` on its variant ``mine``, in about ``seconds`` of CPU time."""
     proof = find_proof(base)
     if proof is None:
-        return Standing(reason=f"{base.__name__} has none.")
+        return ProofReuse(reason=f"{base.__name__} has none.")
     try:
         before = conditions_of(proof)
         protocol = _combine_proof_with_variant(proof.protocol, base, mine)
         after = conditions_of(replace(proof, protocol=protocol, of=mine, instances=(), goals=None))
     except (SpecError, Unsupported) as error:
         said = getattr(error, "message", error)
-        return Standing(reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}")
+        return ProofReuse(reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}")
     left_out = {p.name for p in before.spec.properties} - {p.name for p in before.steps}
     steps = tuple(p for p in after.steps if p.name not in left_out)
     after = replace(after, goals=before.goals, steps=steps)
@@ -84,7 +84,7 @@ def check_proof_on_variant(
         cell.name for cell in cells if _is_fully_proved(cell.action_label, cell.name, results)
     ]
     rest = [cell.name for cell in cells if cell.name not in proved]
-    return Standing(
+    return ProofReuse(
         name=proof.protocol.__name__,
         untouched=tuple(untouched),
         proved=tuple(proved),

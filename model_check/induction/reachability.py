@@ -292,7 +292,7 @@ class ReachabilityChecker:
         restarts = sum(step.action == "restart" for step in behaviour.steps)
         model = replace(self.model, restarts=max(self.model.restarts, restarts), properties=())
         there = self.codec.encode_state(system.decode(path.last)) == state
-        if not (there and replay(model, behaviour).real):
+        if not (there and replay(model, behaviour).is_valid):
             raise InternalError(
                 "engines disagree: plain Python cannot replay the path to the first state of a "
                 "counterexample to induction"

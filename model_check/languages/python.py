@@ -132,13 +132,13 @@ class LoadedProtocol(SearchableProtocol):
 
     def measure_coverage(self, system: PythonSystem, found: Exploration) -> Coverage | None:
         """Return the lines that the run reaches; None if the instrumented text nests too deeply."""
-        from ..coverage import coverage_of  # noqa: PLC0415  # loads the interpreter
+        from ..coverage import measure_coverage  # noqa: PLC0415  # loads the interpreter
 
         if self._coverage is None:
             states = _sample_evenly(found.expanded, STATES_FOR_GUARDS)
             whole = self.plan.coverage and found.complete and found.states > 0
             try:
-                self._coverage = coverage_of(
+                self._coverage = measure_coverage(
                     self.model, system, states, total=found.states, search=whole
                 )
             except (RecursionError, SpecError) as error:
@@ -250,15 +250,15 @@ class LoadedProtocol(SearchableProtocol):
         examined, return the number of blocks that it did not reach, and no warnings."""
         if not self.plan.coverage or not found.complete or not found.states:
             return 0, []
-        from ..coverage import never_reached, own_places  # noqa: PLC0415  # loads the interpreter
+        from ..coverage import uncovered_in_own_file, unreached_line_warnings  # noqa: PLC0415  # loads the interpreter
 
         coverage = self.measure_coverage(self.system, found)
         if coverage is None:
             message = "the text nests too deeply to tell which lines are reached"
             return 0, [NoEffect(message, class_span(self.model.protocol))]
         if coverage.whole:
-            return 0, never_reached(self.model, coverage)
-        return len(own_places(self.model, coverage)), []
+            return 0, unreached_line_warnings(self.model, coverage)
+        return len(uncovered_in_own_file(self.model, coverage)), []
 
 
 def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:

@@ -71,10 +71,10 @@ def _replay_in_python(model: Model, system: PythonSystem, finding: Finding) -> N
     **Errors** InternalError when Python disagrees."""
     assert finding.path is not None
     taken = replay(model, behaviour_of(system, finding.path, finding.loop))
-    if not taken.real or finding.name not in {b.name for b in taken.long_run}:
+    if not taken.is_valid or finding.name not in {b.name for b in taken.long_run}:
         raise InternalError(
             f"engines disagree: in plain Python the behaviour that breaks {finding.name} "
-            f"{'does not break it' if taken.real else 'is none'}"
+            f"{'does not break it' if taken.is_valid else 'is none'}"
         )
 
 

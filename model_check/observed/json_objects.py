@@ -12,7 +12,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..files import lines_of, no_text
+from ..files import decoding_error, read_byte_lines
 
 __all__ = ["JsonObjectReader"]
 
@@ -41,7 +41,7 @@ class JsonObjectReader(Generic[T]):
 
     def __iter__(self) -> Iterator[tuple[int, T]]:
         decode = msgspec.json.Decoder(self.kind).decode
-        lines = enumerate(lines_of(self.path), 1)
+        lines = enumerate(read_byte_lines(self.path), 1)
         array = False
         for number, line in lines:
             try:
@@ -102,7 +102,9 @@ class JsonObjectReader(Generic[T]):
         try:
             text.decode()
         except UnicodeDecodeError as error:
-            return no_text(text[: error.start], text[error.start], "utf-8", self.path, number)
+            return decoding_error(
+                text[: error.start], text[error.start], "utf-8", self.path, number
+            )
         begins = text[:30].decode(errors="ignore").splitlines()[0]
         where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
         detail = _likely_cause(text, why) or where

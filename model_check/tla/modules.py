@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
-from ..files import text_of
+from ..files import read_text
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.library import EXTENDS, MODULES
@@ -36,7 +36,7 @@ OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC",
 def read_file(path: Path) -> str:
     """Read a text file and normalise its line ends. **Errors** UsageError, also for a binary
     file."""
-    return text_of(path).replace("\r\n", "\n").replace("\r", "\n")
+    return read_text(path).replace("\r\n", "\n").replace("\r", "\n")
 
 
 def natives(name: str) -> dict[str, Native]:

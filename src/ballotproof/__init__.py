@@ -11,7 +11,7 @@ import os
 
 TYPE_CHECKING = False  # as type checkers know it; `typing` itself would be most of the import
 if TYPE_CHECKING:
-    from .asking import check, check_history, read_history, verify
+    from .api import check, check_history, read_history, verify
     from .histories import HistoryResult as HistoryResult
     from .model_check.answers.result import Result as Result
     from .spec.lang import (
@@ -142,10 +142,10 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
     _HOMES = {
         "HistoryResult": "histories",  # not for a star, which loads all that it gives
         "Result": "model_check.answers.result",
-        "check": "asking",
-        "check_history": "asking",
-        "read_history": "asking",
-        "verify": "asking",
+        "check": "api",
+        "check_history": "api",
+        "read_history": "api",
+        "verify": "api",
     }
 
     def __getattr__(name):

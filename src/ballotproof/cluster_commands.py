@@ -68,9 +68,9 @@ def make_path(name: str) -> Path:
 
 def read_config(file: Path) -> Config:
     from .impl.host.cluster.config import parse_config
-    from .model_check.files import text_of
+    from .model_check.files import read_text
 
-    return parse_config(text_of(file), file)
+    return parse_config(read_text(file), file)
 
 
 def find_local_servers(folder: str) -> dict[Path, Config]:

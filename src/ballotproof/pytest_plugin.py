@@ -19,7 +19,7 @@ from warnings import warn
 import pytest
 
 if TYPE_CHECKING:
-    from .model_check.frontend.discover import Found, FoundProof
+    from .model_check.frontend.discover import FoundModel, FoundProof
 
 
 WARNINGS = pytest.StashKey[list[str]]()
@@ -92,13 +92,13 @@ class Specification(pytest.File):
 
     def collect(self) -> Iterator[pytest.Item]:
         from .model_check.frontend.contents import list_models_and_proofs  # noqa: PLC0415  # see above
-        from .model_check.frontend.discover import Found  # noqa: PLC0415  # likewise
+        from .model_check.frontend.discover import FoundModel  # noqa: PLC0415  # likewise
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
         taken: Counter[str] = Counter()
         try:
             for found in list_models_and_proofs(self.path):
-                kind = ModelItem if isinstance(found, Found) else ProofItem
+                kind = ModelItem if isinstance(found, FoundModel) else ProofItem
                 protocol = found.module.partition("::")[2]  # if the file has several
                 words = ["prove" * (kind is ProofItem), protocol, found.identity.rpartition("/")[2]]
                 name = "/".join(filter(None, words)) or "model"
@@ -116,15 +116,15 @@ class TlaModule(pytest.File):
         yield TlaItem.from_parent(self, name=self.path.stem)
 
 
-class Refuted(Exception):
+class CheckFailed(Exception):
     """A model or proof failed; the message is the checker's report."""
 
 
-class _Item(pytest.Item):
+class _SpecificationItem(pytest.Item):
     """A test that shows the checker's report instead of a traceback when it fails."""
 
     slow: bool
-    found: Found | FoundProof
+    found: FoundModel | FoundProof
 
     def setup(self) -> None:
         if self.slow and not self.config.getoption("slow_models"):
@@ -133,7 +133,7 @@ class _Item(pytest.Item):
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # see above
 
-        if isinstance(excinfo.value, Refuted | BallotproofError):
+        if isinstance(excinfo.value, CheckFailed | BallotproofError):
             return str(excinfo.value)
         return super().repr_failure(excinfo, style)
 
@@ -143,37 +143,37 @@ class _Item(pytest.Item):
         return self.path, line_of(self.found, self.path) - 1, self.name
 
 
-class ModelItem(_Item):
-    def __init__(self, *, found: Found, **rest: Any) -> None:
+class ModelItem(_SpecificationItem):
+    def __init__(self, *, found: FoundModel, **rest: Any) -> None:
         super().__init__(**rest)
         self.found = found
         self.slow, self.model = found.model.slow, found.model
 
     def runtest(self) -> None:
-        from .asking import check  # noqa: PLC0415  # see above
+        from .api import check  # noqa: PLC0415  # see above
         from .model_check.answers.expectation import outcome_of  # noqa: PLC0415  # likewise
         from .model_check.answers.verdict import Holds  # noqa: PLC0415  # likewise
 
         result = check(self.model)
         outcome = outcome_of(result.verdict, self.model.expect)
         if outcome.code:
-            raise Refuted("\n".join([result.headline, *outcome.differences, "", str(result)]))
+            raise CheckFailed("\n".join([result.headline, *outcome.differences, "", str(result)]))
         # A model without properties passes too; with `expect`, its counts are what is checked.
         if result or (isinstance(result.verdict, Holds) and self.model.expect is None):
             result.warn()
 
 
-class TlaItem(_Item):
+class TlaItem(_SpecificationItem):
     slow = False
 
     def runtest(self) -> None:
-        from .model_check.answers.reports import Place  # noqa: PLC0415  # see above
+        from .model_check.answers.reports import SourceLocation  # noqa: PLC0415  # see above
         from .model_check.commands.options import Options  # noqa: PLC0415  # likewise
         from .model_check.commands.report_entries import check_for_report  # noqa: PLC0415  # likewise
 
-        entry = check_for_report(self.path, Place(str(self.path)), Options())
+        entry = check_for_report(self.path, SourceLocation(str(self.path)), Options())
         if entry.code:
-            raise Refuted(f"{entry.headline}\n\n{entry.text}")
+            raise CheckFailed(f"{entry.headline}\n\n{entry.text}")
         if entry.unearned:
             warn(f"{self.name}: {entry.headline}", stacklevel=1)
 
@@ -181,7 +181,7 @@ class TlaItem(_Item):
         return self.path, 0, self.name
 
 
-class ProofItem(_Item):
+class ProofItem(_SpecificationItem):
     def __init__(self, *, found: FoundProof, **rest: Any) -> None:
         super().__init__(**rest)
         self.found = found
@@ -196,4 +196,6 @@ class ProofItem(_Item):
 
         proved = prove(self.proof.proof, ProverSettings())
         if proved.code:
-            raise Refuted("\n".join(format_proof_report(self.proof, proved, ProveOptions(), PLAIN)))
+            raise CheckFailed(
+                "\n".join(format_proof_report(self.proof, proved, ProveOptions(), PLAIN))
+            )

@@ -6,12 +6,12 @@ from collections.abc import Iterable
 
 import pytest
 
-from ballotproof.model_check.frontend.discover import Found
+from ballotproof.model_check.frontend.discover import FoundModel
 
 __all__ = ["cases"]
 
 
-def cases(models: Iterable[Found]) -> list[object]:
+def cases(models: Iterable[FoundModel]) -> list[object]:
     """All of them. One that differs from one before it in numbers alone is for ``make test-long``:
     engines read the same protocol, with the same kind of network and of crashes. So is a guided
     one, whose instance is large."""

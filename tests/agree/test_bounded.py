@@ -37,7 +37,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Limits, MistakeFound, Path
 from ballotproof.model_check.explore.system import State
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.nodes import Expr, Property, PropertyKind, Return
 from ballotproof.model_check.native.machine.runtime import Compiled
@@ -50,7 +50,7 @@ from .models import cases
 from .test_interpret_plain import chosen, explored
 from .two_engines import loaded
 
-MODELS = [f for f in shipped() if not f.model.slow]
+MODELS = [f for f in shipped_models() if not f.model.slow]
 STEPS = 4  # depth of the whole questions about models without a bug
 STATES = 1_500  # so many states at most stand for a model that is compared state by state
 
@@ -181,13 +181,13 @@ def value_of(p: Property) -> Expr:
 
 
 @pytest.mark.parametrize("found", cases(MODELS))
-def test_in_given_states(found: Found) -> None:
+def test_in_given_states(found: FoundModel) -> None:
     both = InGivenStates(found.model)
     both.compare(chosen(explored(both.system, STATES), 25))
 
 
 # ------------------------------------------------------------------ whole questions, of all models
-EVERY = shipped()
+EVERY = shipped_models()
 
 LARGE = {
     "broken.smr_unnumbered_commit_notice/3-replicas-2-ballots-1-write-and-1-read": 7,
@@ -237,7 +237,7 @@ SAFE_RAFT = 7
 """So many steps are asked about of a Raft without a bug."""
 
 
-def deepest(found: Found, steps: int) -> int:
+def deepest(found: FoundModel, steps: int) -> int:
     """How many steps are asked about, of those that breadth-first search has gone."""
     raft = "raft" in found.identity
     if found.identity.endswith("guided") or (found.model.slow and found.module.startswith(WIDE)):
@@ -266,7 +266,7 @@ def kind_of(model: Model) -> str:
             return "not explored"
 
 
-def of_kind(kind: str, quick: Callable[[Found], bool]) -> list[object]:
+def of_kind(kind: str, quick: Callable[[FoundModel], bool]) -> list[object]:
     """The models of a kind; those that take more than a second or so are slow tests."""
     return [
         pytest.param(f, id=f.identity, marks=[] if quick(f) else [pytest.mark.slow])
@@ -275,7 +275,7 @@ def of_kind(kind: str, quick: Callable[[Found], bool]) -> list[object]:
     ]
 
 
-def length_of(f: Found) -> int:
+def length_of(f: FoundModel) -> int:
     """How many steps a bug takes."""
     expect = f.model.expect
     assert isinstance(expect, Violated)
@@ -283,17 +283,17 @@ def length_of(f: Found) -> int:
     return expect.steps
 
 
-def quick_bug(f: Found) -> bool:
+def quick_bug(f: FoundModel) -> bool:
     return not f.model.slow and length_of(f) <= (8 if "raft" in f.identity else 12)
 
 
-def quick_safe(f: Found) -> bool:
+def quick_safe(f: FoundModel) -> bool:
     small = ("consensus", "voting", "commit", "paxos.single_decree")
     return f.identity.startswith(small) and not f.model.slow
 
 
 def asked(
-    found: Found, steps: int, properties: set[str] | None, using: SolverName
+    found: FoundModel, steps: int, properties: set[str] | None, using: SolverName
 ) -> BoundedResult:
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
@@ -305,7 +305,7 @@ def asked(
 
 
 @pytest.mark.parametrize("found", of_kind("bug", quick_bug))
-def test_finds_a_shipped_bug_at_its_shortest(found: Found) -> None:
+def test_finds_a_shipped_bug_at_its_shortest(found: FoundModel) -> None:
     """At the length that breadth-first search gives, and not before: each is what tests/spec holds
     that search to. Of the largest, so many steps as can be asked about are shown to find nothing.
     """
@@ -329,7 +329,7 @@ LAST = 7
 """So many steps are asked about at the end of a bug that is too long to be asked about whole."""
 
 
-def quick_end(f: Found) -> bool:
+def quick_end(f: FoundModel) -> bool:
     return "2-servers" in f.identity and not f.model.slow
 
 
@@ -341,7 +341,7 @@ def quick_end(f: Found) -> bool:
         if kind_of(f.model) == "bug" and deepest(f, length_of(f)) < length_of(f)
     ],
 )
-def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: Found) -> None:
+def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundModel) -> None:
     """From a state on a shortest way to it, that many steps before its end, and not before: else
     the way would not be a shortest one."""
     expect = found.model.expect
@@ -372,7 +372,7 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: Found) -
 
 @pytest.mark.parametrize("found", of_kind("safe", quick_safe))
 @pytest.mark.nightly
-def test_finds_nothing_where_breadth_first_finds_nothing(found: Found) -> None:
+def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> None:
     """As far as there are states, or so many steps as can be asked about; the quick ones to a few
     steps, beside a search that goes as far."""
     expect = found.model.expect
@@ -390,7 +390,7 @@ def test_finds_nothing_where_breadth_first_finds_nothing(found: Found) -> None:
 
 
 @pytest.mark.parametrize("found", of_kind("assumption", lambda _: True))
-def test_an_assumption_that_is_false_is_named_by_both(found: Found) -> None:
+def test_an_assumption_that_is_false_is_named_by_both(found: FoundModel) -> None:
     expect = found.model.expect
     assert isinstance(expect, AssumptionFails)
     for verdict in (check_bounded(found.model, 0), check(found.model)):

@@ -15,7 +15,7 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import State, Transition
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Snapshot
@@ -25,8 +25,8 @@ from ..model_check import every_construct
 from .models import cases
 
 SEED = 2014
-MODELS = shipped()
-CONSTRUCTS = [Found("every_construct", model) for model in every_construct.MODELS]
+MODELS = shipped_models()
+CONSTRUCTS = [FoundModel("every_construct", model) for model in every_construct.MODELS]
 
 
 def explored(system: Interpreter, limit: int) -> list[State]:
@@ -115,7 +115,7 @@ class Pair:
         return step.action, arguments, target
 
 
-def compare(found: Found, explore: int, count: int) -> None:
+def compare(found: FoundModel, explore: int, count: int) -> None:
     pair = Pair(found.model)
     pair.agree_on_names()
     try:
@@ -128,12 +128,12 @@ def compare(found: Found, explore: int, count: int) -> None:
 
 
 @pytest.mark.parametrize("found", cases(MODELS))
-def test_first_states_and_a_sample(found: Found) -> None:
+def test_first_states_and_a_sample(found: FoundModel) -> None:
     compare(found, explore=1_000, count=12)
 
 
 @pytest.mark.parametrize("found", CONSTRUCTS, ids=lambda f: f.slug)
-def test_every_construct(found: Found) -> None:
+def test_every_construct(found: FoundModel) -> None:
     """A protocol that uses every construct of the language, under each kind of network."""
     compare(found, explore=2_000, count=80)
 
@@ -141,5 +141,5 @@ def test_every_construct(found: Found) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
 @pytest.mark.nightly
-def test_many_states(found: Found) -> None:
+def test_many_states(found: FoundModel) -> None:
     compare(found, explore=40_000, count=3_000)

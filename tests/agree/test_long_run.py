@@ -82,7 +82,9 @@ def lengths(verdict: Verdict) -> list[tuple[str, int, int | None]]:
 
 
 def test_the_engines_agree_on_the_long_run(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(coverage, "smallest", lambda *_, until_s: None)  # advice, and dear
+    monkeypatch.setattr(
+        coverage, "find_smallest_covering_instance", lambda *_, until_s: None
+    )  # advice, and dear
     monkeypatch.setattr(growth, "describe_unbounded_growth", lambda _: ())  # the same
     counts: Counter[str] = Counter()
     for seed in range(SPECIFICATIONS):

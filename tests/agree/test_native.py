@@ -24,7 +24,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import NO_RESOURCES, Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search.search import native
@@ -43,8 +43,8 @@ from .settings import quickly
 from .test_regressions import AGREE, module
 from .two_engines import loaded
 
-MODELS = [f for f in shipped() if not f.model.slow]
-CONSTRUCTS = [Found("every_construct", model) for model in every_construct.MODELS]
+MODELS = [f for f in shipped_models() if not f.model.slow]
+CONSTRUCTS = [FoundModel("every_construct", model) for model in every_construct.MODELS]
 
 MOST = 500
 """States up to which a shipped model is compared."""
@@ -180,13 +180,13 @@ def agree(
 
 
 @pytest.mark.parametrize("found", cases(MODELS) + CONSTRUCTS, ids=lambda f: f.identity)
-def test_generated_source_agrees_with_the_interpreter(found: Found) -> None:
+def test_generated_source_agrees_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), Interpreted, checked=True)
 
 
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_machine_code_agrees_with_the_interpreter(identity: str) -> None:
-    (found,) = [f for f in shipped() if f.identity == identity]
+    (found,) = [f for f in shipped_models() if f.identity == identity]
     agree(found.model, Limits(), CHECKED, checked=True)
 
 

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer, lowering
 from ballotproof.model_check.native.machine.runtime import Interpreted
@@ -43,7 +43,7 @@ def test_random_specifications_agree(first: int) -> None:
 @pytest.mark.nightly
 def test_shipped_models_as_if_they_were_large(module: str) -> None:
     """Random specifications seldom have levels that leave the table, as Paxos does."""
-    models = [f.model for f in shipped() if f.module == module and not f.model.slow]
+    models = [f.model for f in shipped_models() if f.module == module and not f.model.slow]
     for seed, model in zip(range(15), cycle(models)):
         print("seed", seed)
         large.agree(Interpreter(read(model.protocol, model), model), seed, 600, Interpreted)

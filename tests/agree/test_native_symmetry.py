@@ -21,7 +21,7 @@ from ballotproof.model_check.backends.symmetry import Permutation
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.lower.bounds import Bounds, OutOfBounds
@@ -45,10 +45,10 @@ from .settings import quickly
 from .test_native import CHECKED, counted, outcome, shortest
 from .two_engines import loaded
 
-MODELS = [f for f in shipped() if not f.model.slow]
+MODELS = [f for f in shipped_models() if not f.model.slow]
 ONE_OF_EACH = list({f.module: f for f in MODELS}.values())
-CONSTRUCTS = [Found("every_construct", model) for model in every_construct.MODELS]
-BY_IDENTITY = {f.identity: f for f in shipped()}
+CONSTRUCTS = [FoundModel("every_construct", model) for model in every_construct.MODELS]
+BY_IDENTITY = {f.identity: f for f in shipped_models()}
 
 MOST = 60
 """Orbits up to which a shipped model is compared."""
@@ -103,13 +103,13 @@ def agree(
 
 
 @pytest.mark.parametrize("found", ONE_OF_EACH[::3] + CONSTRUCTS, ids=lambda f: f.identity)
-def test_orbits_agree_with_the_interpreter(found: Found) -> None:
+def test_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), Interpreted)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
-def test_more_orbits_agree_with_the_interpreter(found: Found) -> None:
+def test_more_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=2_000), CHECKED)
     lawful(found.model, 300)
 
@@ -228,7 +228,7 @@ def lawful(model: Model, states: int) -> None:
 
 
 @pytest.mark.parametrize("found", ONE_OF_EACH + CONSTRUCTS, ids=lambda f: f.identity)
-def test_one_representative_for_each_orbit(found: Found) -> None:
+def test_one_representative_for_each_orbit(found: FoundModel) -> None:
     try:
         lawful(found.model, 25)
     except SpecError:

@@ -19,7 +19,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import levels
@@ -37,7 +37,7 @@ from .test_native import agree, counted, paxos, shortest
 from .two_engines import loaded
 
 CONSTRAINED = next(
-    Found("every_construct", m)
+    FoundModel("every_construct", m)
     for m in every_construct.MODELS
     if methods_of(m.protocol, "constraint")
 )
@@ -78,7 +78,7 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
 )
 def test_figures_do_not_depend_on_the_number_of_shards(identity: str) -> None:
-    (model,) = [f.model for f in [*shipped(), CONSTRAINED] if f.identity == identity]
+    (model,) = [f.model for f in [*shipped_models(), CONSTRAINED] if f.identity == identity]
     one, *others = (figures(explored(model, t, code=Compiled)) for t in (1, 2, 3, 5))
     for other in others:
         assert other == one
@@ -87,7 +87,7 @@ def test_figures_do_not_depend_on_the_number_of_shards(identity: str) -> None:
 @pytest.mark.parametrize("threads", [2, 3])
 def test_machine_code_with_every_access_checked(threads: int) -> None:
     for identity in ("paxos.single_decree/3-acceptors-2-ballots", "raft.election/3-servers-1-term"):
-        (found,) = [f for f in shipped() if f.identity == identity]
+        (found,) = [f for f in shipped_models() if f.identity == identity]
         one = explored(found.model, 1, code=CHECKED)
         assert figures(explored(found.model, threads, code=CHECKED)) == figures(one)
 
@@ -103,7 +103,7 @@ def test_random_specifications_agree_with_the_interpreter() -> None:
 
 @pytest.mark.usefixtures("in_small_steps")
 def test_a_counterexample_is_as_short_as_that_of_one_thread() -> None:
-    for found in shipped():
+    for found in shipped_models():
         if found.identity in (
             "broken.paxos_own_value/3-acceptors-2-ballots",
             "broken.raft_double_vote/3-servers-1-term",

@@ -12,13 +12,13 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.model import Holds, Violated
 
 from .models import cases
 
-MODELS = {f.identity: f for f in shipped()}
+MODELS = {f.identity: f for f in shipped_models()}
 
 # identity, orbits, permutations
 ORBITS = [
@@ -32,7 +32,7 @@ ORBITS = [
 ]
 
 
-def by_orbit(found: Found) -> tuple[Interpreter, Exploration]:
+def by_orbit(found: FoundModel) -> tuple[Interpreter, Exploration]:
     model = found.model
     system = Interpreter(read(model.protocol, model), model)
     selected = None if model.properties is None else set(model.properties)
@@ -65,7 +65,7 @@ BUGS = [
 
 
 @pytest.mark.parametrize("found", cases(BUGS))
-def test_bugs_are_found_at_the_same_length(found: Found) -> None:
+def test_bugs_are_found_at_the_same_length(found: FoundModel) -> None:
     _, explored = by_orbit(found)
     expect = found.model.expect
     assert isinstance(expect, Violated)

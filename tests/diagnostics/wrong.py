@@ -17,7 +17,7 @@ from typing import Any
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import System
-from ballotproof.model_check.frontend.discover import find, find_proofs
+from ballotproof.model_check.frontend.discover import find_models, find_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.spec.lang.errors import SpecError
@@ -43,7 +43,7 @@ def code_of(case: Path) -> str:
 def mistakes_in(case: Path) -> Iterator[SpecError]:
     """The mistake of a case, as each way of running it reports it: one, or one for each engine."""
     if code_of(case).startswith("BP7") or code_of(case) == "BP620":  # met while it is found
-        yield raised_by(lambda: find(str(case)))
+        yield raised_by(lambda: find_models(str(case)))
         return
     if code_of(case).startswith("BP8"):
         yield raised_by(lambda: [conditions_of(f.proof) for f in find_proofs(str(case))])

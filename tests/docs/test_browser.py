@@ -17,9 +17,9 @@ from playwright.sync_api import expect
 from ballotproof import check
 from ballotproof.examples.lease import Client, Lease
 from ballotproof.model_check.answers.drawing import document
-from ballotproof.model_check.answers.player import HERE, Explorer, script, style
-from ballotproof.model_check.commands.explore import page, server_of
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.answers.player import HERE, Explorer, player_script, player_style
+from ballotproof.model_check.commands.explore import create_server, render_page
+from ballotproof.model_check.frontend.discover import find_models
 
 from .command import run_here
 from .pages import DOCS
@@ -77,13 +77,13 @@ def serious(tab):
 
 
 def explorer_of(name):
-    (found,) = find(name)
+    (found,) = find_models(name)
     return Explorer(found.identity, found.model)
 
 
 # ------------------------------------------------------------------------------------- player
 def test_the_player_is_small():
-    assert len(gzip.compress((script() + style()).encode())) < 60_000
+    assert len(gzip.compress((player_script() + player_style()).encode())) < 60_000
 
 
 @with_modules
@@ -129,10 +129,10 @@ def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
 
 # ----------------------------------------------------------------------------------- explorer
 def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
-    world = explorer_of("examples.seat/two-offices-and-a-key").world(500)
+    world = explorer_of("examples.seat/two-offices-and-a-key").full_page_data(500)
     markup = "</script><img src=x>"
     world["rules"]["sell"]["text"] = markup
-    (tmp_path / "seat.html").write_text(page(world), encoding="utf-8")
+    (tmp_path / "seat.html").write_text(render_page(world), encoding="utf-8")
     tab.goto((tmp_path / "seat.html").as_uri() + "#step=99.x_7_-1")  # nonsense leads to the start
     press(tab, "initial state 2", "send(o2, o1)", "crash o1")
     tab.reload()
@@ -146,7 +146,7 @@ def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
 
 
 def test_the_explorer_asks_its_server_and_says_when_that_fails(tab):
-    with serving(server_of(explorer_of("examples.seat/two-offices"), 0)) as address:
+    with serving(create_server(explorer_of("examples.seat/two-offices"), 0)) as address:
         tab.goto(address)
         press(tab, "sell(o2)")
         shows(tab, "sell(o2)")

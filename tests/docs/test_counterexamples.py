@@ -23,7 +23,12 @@ from ballotproof.model_check.check import check, with_options
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import Found, find, shipped, shipped_modules
+from ballotproof.model_check.frontend.discover import (
+    FoundModel,
+    find_models,
+    shipped_models,
+    shipped_modules,
+)
 from ballotproof.model_check.native.search import levels
 from ballotproof.spec.lang import Holds, Model
 
@@ -37,11 +42,11 @@ QUICK = 15_000
 BROKEN = [m for m in shipped_modules() if m.startswith("broken.")]
 
 
-def refuted() -> list[Found]:
-    return [f for f in shipped(BROKEN) if not isinstance(f.model.expect, Holds)]
+def refuted() -> list[FoundModel]:
+    return [f for f in shipped_models(BROKEN) if not isinstance(f.model.expect, Holds)]
 
 
-def file_of(found: Found) -> Path:
+def file_of(found: FoundModel) -> Path:
     return RECORDED / f"{found.module}.{found.slug}.txt"
 
 
@@ -51,7 +56,7 @@ def states_in(text: str) -> int:
     return int(said[1].replace(",", "")) if said else 0
 
 
-def case(found: Found) -> ParameterSet:
+def case(found: FoundModel) -> ParameterSet:
     file = file_of(found)
     size = states_in(file.read_text(encoding="utf-8")) if file.exists() else 0
     slow = found.model.slow or size > QUICK
@@ -72,7 +77,7 @@ def refutation(model: Model) -> Verdict:
     return check(all_states, engine=Engine.NATIVE, resources=Resources(threads=1))
 
 
-def printed(found: Found) -> str:
+def printed(found: FoundModel) -> str:
     """What there is to see of a refutation, which must be as expected."""
     outcome = outcome_of(refutation(found.model), found.model.expect)
     assert outcome.as_expected, outcome.differences
@@ -81,7 +86,7 @@ def printed(found: Found) -> str:
 
 
 @pytest.mark.parametrize("found", [case(found) for found in refuted()])
-def test_found_again(found: Found) -> None:
+def test_found_again(found: FoundModel) -> None:
     real = printed(found)
     file = file_of(found)
     before = file.read_text(encoding="utf-8") if file.exists() else ""
@@ -101,7 +106,7 @@ def test_nothing_is_left_over() -> None:
 def test_the_machine_makes_no_difference(monkeypatch: pytest.MonkeyPatch) -> None:
     """A search large enough to be divided finds the recorded counterexample with any number of
     processors, though three threads left to themselves would find another one."""
-    (found,) = find("broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight")
+    (found,) = find_models("broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight")
     recorded = normal(file_of(found).read_text(encoding="utf-8"))
     assert states_in(recorded) > levels.STATES_TO_DIVIDE
     for number in (1, 3):

@@ -14,7 +14,7 @@ import textwrap
 
 import pytest
 
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 
 from .command import UPDATE
 from .pages import DOCS, ROOT, pages
@@ -53,7 +53,7 @@ def listed(found):
         return found[0]
     if directive == "explore":
         return f"{head}ballotproof explore {target}\n```"
-    behaviour, _ = counterexample(*find(target), claim)
+    behaviour, _ = counterexample(*find_models(target), claim)
     return head + "".join(f"{n}. {s.call()}\n" for n, s in enumerate(behaviour.steps, 1)) + "```"
 
 

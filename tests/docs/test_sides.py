@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 
 from .pages import DOCS
 
@@ -46,7 +46,7 @@ def test_programs_stand_beside_actions_that_exist():
     ],
 )
 def test_runs_with_loops_and_restarts_are_taken_as_recorded(name):
-    (found,) = find(name)
+    (found,) = find_models(name)
     behaviour, _ = counterexample(found)
     assert (
         file_of(found).read_text(encoding="utf-8").startswith("\n".join(behaviour.text()) + "\n\n")

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from ballotproof import Deadlocks, Holds, Model, Violated, asking, check, verify
+from ballotproof import Deadlocks, Holds, Model, Violated, api, check, verify
 from ballotproof.model_check.answers import verdict as verdicts
 from ballotproof.model_check.check import check as check_model
 from ballotproof.model_check.commands.group import main
@@ -149,7 +149,7 @@ def test_verify_is_a_test_in_a_line(tmp_path: Path) -> None:
     assert run.returncode == 1
     assert "AssertionError: one_holder violated in 4 steps for Client=2" in run.stdout
     assert "4  grant(c2)" in run.stdout
-    assert "asking.py" not in run.stdout
+    assert "api.py" not in run.stdout
 
 
 # ---------------------------------------------------------------------------------------- files
@@ -222,7 +222,7 @@ def test_ctrl_c_stops_the_caller(ask, monkeypatch) -> None:
     def interrupt(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(asking._Watch, "report", interrupt)
+    monkeypatch.setattr(api._GrowthWarning, "report", interrupt)
     with pytest.raises(KeyboardInterrupt):
         ask(Repaired, {Client: 2})
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.examples import lease
-from ballotproof.model_check.frontend.discover import example_modules, find, find_protocol
+from ballotproof.model_check.frontend.discover import example_modules, find_models, find_protocol
 
 from ..docs.command import run
 from ..docs.pages import ROOT, blocks
@@ -22,10 +22,14 @@ def test_one_is_checked_by_name(tmp_path: Path) -> None:
 
 
 def test_a_target_names_one_or_all() -> None:
-    assert [f.identity for f in find("examples.lease")] == ["examples.lease/two-clients"]
-    assert find("lease") == find("examples.lease/two-clients") == find("examples.lease")
+    assert [f.identity for f in find_models("examples.lease")] == ["examples.lease/two-clients"]
+    assert (
+        find_models("lease")
+        == find_models("examples.lease/two-clients")
+        == find_models("examples.lease")
+    )
     assert find_protocol("examples.lease::Lease") is lease.Lease
-    assert {f.module.partition("::")[0] for f in find("examples")} == {*example_modules()}
+    assert {f.module.partition("::")[0] for f in find_models("examples")} == {*example_modules()}
 
 
 def test_they_are_listed(tmp_path: Path) -> None:

@@ -31,7 +31,7 @@ def test_a_specification_loads_the_language_alone() -> None:
     """Also with a star, which brings the questions along."""
     found = loaded("from ballotproof import *")
     ours = {name for name in found if name.startswith("ballotproof.")}
-    assert {n for n in ours if not n.startswith("ballotproof.spec")} == {"ballotproof.asking"}
+    assert {n for n in ours if not n.startswith("ballotproof.spec")} == {"ballotproof.api"}
     assert not {"z3", "llvmlite", "click"} & found
 
 

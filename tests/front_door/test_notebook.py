@@ -62,4 +62,4 @@ def test_a_mistake_is_told_without_a_traceback() -> None:
     shown = run(wrong, "check(Wrong, {Client: 2})")
     assert "In[5]:4:20: error[BP" in shown
     assert "Traceback" not in shown
-    assert "asking.py" not in shown
+    assert "api.py" not in shown

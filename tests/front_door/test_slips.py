@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ballotproof import check, verify
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang.errors import UsageError
 
 from ..docs.command import run_here
@@ -59,7 +59,7 @@ def test_a_slip_in_a_protocol(text, code, said, tmp_path):
 def test_a_test_that_passes_warns(tmp_path):
     models = 'MODELS = [Model(name="two", protocol=Counter, sizes={Worker: 2})]\n'
     (tmp_path / "counter.py").write_text(OUTSIDE + models)
-    (found,) = find(str(tmp_path / "counter.py"))
+    (found,) = find_models(str(tmp_path / "counter.py"))
     with pytest.warns(UserWarning, match="outside the class") as caught:
         verify(found.model)
     assert caught[0].filename == __file__

@@ -16,7 +16,7 @@ FAULTY = MODELS[2]  # with loss and a restart
 @given(behaviours(FAULTY, min_steps=8, max_steps=20))
 def test_plain_python_takes_the_same_steps(run):
     assert 8 <= len(run.steps) <= 20
-    assert replay(FAULTY, run).real
+    assert replay(FAULTY, run).is_valid
     assert all(len(log) <= 2 for _, log in run.last["log"].items())
 
 

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.examples.my_paxos import MODELS
-from ballotproof.model_check.compare import Pair, in_place_of
-from ballotproof.model_check.frontend.discover import find
-from ballotproof.model_check.inclusion import Direction
+from ballotproof.model_check.compare import ProtocolPair, with_protocol
+from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.inclusion import Inclusion
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Set, Sort, action, fill, require
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.paxos.single_decree import SingleDecree
@@ -96,8 +96,8 @@ def two(protocol: type[Protocol]) -> Model:
     return Model(name="two", protocol=protocol, sizes={Node: 2})
 
 
-def calls(found: Direction) -> list[str] | None:
-    assert not found.open
+def calls(found: Inclusion) -> list[str] | None:
+    assert not found.is_undecided
     return None if found.run is None else [step.action for step in found.run.steps]
 
 
@@ -112,28 +112,28 @@ def calls(found: Direction) -> list[str] | None:
     ],
 )
 def test_shortest_runs_both_ways(mine, gained, lost, worth) -> None:
-    found = Pair(two(Count), two(mine)).differences(worth=worth)
+    found = ProtocolPair(two(Count), two(mine)).find_differences(worth=worth)
     assert (calls(found.gained), calls(found.lost), found.identical) == (gained, lost, False)
 
 
 def test_a_protocol_is_identical_with_itself() -> None:
-    assert Pair(two(Count), two(Count)).differences().identical
+    assert ProtocolPair(two(Count), two(Count)).find_differences().identical
 
 
 def test_initial_states_are_compared() -> None:
     mine = replace(two(Ahead), constants={"start": 1})
-    found = Pair(in_place_of(mine, Count), mine).differences()
+    found = ProtocolPair(with_protocol(mine, Count), mine).find_differences()
     assert (calls(found.gained), calls(found.lost)) == ([], [])
 
 
 def test_what_the_time_cuts_off_stays_open() -> None:
-    found = Pair(two(Count), two(Stops)).differences(-1)
-    assert (found.gained, found.lost, found.identical) == (Direction(), Direction(), False)
+    found = ProtocolPair(two(Count), two(Stops)).find_differences(-1)
+    assert (found.gained, found.lost, found.identical) == (Inclusion(), Inclusion(), False)
 
 
 def test_a_broken_promise_of_paxos() -> None:
     (mine,) = MODELS
-    found = Pair(in_place_of(mine, SingleDecree), mine).differences()
+    found = ProtocolPair(with_protocol(mine, SingleDecree), mine).find_differences()
     assert calls(found.gained)[6:] == ["accept"]
     assert calls(found.lost) is None
 
@@ -153,12 +153,12 @@ def test_a_broken_promise_of_paxos() -> None:
     ],
 )
 def test_shortcuts_and_machine_code_agree_with_the_plain_search(name: str) -> None:
-    mine = find(f"broken.{name}")[0].model
-    base = in_place_of(mine, mine.protocol.__bases__[0])
-    pair, plain = Pair(base, mine), Pair(base, mine)
+    mine = find_models(f"broken.{name}")[0].model
+    base = with_protocol(mine, mine.protocol.__bases__[0])
+    pair, plain = ProtocolPair(base, mine), ProtocolPair(base, mine)
     plain.symmetric, plain.shared, plain.changed = False, set(), plain.base
-    slow, quick = plain.differences(worth=float("inf")), pair.differences()
-    compiled = pair.compiled(Direction(), Direction(), None)
+    slow, quick = plain.find_differences(worth=float("inf")), pair.find_differences()
+    compiled = pair.compare_natively(Inclusion(), Inclusion(), None)
     lengths = [
         [calls(x) and len(calls(x)) for x in both]
         for both in ((slow.gained, slow.lost), (quick.gained, quick.lost), compiled)
@@ -168,4 +168,4 @@ def test_shortcuts_and_machine_code_agree_with_the_plain_search(name: str) -> No
 
 def test_protocols_without_common_fields_are_not_compared() -> None:
     with pytest.raises(UsageError, match="has no field"):
-        Pair(MODELS[0], two(Count))
+        ProtocolPair(MODELS[0], two(Count))

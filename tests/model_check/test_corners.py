@@ -19,7 +19,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.depth_first import depth_first
 from ballotproof.model_check.explore.random_walk import random_walks
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.languages import python_search
 
 from .graph import Graph
@@ -126,7 +126,7 @@ def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeyp
 
     monkeypatch.setattr(python_search, "natively", lambda *given, **_: breadth_first(*given))
     monkeypatch.setattr(python_search, "breadth_first", stopped)
-    verdict = checking.check(find(str(file))[0].model, engine=Engine.NATIVE)
+    verdict = checking.check(find_models(str(file))[0].model, engine=Engine.NATIVE)
     assert isinstance(verdict, Unknown)
     assert (verdict.why, verdict.evidence.unjudged) == (why, ("small",))
 

@@ -16,7 +16,11 @@ from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
-from ballotproof.model_check.coverage import coverage_of, table, whole_coverage
+from ballotproof.model_check.coverage import (
+    format_coverage_table,
+    measure_coverage,
+    measure_full_coverage,
+)
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.languages import python
 from ballotproof.spec.lang import (
@@ -135,7 +139,7 @@ def run_lines(model: Model) -> set[int]:
 @pytest.mark.parametrize("limit", [0, 1, 3, 5])
 def test_the_lines_are_those_that_python_runs(limit: int) -> None:
     model = replace(TWO, constants={"limit": limit})
-    found = whole_coverage(model)
+    found = measure_full_coverage(model)
     assert found.whole
     assert {p.span.line for p in found.places if p.count} == run_lines(model)
 
@@ -180,13 +184,13 @@ def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_few_states_reach_every_line_of_paxos() -> None:
     model = replace(MODELS[0], sizes={**MODELS[0].sizes, Ballot: 2}, expect=None)
-    found = coverage_of(model)
-    assert (found.whole, found.missed) == (True, [])
+    found = measure_coverage(model)
+    assert (found.whole, found.uncovered) == (True, [])
     assert 0 < found.states < 1_000
 
 
 def test_the_table_has_each_line_once() -> None:
-    lines = table(whole_coverage(TWO))
+    lines = format_coverage_table(measure_full_coverage(TWO))
     assert lines[0].startswith("times that each line was reached, from ")
     (opened,) = [x for x in lines if x.endswith("            self.open = True")]
     assert opened.split()[0] == "never"
@@ -251,13 +255,13 @@ class Dial(Protocol):
 
 def test_the_parts_of_an_expression_that_are_never_evaluated() -> None:
     model = Model(name="dial", protocol=Dial, constants={"limit": 3})
-    coverage = whole_coverage(model)
-    told = machine.never_reached(model, coverage, seconds=60)
+    coverage = measure_full_coverage(model)
+    told = machine.unreached_line_warnings(model, coverage, seconds=60)
     assert [(text_of(x.place), x.advice) for x in told] == [
         ("self.at == 10", ""),
         ("7 if self.at > 0 else 8", "the smallest instance that reaches it: --const limit=4"),
     ]
-    assert table(coverage)[-1].endswith("the part `7 if self.at > 0 else 8`")
+    assert format_coverage_table(coverage)[-1].endswith("the part `7 if self.at > 0 else 8`")
 
 
 class Stuck(Dial):

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ballotproof.model_check.files import lines_of, text_of
+from ballotproof.model_check.files import read_byte_lines, read_text
 from ballotproof.model_check.observed.json_objects import JsonObjectReader
 from ballotproof.spec.lang.errors import UsageError
 
@@ -39,8 +39,8 @@ WRITTEN = {
 def test_one_text_in_other_bytes(tmp_path: Path, data: bytes) -> None:
     path = tmp_path / "file"
     path.write_bytes(data)
-    assert text_of(path).rstrip() == TEXT.rstrip()
-    assert b"".join(lines_of(path)).decode().split() == TEXT.split()
+    assert read_text(path).rstrip() == TEXT.rstrip()
+    assert b"".join(read_byte_lines(path)).decode().split() == TEXT.split()
     assert list(JsonObjectReader(path, dict[str, Any])) == OBJECTS
 
 
@@ -96,7 +96,7 @@ def test_a_code_page_is_not_guessed(tmp_path: Path) -> None:
     path = tmp_path / "file.py"
     path.write_bytes("a = 1\n# Zürich\n".encode("cp1252"))
     with pytest.raises(UsageError, match=r":2: .* after `# Z`.*iconv -f WINDOWS-1252"):
-        text_of(path)
+        read_text(path)
 
 
 def test_an_object_that_is_cut_off_is_left_out(tmp_path: Path) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 from click.testing import CliRunner
 
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 
 HEAD = """
 from ballotproof.spec.lang import *
@@ -30,7 +30,7 @@ class Counter(Protocol):
 
 
 def names(file: Path) -> list[tuple[str, str]]:
-    return [(f.model.protocol.__name__, f.model.name) for f in find(str(file))]
+    return [(f.model.protocol.__name__, f.model.name) for f in find_models(str(file))]
 
 
 def test_models_whose_names_make_one_slug(tmp_path: Path) -> None:
@@ -48,7 +48,7 @@ def test_every_protocol_of_a_file_without_models(tmp_path: Path) -> None:
     file.write_text(f"{HEAD}\nclass A(TwoPhase): ...\n\nclass B(TwoPhase): ...\n")
     assert {protocol for protocol, _ in names(file)} == {"A", "B"}
     assert len(names(file)) == 8  # each with all quick models of two-phase commit
-    assert len(find(f"{file}::B/3-resource-managers")) == 1
+    assert len(find_models(f"{file}::B/3-resource-managers")) == 1
 
 
 def test_models_that_a_star_import_brings_are_not_those_of_the_file(tmp_path: Path) -> None:

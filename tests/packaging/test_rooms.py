@@ -49,7 +49,7 @@ ROAD = (
     "prove",
     "tla.translate",
     "tla.export",
-    "tla.replay",
+    "tla.replay_module",
     "export",
     "commands",
     # Documented addresses of what lives in a room.

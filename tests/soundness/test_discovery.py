@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang.errors import SpecError
 
 from ..agree.two_engines import loaded
@@ -98,4 +98,7 @@ def test_a_model_added_to_an_imported_list_is_found(tmp_path: Path) -> None:
         "class Own(Spec):\n    pass\n"
         "MODELS += [Model(name='larger', protocol=Spec), Model(name='own', protocol=Own)]\n"
     )
-    assert [f.model.name for f in find(str(tmp_path / "starred_more.py"))] == ["larger", "own"]
+    assert [f.model.name for f in find_models(str(tmp_path / "starred_more.py"))] == [
+        "larger",
+        "own",
+    ]

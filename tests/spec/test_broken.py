@@ -13,7 +13,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import Holds
 from ballotproof.model_check.check import check
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.spec.broken.raft_session_ends_locally import EndsLocally
 from ballotproof.spec.broken.raft_single_change_without_commit import WithoutCommitScheduled
 from ballotproof.spec.commit.blocking import COORDINATOR_GOES_ON, MANAGERS_GO_ON
@@ -62,9 +62,9 @@ REPAIRS: dict[str, dict[str, Any]] = {
 """What to change where the class above is not the repair, and the file has no repaired model."""
 
 
-def repaired(found: Found) -> Model:
+def repaired(found: FoundModel) -> Model:
     model = found.model
-    for other in shipped([found.module]):
+    for other in shipped_models([found.module]):
         if other.model.name == f"{model.name}, repaired":
             return other.model
     above = {"protocol": model.protocol.__base__}
@@ -73,7 +73,7 @@ def repaired(found: Found) -> Model:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("found", mistakes(), ids=lambda f: f.module)
-def test_without_the_mistake_the_claim_holds(found: Found) -> None:
+def test_without_the_mistake_the_claim_holds(found: FoundModel) -> None:
     verdict = check(repaired(found))
     assert isinstance(verdict, Holds), str(verdict)
 

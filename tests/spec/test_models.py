@@ -11,17 +11,17 @@ import pytest
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
-from ballotproof.model_check.frontend.discover import Found, shipped
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.spec.lang.model import AssumptionFails, Deadlocks, Holds, Violated
 
 MODELS = [
     pytest.param(f, id=f.identity, marks=[pytest.mark.slow] if f.model.slow else [])
-    for f in shipped()
+    for f in shipped_models()
 ]
 
 
 @pytest.mark.parametrize("found", MODELS)
-def test_yields_what_it_says(found: Found) -> None:
+def test_yields_what_it_says(found: FoundModel) -> None:
     outcome = outcome_of(check(found.model), found.model.expect)
     assert outcome.differences == ()
     assert outcome.as_expected
@@ -29,7 +29,7 @@ def test_yields_what_it_says(found: Found) -> None:
 
 
 @pytest.mark.parametrize("found", MODELS)
-def test_says_exactly_what_to_expect(found: Found) -> None:
+def test_says_exactly_what_to_expect(found: FoundModel) -> None:
     """No shipped model is without an expectation, and none leaves out a figure."""
     match found.model.expect:
         case Holds(states, depth):

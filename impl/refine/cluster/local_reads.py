@@ -14,7 +14,7 @@ from collections.abc import Hashable, Iterable
 from random import Random
 from typing import Any, get_args
 
-from ....asking import Consistency, check_history
+from ....api import Consistency, check_history
 from .workload import ClientRequest, ConsistencyViolation
 
 __all__ = ["LocalReadWorkload"]

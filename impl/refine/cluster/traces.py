@@ -11,7 +11,7 @@ import msgspec
 from msgspec.structs import replace
 
 from ....model_check.commands.conform import model_for_log
-from ....model_check.files import lines_of
+from ....model_check.files import read_byte_lines
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ....spec.lang.errors import UsageError
@@ -38,7 +38,7 @@ def read_trace(path: Path) -> list[TracePage]:
     **Errors** UsageError.
     """
     pages = []
-    for number, text in enumerate(lines_of(path), 1):
+    for number, text in enumerate(read_byte_lines(path), 1):
         try:
             pages.append(_page(text.strip()))
         except (msgspec.DecodeError, UnicodeError) as error:

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any
 
-from ....asking import check_history
+from ....api import check_history
 
 __all__ = ["EVERYTHING", "REGISTERS", "ClientRequest", "ConsistencyViolation", "Workload"]
 

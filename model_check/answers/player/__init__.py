@@ -11,10 +11,18 @@ from functools import cache
 from html import escape
 from importlib.resources import files
 
-from .story import Story, story_of
-from .world import Explorer, World
+from .explorer import Explorer, ExplorerData
+from .trace_data import TraceData, build_trace_data
 
-__all__ = ["Explorer", "Story", "World", "element", "script", "story_of", "style"]
+__all__ = [
+    "Explorer",
+    "ExplorerData",
+    "TraceData",
+    "build_trace_data",
+    "player_element",
+    "player_script",
+    "player_style",
+]
 
 
 HERE = files(__name__)
@@ -22,7 +30,7 @@ PARTS = ("words.js", "figure.js", "panels.js", "player.js", "explorer.js")
 
 
 @cache
-def script() -> str:
+def player_script() -> str:
     """Bundle Preact and the player. The bundle defines no global names, and runs only once even if
     several notebook outputs include it."""
     library, *parts = (
@@ -39,11 +47,11 @@ def script() -> str:
 
 
 @cache
-def style() -> str:
+def player_style() -> str:
     return HERE.joinpath("player.css").read_text(encoding="utf-8")
 
 
-def element(story: Story | World, otherwise: str, name: str = "") -> str:
+def player_element(story: TraceData | ExplorerData, otherwise: str, name: str = "") -> str:
     """Return the HTML element for a behaviour or a model. ``otherwise`` is the fallback without
     scripts; ``name``, if given, is the key under which the page's URL stores the position.
 

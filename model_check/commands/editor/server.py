@@ -21,7 +21,7 @@ from pygls.uris import to_fs_path
 
 from .... import __version__
 from ....spec.lang.classes import dataclass
-from ...answers.reports import ERRORS, Entry, Place
+from ...answers.reports import ERRORS, ReportEntry, SourceLocation
 from ...frontend.specifications import has_models, lacks_models
 
 __all__ = ["serve"]
@@ -39,12 +39,12 @@ class Document:
 
     file: Path
     reading: asyncio.Task[None] | None = None
-    subjects: list[Entry] = field(default_factory=list)
-    mistakes: list[Entry] = field(default_factory=list)
-    verdicts: dict[int, Entry] = field(default_factory=dict)
+    subjects: list[ReportEntry] = field(default_factory=list)
+    mistakes: list[ReportEntry] = field(default_factory=list)
+    verdicts: dict[int, ReportEntry] = field(default_factory=dict)
     running: dict[int, asyncio.Task[None]] = field(default_factory=dict)
 
-    def forget(self) -> None:
+    def clear_verdicts(self) -> None:
         for task in self.running.values():
             task.cancel()
         self.running.clear()
@@ -59,20 +59,20 @@ class Server(LanguageServer):
         self.unsaved: set[str] = set()
 
     # ------------------------------------------------------------------------------ asking
-    def read(self, uri: str) -> None:
+    def start_analysis(self, uri: str) -> None:
         self.close(uri)
         file = Path(to_fs_path(uri) or "")
         if file.suffix == ".py" and should_analyse(file):
             document = self.documents[uri] = Document(file)
-            document.reading = asyncio.create_task(self._read(uri, document))
+            document.reading = asyncio.create_task(self._analyse(uri, document))
 
-    async def _read(self, uri: str, document: Document) -> None:
-        entries = await self.ask(document.file, READ_S)
+    async def _analyse(self, uri: str, document: Document) -> None:
+        entries = await self.run_worker(document.file, READ_S)
         document.subjects = [e for e in entries if not e.code]
         document.mistakes = list({(e.at, e.headline): e for e in entries if e.code}.values())
-        self.show(uri)
+        self.publish_diagnostics(uri)
 
-    def check(self, uri: str, number: int) -> None:
+    def toggle_check(self, uri: str, number: int) -> None:
         """Start a check, or stop it if it is running."""
         document = self.documents.get(uri)
         if document is None or not 0 <= number < len(document.subjects):
@@ -83,17 +83,17 @@ class Server(LanguageServer):
         elif number in document.running:
             document.running.pop(number).cancel()
         else:
-            document.running[number] = asyncio.create_task(self._check(uri, document, number))
-        self.show(uri)
+            document.running[number] = asyncio.create_task(self._run_check(uri, document, number))
+        self.publish_diagnostics(uri)
 
-    async def _check(self, uri: str, document: Document, number: int) -> None:
+    async def _run_check(self, uri: str, document: Document, number: int) -> None:
         most_s = READ_S + self.seconds
-        for entry in await self.ask(document.file, most_s, str(number), str(self.seconds)):
+        for entry in await self.run_worker(document.file, most_s, str(number), str(self.seconds)):
             document.verdicts[number] = entry
         del document.running[number]
-        self.show(uri)
+        self.publish_diagnostics(uri)
 
-    async def ask(self, file: Path, most_s: float, *question: str) -> list[Entry]:
+    async def run_worker(self, file: Path, most_s: float, *question: str) -> list[ReportEntry]:
         process = await asyncio.create_subprocess_exec(
             *(sys.executable, "-P", "-m", f"{__package__}.worker", str(file), *question),
             cwd=self.root,
@@ -103,7 +103,7 @@ class Server(LanguageServer):
         )
         try:
             answer, _ = await asyncio.wait_for(process.communicate(), most_s)
-            return msgspec.json.decode(answer, type=list[Entry])
+            return msgspec.json.decode(answer, type=list[ReportEntry])
         except TimeoutError:
             why = f"no answer within {most_s:.0f} s"
         except msgspec.DecodeError:
@@ -113,26 +113,30 @@ class Server(LanguageServer):
                 process.kill()
             await process.wait()
         said = f"{why}; try `ballotproof check {file.name}`"
-        return [Entry(name="", code=70, headline=said, text="", at=Place(str(file)), rule="error")]
+        return [
+            ReportEntry(
+                name="", code=70, headline=said, text="", at=SourceLocation(str(file)), rule="error"
+            )
+        ]
 
     def close(self, uri: str) -> None:
         if (document := self.documents.pop(uri, None)) is not None:
-            document.forget()
+            document.clear_verdicts()
             if document.reading is not None:
                 document.reading.cancel()
-            self.show(uri)
+            self.publish_diagnostics(uri)
 
     @property
     def root(self) -> Path:
         return Path(self.workspace.root_path or ".").resolve()
 
     # ----------------------------------------------------------------------------- showing
-    def show(self, uri: str) -> None:
+    def publish_diagnostics(self, uri: str) -> None:
         found = []
         if (document := self.documents.get(uri)) is not None:
-            found = [self.diagnostic(e, document.file, 1) for e in document.mistakes]
+            found = [self.make_diagnostic(e, document.file, 1) for e in document.mistakes]
             found += [
-                self.diagnostic(e, document.file, document.subjects[number].at.line)
+                self.make_diagnostic(e, document.file, document.subjects[number].at.line)
                 for number, e in document.verdicts.items()
                 if e.code
             ]
@@ -141,27 +145,27 @@ class Server(LanguageServer):
         if workspace is not None and getattr(workspace.code_lens, "refresh_support", False):
             self.workspace_code_lens_refresh(None)
 
-    def diagnostic(self, entry: Entry, file: Path, otherwise: int) -> lsp.Diagnostic:
+    def make_diagnostic(self, entry: ReportEntry, file: Path, otherwise: int) -> lsp.Diagnostic:
         """Build a diagnostic. One located in another file is shown at line ``otherwise``, with a
         link."""
         related = [(f"{i}  {call}", at) for i, (call, at) in enumerate(entry.steps, 1)]
         at = entry.at
         if (self.root / at.file).resolve() != file.resolve():
             related.insert(0, ("written here", at))
-            at = Place(str(file), otherwise)
+            at = SourceLocation(str(file), otherwise)
         return lsp.Diagnostic(
-            range=self.location(at).range,
+            range=self.to_lsp_location(at).range,
             message=entry.headline + f"\n\n{entry.text}" * (entry.code not in ERRORS),
             severity=lsp.DiagnosticSeverity.Error,
             code=entry.rule,
             source="ballotproof",
             related_information=[
-                lsp.DiagnosticRelatedInformation(self.location(place), said)
+                lsp.DiagnosticRelatedInformation(self.to_lsp_location(place), said)
                 for said, place in related
             ],
         )
 
-    def location(self, at: Place) -> lsp.Location:
+    def to_lsp_location(self, at: SourceLocation) -> lsp.Location:
         """Convert columns to the editor's unit, which is usually UTF-16 code units."""
         file, text = self.root / at.file, ""
         with suppress(OSError, IndexError):
@@ -173,7 +177,7 @@ class Server(LanguageServer):
         )
         return lsp.Location(file.as_uri(), lsp.Range(start, end))
 
-    def lenses(self, uri: str) -> Iterator[lsp.CodeLens]:
+    def code_lenses(self, uri: str) -> Iterator[lsp.CodeLens]:
         if (document := self.documents.get(uri)) is None:
             return
         on_line = Counter(subject.at.line for subject in document.subjects)
@@ -185,7 +189,7 @@ class Server(LanguageServer):
             elif (verdict := document.verdicts.get(number)) is not None:
                 title = f"{'✗' if verdict.code else '✓'} {subject.name}: {verdict.headline}"
             command = lsp.Command(title=title, command=CHECK, arguments=[uri, number])
-            yield lsp.CodeLens(self.location(subject.at).range, command)
+            yield lsp.CodeLens(self.to_lsp_location(subject.at).range, command)
 
 
 def should_analyse(file: Path) -> bool:
@@ -198,38 +202,38 @@ def serve(seconds: float) -> None:
     server = Server(seconds)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_OPEN)
-    def opened(params: lsp.DidOpenTextDocumentParams) -> None:
-        server.read(params.text_document.uri)
+    def on_open(params: lsp.DidOpenTextDocumentParams) -> None:
+        server.start_analysis(params.text_document.uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_CHANGE)
-    def changed(params: lsp.DidChangeTextDocumentParams) -> None:
+    def on_change(params: lsp.DidChangeTextDocumentParams) -> None:
         server.unsaved.add(params.text_document.uri)
         for uri, document in server.documents.items():
             if document.verdicts or document.running:
-                document.forget()
-                server.show(uri)
+                document.clear_verdicts()
+                server.publish_diagnostics(uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_SAVE)
-    def saved(params: lsp.DidSaveTextDocumentParams) -> None:
+    def on_save(params: lsp.DidSaveTextDocumentParams) -> None:
         server.unsaved.discard(params.text_document.uri)
         for uri in dict.fromkeys([params.text_document.uri, *server.documents]):
-            server.read(uri)
+            server.start_analysis(uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_CLOSE)
-    def closed(params: lsp.DidCloseTextDocumentParams) -> None:
+    def on_close(params: lsp.DidCloseTextDocumentParams) -> None:
         server.unsaved.discard(params.text_document.uri)
         server.close(params.text_document.uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_CODE_LENS)
-    async def lenses(params: lsp.CodeLensParams) -> list[lsp.CodeLens]:
+    async def on_code_lens(params: lsp.CodeLensParams) -> list[lsp.CodeLens]:
         document = server.documents.get(params.text_document.uri)
         if document is not None and document.reading is not None:
             await asyncio.wait([document.reading])
-        return list(server.lenses(params.text_document.uri))
+        return list(server.code_lenses(params.text_document.uri))
 
     @server.command(CHECK)
     async def check(uri: str, number: int) -> None:
-        server.check(uri, number)
+        server.toggle_check(uri, number)
         if uri in server.documents and (task := server.documents[uri].running.get(number)):
             await asyncio.wait([task])
 

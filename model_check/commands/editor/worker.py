@@ -14,10 +14,10 @@ from pathlib import Path
 import msgspec
 
 from ....spec.lang.errors import BallotproofError, shown_path
-from ...answers.reports import Entry, Place
+from ...answers.reports import ReportEntry, SourceLocation
 from ...engine import universe_of
 from ...frontend.contents import line_of, list_models_and_proofs
-from ...frontend.discover import Found, FoundProof
+from ...frontend.discover import FoundModel, FoundProof
 from ...frontend.read import read
 from ...frontend.specifications import has_models
 from ..options import Options
@@ -26,25 +26,30 @@ from ..report_entries import check_for_report, make_error_entries
 NO_PROTOCOL = "BP102"
 
 
-def answer(file: Path, number: str | None = None, seconds: str = "60") -> list[Entry]:
-    top = Place(Path(shown_path(str(file))).as_posix())
+def handle_request(file: Path, number: str | None = None, seconds: str = "60") -> list[ReportEntry]:
+    top = SourceLocation(Path(shown_path(str(file))).as_posix())
     try:
         placed = [
-            (found, Place(top.file, line_of(found, file))) for found in list_models_and_proofs(file)
+            (found, SourceLocation(top.file, line_of(found, file)))
+            for found in list_models_and_proofs(file)
         ]
     except BallotproofError as error:
         return [e for e in make_error_entries(top.file, top, error) if e.rule != NO_PROTOCOL]
     if number is not None:
         return [check_for_report(*placed[int(number)], Options(time_s=float(seconds)))]
     sized = has_models(file)
-    return [entry for found, at in placed for entry in listed(found, at, sized=sized)]
+    return [entry for found, at in placed for entry in analyse_subject(found, at, sized=sized)]
 
 
-def listed(found: Found | FoundProof, at: Place, *, sized: bool) -> list[Entry]:
+def analyse_subject(
+    found: FoundModel | FoundProof, at: SourceLocation, *, sized: bool
+) -> list[ReportEntry]:
     """List a model or proof with its errors. Missing sizes are an error only in a file with
     MODELS."""
-    kind, subject = ("model", found.model) if isinstance(found, Found) else ("proof", found.proof)
-    entry = Entry(name=subject.name, code=0, headline="", text="", at=at, rule=kind)
+    kind, subject = (
+        ("model", found.model) if isinstance(found, FoundModel) else ("proof", found.proof)
+    )
+    entry = ReportEntry(name=subject.name, code=0, headline="", text="", at=at, rule=kind)
     try:
         if isinstance(found, FoundProof):
             from ...induction.conditions import conditions_of  # noqa: PLC0415  # for proofs only
@@ -62,4 +67,4 @@ def listed(found: Found | FoundProof, at: Place, *, sized: bool) -> list[Entry]:
 if __name__ == "__main__":
     with os.fdopen(os.dup(1), "wb") as out:
         os.dup2(2, 1)  # what the specification prints is no part of the answer
-        out.write(msgspec.json.encode(answer(Path(sys.argv[1]), *sys.argv[2:])))
+        out.write(msgspec.json.encode(handle_request(Path(sys.argv[1]), *sys.argv[2:])))

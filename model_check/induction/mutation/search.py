@@ -24,7 +24,7 @@ from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
 from ...answers.counterexample import Claim, Counterexample, behaviour_of
 from ...answers.explanation import describe_violated_property
-from ...answers.itf import document_of
+from ...answers.itf import behaviour_to_document
 from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
 from ...explore.claims import Claims, Kind
@@ -366,7 +366,9 @@ class _InstanceSearch:
         assert counterexample.behaviour is not None
         source = f"{self.model.protocol.__module__}::{self.model.protocol.__qualname__}"
         behaviour, said = counterexample.behaviour, "a behaviour of a mutant"
-        trace = document_of(self.model, behaviour, source, counterexample.claim, description=said)
+        trace = behaviour_to_document(
+            self.model, behaviour, source, counterexample.claim, description=said
+        )
         return MutantViolation(
             claim=counterexample.claim.name,
             steps=counterexample.steps,

@@ -15,7 +15,7 @@ from typing import Any, Literal
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...files import says_more_often, texts_of
+from ...files import contains_words_more_than, read_text_lines
 from ..json_objects import JsonObjectReader
 from . import edn
 from .values import PLAIN, MapValue, Symbol, Value, format_value
@@ -83,10 +83,10 @@ class EventReader:
     def has_more_events_than(self, most: int) -> bool:
         """Return whether the mandatory keys occur more than ``most`` times, without parsing."""
         keys = (('"process"', '"type"'), (":process ", ":type "))
-        return any(says_more_often(self.path, words, most) for words in keys)
+        return any(contains_words_more_than(self.path, words, most) for words in keys)
 
     def _is_edn(self) -> bool:
-        lines = texts_of(self.path)
+        lines = read_text_lines(self.path)
         start = "".join(itertools.islice((x for x in map(str.strip, lines) if x), 3))
         inside = start.lstrip("[( ,")
         return inside.startswith((";", "#")) or inside.removeprefix("{").lstrip().startswith(":")
@@ -98,7 +98,7 @@ class _EdnEventReader:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        maps = edn.EdnMapReader(texts_of(self.path))
+        maps = edn.EdnMapReader(read_text_lines(self.path))
         try:
             for number, inside in maps:
                 yield number, self._decode_event(number, inside)

@@ -19,7 +19,7 @@ from ...check import Walks, check, simulate
 from ...engine import Engine
 from ...explore.claims import Kind
 from ...explore.search import Limits
-from ...frontend.discover import find
+from ...frontend.discover import find_models
 from ...frontend.read import read
 from ...models import TlaModel
 from ..model import Claim, Model
@@ -197,7 +197,7 @@ def load_models(text: str) -> Iterator[list[lang.Model]]:
         path = Path(folder, f"{Path(folder).name}.py")
         path.write_text(text, encoding="utf-8")
         try:
-            yield [replace(x.model, symmetry=False) for x in find(str(path))]
+            yield [replace(x.model, symmetry=False) for x in find_models(str(path))]
         except BallotproofError as error:
             place = re.search(
                 rf"{path.name}:(\d+):\d+: (?:error\[(\w+)\]: )?(.*?)(?:, in `|$)", str(error), re.M

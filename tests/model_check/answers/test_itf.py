@@ -14,7 +14,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
-from ballotproof.model_check.answers.itf import Codec, Meta, model_of, read_document, write_document
+from ballotproof.model_check.answers.itf import (
+    Codec,
+    Meta,
+    model_from_meta,
+    read_document,
+    write_document,
+)
 from ballotproof.model_check.answers.replay import replay
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.spec.lang import (
@@ -199,20 +205,20 @@ def test_reading_what_was_written_gives_an_equal_behaviour(
     network, behaviour = drawn
     model = model_with(network)
     codec = Codec(Everything, model.universe())
-    document = codec.document(behaviour, codec.meta(model, source="x.py::Everything"))
+    document = codec.encode_behaviour(behaviour, codec.build_meta(model, source="x.py::Everything"))
     text = json.loads(document.encode())
-    assert codec.behaviour(document) == behaviour
-    again = Codec(Everything, model_of(document.meta, Everything).universe())
-    assert again.behaviour(document) == behaviour
-    written = again.document(again.behaviour(document), document.meta)
+    assert codec.decode_behaviour(document) == behaviour
+    again = Codec(Everything, model_from_meta(document.meta, Everything).universe())
+    assert again.decode_behaviour(document) == behaviour
+    written = again.encode_behaviour(again.decode_behaviour(document), document.meta)
     assert json.loads(written.encode()) == text
 
 
 @given(st.sampled_from(NETWORKS))
 def test_the_instance_is_in_the_file(network: NetworkModel) -> None:
     model = model_with(network)
-    meta = Codec(Everything, model.universe()).meta(model, source="x.py::Everything")
-    made = model_of(meta, Everything)
+    meta = Codec(Everything, model.universe()).build_meta(model, source="x.py::Everything")
+    made = model_from_meta(meta, Everything)
     assert (made.sizes, made.network, made.restarts) == (model.sizes, network, 0)
     assert made.universe().elements == model.universe().elements
     assert made.universe().constants == model.universe().constants
@@ -223,7 +229,9 @@ def test_the_file_is_itf(tmp_path: Path) -> None:
     model = lock_model()
     codec = Codec(Lock, model.universe())
     path = tmp_path / "lock.itf.json"
-    write_document(codec.document(broken_lock(), codec.meta(model, source="lock.py::Lock")), path)
+    write_document(
+        codec.encode_behaviour(broken_lock(), codec.build_meta(model, source="lock.py::Lock")), path
+    )
     content = json.loads(path.read_text())
     assert list(content) == ["#meta", "vars", "states"]
     assert content["#meta"]["format"] == "ITF"
@@ -247,19 +255,21 @@ def test_the_file_is_itf(tmp_path: Path) -> None:
             ]
         },
     }
-    assert codec.behaviour(read_document(path)) == broken_lock()
+    assert codec.decode_behaviour(read_document(path)) == broken_lock()
 
 
 def altered(change: Callable[[dict[str, Any]], None]) -> str:
     """What is said of the lock's file after a change to it."""
     model = lock_model()
     codec = Codec(Lock, model.universe())
-    document = codec.document(broken_lock(), codec.meta(model, source="lock.py::Lock"))
+    document = codec.encode_behaviour(
+        broken_lock(), codec.build_meta(model, source="lock.py::Lock")
+    )
     content = json.loads(document.encode())
     change(content)
     made = replace_states(document, content["states"])
     with pytest.raises(UsageError) as caught:
-        codec.behaviour(made)
+        codec.decode_behaviour(made)
     return str(caught.value)
 
 
@@ -352,18 +362,18 @@ def test_files_that_cannot_be_read_or_written(tmp_path: Path) -> None:
         read_document(tmp_path / "none.json")
     model = lock_model()
     codec = Codec(Lock, model.universe())
-    document = codec.document(broken_lock(), codec.meta(model, source=""))
+    document = codec.encode_behaviour(broken_lock(), codec.build_meta(model, source=""))
     with pytest.raises(UsageError, match="No such file"):
         write_document(document, tmp_path / "none" / "trace.json")
 
 
 def test_an_instance_of_another_protocol_is_refused() -> None:
     with pytest.raises(UsageError, match="the sort Server, not of Lock"):
-        model_of(Meta(sizes={"Server": 3}), Lock)
+        model_from_meta(Meta(sizes={"Server": 3}), Lock)
     with pytest.raises(UsageError, match="Client, which is no sort of quorums"):
-        model_of(Meta(sizes={"Client": 2}, quorums={"Client": [[1]]}), Lock)
+        model_from_meta(Meta(sizes={"Client": 2}, quorums={"Client": [[1]]}), Lock)
     with pytest.raises(UsageError, match="binds limit, no constant of Lock"):
-        model_of(Meta(sizes={"Client": 2}, constants={"limit": True}), Lock)
+        model_from_meta(Meta(sizes={"Client": 2}, constants={"limit": True}), Lock)
 
 
 def test_small_numbers_of_other_tools_are_read() -> None:
@@ -399,8 +409,8 @@ def test_sorted_keys_and_a_loss_in_one_of_two_networks() -> None:
     (lost,) = system.successors(sent.target)
     steps = (Step(t.action, system.show_arguments(t), system.show(t.target)) for t in (sent, lost))
     codec = Codec(Post, system.universe)
-    document = codec.document(Behaviour(system.show(start), tuple(steps)), Meta())
+    document = codec.encode_behaviour(Behaviour(system.show(start), tuple(steps)), Meta())
     document.states = json.loads(json.dumps(document.states, sort_keys=True))
-    found = replay(model, codec.behaviour(document))
+    found = replay(model, codec.decode_behaviour(document))
     assert [s.call for s in found.states[1:]] == ["post(c1, True)", "lose_parcels(Request(c1))"]
-    assert found.real
+    assert found.is_valid

@@ -20,8 +20,8 @@ def of_lock(behaviour: Behaviour) -> Replay:
 
 def test_a_counterexample_is_real_and_breaks_its_claim_in_its_last_state() -> None:
     replayed = of_lock(broken_lock())
-    assert replayed.real
-    assert [b.name for b in replayed.broken] == ["exclusion"]
+    assert replayed.is_valid
+    assert [b.name for b in replayed.violations] == ["exclusion"]
     assert [len(s.broken) for s in replayed.states] == [0] * 8 + [1]
     assert [s.call for s in replayed.states] == ["initial state", *BROKEN]
     assert replayed.text()[-2:] == [
@@ -70,19 +70,19 @@ def test_another_initial_state_shows_the_difference() -> None:
     behaviour = broken_lock()
     initial = dict(behaviour.initial) | {"holds": Map({c1: True, c2: True})}
     replayed = of_lock(Behaviour(initial, ()))
-    assert not replayed.real
+    assert not replayed.is_valid
     assert replayed.states[0].reasons == (
         "this is no initial state",
         "  holds[c1]: False -> True",
         "  holds[c2]: False -> True",
     )
-    assert [b.name for b in replayed.broken] == ["exclusion"]
+    assert [b.name for b in replayed.violations] == ["exclusion"]
 
 
 def test_in_another_instance_the_same_steps_may_not_be_real() -> None:
     model = lock_model(BagNetwork())
     behaviour = taken(model, "ask(c1)", "grant(Request(c1))", "enter(Grant(c1))")
-    assert replay(model, behaviour).real
+    assert replay(model, behaviour).is_valid
     with model.universe():
         repeated = Step("enter", {"m": behaviour.steps[2].arguments["m"]}, behaviour.last)
     replayed = replay(model, Behaviour(behaviour.initial, (*behaviour.steps, repeated)))

@@ -17,7 +17,12 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from ballotproof.model_check.answers.reports import FORMATS, Entry, Place, github
+from ballotproof.model_check.answers.reports import (
+    FORMATS,
+    ReportEntry,
+    SourceLocation,
+    format_github_annotations,
+)
 from ballotproof.model_check.cli import main
 from tests.docs.pages import DOCS, ROOT, blocks
 
@@ -312,12 +317,14 @@ def test_text_of_authors_stays_text(project: Path) -> None:
     from markdown_it import MarkdownIt  # noqa: PLC0415  # slow to import
 
     odd = 'a|b <b>"&\x1b {0} [a](b)\n```\n# no heading\n::error::'
-    entry = Entry(name=odd, code=12, headline=odd, text=odd, at=Place("a, ü.py"), seconds=1e4)
+    entry = ReportEntry(
+        name=odd, code=12, headline=odd, text=odd, at=SourceLocation("a, ü.py"), seconds=1e4
+    )
     write({f"report.{form}": make([entry]) for form, make in FORMATS.items()})
     valid(project)
     page = MarkdownIt().enable("table").render(FORMATS["markdown"]([entry]))
     assert [page.count(tag) for tag in ("<td>", "<pre>", "<b>", "<a ", "<h1>")] == [4, 1, 0, 0, 0]
-    assert len(github([entry]).splitlines()) == 1
+    assert len(format_github_annotations([entry]).splitlines()) == 1
 
 
 # ----------------------------------------------------------------------------------- pipelines

@@ -10,38 +10,38 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.player import Explorer
-from ballotproof.model_check.commands.explore import HERE, server_of
+from ballotproof.model_check.commands.explore import HERE, create_server
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 
 
 def explorer_of(name: str) -> Explorer:
-    (found,) = find(name)
+    (found,) = find_models(name)
     return Explorer(found.identity, found.model)
 
 
 def test_all_states_of_a_small_model() -> None:
     """As many as the search finds, with the steps between them."""
     explorer = explorer_of("examples.attempts/split-votes")
-    world = explorer.world(100)
+    world = explorer.full_page_data(100)
     assert world is not None
     assert len(world["places"]) == 64
     assert world["nodes"] == ["a1", "a2", "a3"]
-    assert explorer.world(10) is None
+    assert explorer.full_page_data(10) is None
 
 
 def test_a_place_says_what_is_possible_and_what_is_broken() -> None:
     explorer = explorer_of("examples.seat/two-offices")
-    place = explorer.place(explorer.first[0])
+    place = explorer.describe_state(explorer.first[0])
     assert [choice["call"] for choice in place["choices"]] == ["sell(o1)", "sell(o2)"]
     assert place["broken"] == []
-    sold = explorer.place(place["choices"][0]["to"])
-    both = explorer.place(sold["choices"][0]["to"])
+    sold = explorer.describe_state(place["choices"][0]["to"])
+    both = explorer.describe_state(sold["choices"][0]["to"])
     assert both["broken"] == ["sold_once is false: The seat is sold once."]
 
 
 def test_the_server_answers_this_machine_only() -> None:
-    with server_of(explorer_of("examples.seat/two-offices"), 0) as server:
+    with create_server(explorer_of("examples.seat/two-offices"), 0) as server:
         assert server.server_address[0] == HERE
         Thread(target=server.serve_forever, daemon=True).start()
 

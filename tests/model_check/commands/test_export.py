@@ -16,9 +16,9 @@ from ballotproof.examples.lease import MODELS
 from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.export import formula
-from ballotproof.model_check.export.dot import dot
-from ballotproof.model_check.export.latex import latex
-from ballotproof.model_check.frontend.discover import find, shipped
+from ballotproof.model_check.export.dot import export_dot
+from ballotproof.model_check.export.latex import export_latex
+from ballotproof.model_check.frontend.discover import find_models, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import BOOL
@@ -56,13 +56,15 @@ def test_z3_answers_the_script(target, answers):
 
 
 def test_the_graph_has_every_state():
-    nodes = re.findall(r"^  \d+ \[.*", dot(MODELS[0]), re.MULTILINE)
+    nodes = re.findall(r"^  \d+ \[.*", export_dot(MODELS[0]), re.MULTILINE)
     assert len(nodes) == check(MODELS[0], keep_going=True).evidence.states
-    assert ["color=red" in dot(MODELS[0], steps=k) for k in (3, 4)] == [False, True]
+    assert ["color=red" in export_dot(MODELS[0], steps=k) for k in (3, 4)] == [False, True]
 
 
 def test_graphviz_draws_names_as_they_are():
-    drawn = json.loads(tool("dot", "-Tjson", given=dot(replace(MODELS[0], name=ODD), steps=1)))
+    drawn = json.loads(
+        tool("dot", "-Tjson", given=export_dot(replace(MODELS[0], name=ODD), steps=1))
+    )
     assert (len(drawn["objects"]), len(drawn["edges"])) == (4, 3)
     assert [x["text"] for x in drawn["_ldraw_"] if "text" in x] == [ODD]
 
@@ -87,8 +89,10 @@ def test_latex_says_what_the_text_says():
 @pytest.mark.parametrize("target", ["raft.history", pytest.param("", marks=pytest.mark.slow)])
 @pytest.mark.nightly
 def test_pdflatex_sets_it(target):
-    models = {f.model.protocol: f.model for f in (find(target) if target else shipped())}
-    texts = [latex(replace(read(p, m), doc=ODD)) for p, m in models.items()]
+    models = {
+        f.model.protocol: f.model for f in (find_models(target) if target else shipped_models())
+    }
+    texts = [export_latex(replace(read(p, m), doc=ODD)) for p, m in models.items()]
     parts = [re.split(r"\\(?:begin|end)\{document\}", text) for text in texts]
     whole = [parts[0][0], r"\begin{document}", *(part[1] for part in parts), r"\end{document}"]
     Path("all.tex").write_text("".join(whole), encoding="utf-8")
@@ -98,7 +102,10 @@ def test_pdflatex_sets_it(target):
 def test_a_formula_of_several_lines_keeps_its_parentheses(monkeypatch):
     monkeypatch.setattr(formula, "WIDTH", 6)
     a, b, c = (n.Field(name, BOOL) for name in "abc")
-    assert list(formula.commands((n.Return(n.And((a, n.Or((b, c))))),))) == ["a", "∧ (b ∨ c)"]
+    assert list(formula.format_statements((n.Return(n.And((a, n.Or((b, c))))),))) == [
+        "a",
+        "∧ (b ∨ c)",
+    ]
 
 
 @pytest.mark.parametrize(

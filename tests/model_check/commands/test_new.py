@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 
 
 @pytest.fixture(autouse=True)
@@ -103,6 +103,6 @@ def test_mistakes_are_told_with_what_to_do(folder: Path, command: list[str], adv
 
 def test_a_variant_of_raft_has_a_model_in_which_a_stale_server_can_win() -> None:
     said("new", "stale", "--base", "raft", "--change", "up_to_date")
-    quick = [f.slug for f in find("stale.py") if not f.model.slow]
+    quick = [f.slug for f in find_models("stale.py") if not f.model.slow]
     assert "3-servers-2-terms-log-1-1-message-in-flight" in quick
     assert "3-servers-1-term-log-1" not in quick

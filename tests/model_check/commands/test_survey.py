@@ -14,8 +14,8 @@ from click.testing import CliRunner, Result
 
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.commands.options import Options
-from ballotproof.model_check.commands.survey import proofs_about
-from ballotproof.model_check.frontend.discover import shipped, shipped_proofs
+from ballotproof.model_check.commands.survey import proofs_for_models
+from ballotproof.model_check.frontend.discover import shipped_models, shipped_proofs
 
 COUNTER = """\
 from ballotproof.spec.lang import *
@@ -152,8 +152,8 @@ def test_wrong_usage_has_its_code() -> None:
 
 def test_every_shipped_proof_has_a_row() -> None:
     """Without a target, whatever is shipped with a proof is proved."""
-    found = [f for f in shipped() if not f.model.slow]
-    assert [p.identity for p in proofs_about(found, Options())] == [
+    found = [f for f in shipped_models() if not f.model.slow]
+    assert [p.identity for p in proofs_for_models(found, Options())] == [
         p.identity for p in shipped_proofs() if not p.proof.slow
     ]
 

@@ -13,7 +13,7 @@ import pytest
 
 import ballotproof
 from ballotproof.model_check.answers.player import Explorer
-from ballotproof.model_check.commands.explore import server_of
+from ballotproof.model_check.commands.explore import create_server
 from ballotproof.model_check.models import TlaModel
 from ballotproof.spec.lang.errors import UsageError
 
@@ -289,7 +289,7 @@ def test_what_compare_refuses() -> None:
 # ------------------------------------------------------------------- explore, export and the API
 def test_the_explorer_serves_the_states_of_a_module() -> None:
     explorer = Explorer("Lock", TlaModel(Path(write("ACTION_CONSTRAINT Slow"))))
-    with server_of(explorer, 0) as server:
+    with create_server(explorer, 0) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:
             places = []

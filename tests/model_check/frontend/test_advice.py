@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.check import check
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang.errors import SpecError
 
 HEAD = """
@@ -78,7 +78,7 @@ def advice_on(text: str, folder: Path, name: str, wanted: dict[str, str]) -> dic
     file = folder / f"{name}.py"
     file.write_text(HEAD + inspect.cleandoc(text), encoding="utf-8")
     lines = file.read_text(encoding="utf-8").splitlines()
-    (found,) = find(str(file))
+    (found,) = find_models(str(file))
     with pytest.raises(SpecError) as raised:
         check(found.model)
     said = {lines[e.span.line - 1].strip(): e.advice for e in raised.value.each if e.span}

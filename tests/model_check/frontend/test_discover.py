@@ -11,10 +11,10 @@ import pytest
 from ballotproof.model_check.frontend import discover
 from ballotproof.model_check.frontend.discover import (
     SPEC,
-    Found,
-    find,
+    FoundModel,
+    find_models,
     find_protocol,
-    shipped,
+    shipped_models,
     shipped_modules,
     slug_of,
 )
@@ -58,7 +58,7 @@ def written(folder: Path, text: str, name: str = "mine.py") -> str:
 
 def refused(target: str) -> str:
     with pytest.raises((UsageError, SpecError)) as caught:
-        find(target)
+        find_models(target)
     return str(caught.value)
 
 
@@ -72,7 +72,7 @@ def test_modules_are_found_without_importing_them() -> None:
 
 
 def test_every_shipped_model_has_a_name_of_its_own() -> None:
-    names = [found.identity for found in shipped()]
+    names = [found.identity for found in shipped_models()]
     assert len(names) > 50
     assert len(set(names)) == len(names)
 
@@ -89,31 +89,33 @@ def test_every_shipped_model_has_a_name_of_its_own() -> None:
     ],
 )
 def test_the_names_of_a_model(target: str) -> None:
-    assert Found("paxos.single_decree", MODELS[0]) in find(target)
+    assert FoundModel("paxos.single_decree", MODELS[0]) in find_models(target)
 
 
 def test_module_and_slug_name_one_model() -> None:
-    for found in shipped():
-        assert find(found.identity) == [found]
-        assert find(found.identity.upper()) == [found]
-    in_module = [f for f in shipped(["paxos.single_decree"]) if f.slug.startswith("3-acceptors")]
+    for found in shipped_models():
+        assert find_models(found.identity) == [found]
+        assert find_models(found.identity.upper()) == [found]
+    in_module = [
+        f for f in shipped_models(["paxos.single_decree"]) if f.slug.startswith("3-acceptors")
+    ]
     assert in_module
-    assert find("paxos.single_decree/3-acceptors-*") == in_module
+    assert find_models("paxos.single_decree/3-acceptors-*") == in_module
     assert "nothing is called" in refused("paxos.single_decree/no-such-model")
 
 
 def test_a_class_and_a_folder_are_names_of_all_their_models() -> None:
-    assert {f.module for f in find("SingleDecree")} >= {"paxos.single_decree"}
-    assert {f.module.split(".")[0] for f in find("broken")} == {"broken"}
-    assert len(find("broken")) > 10
-    assert {f.module for f in find("*decree")} == {"paxos.single_decree"}
+    assert {f.module for f in find_models("SingleDecree")} >= {"paxos.single_decree"}
+    assert {f.module.split(".")[0] for f in find_models("broken")} == {"broken"}
+    assert len(find_models("broken")) > 10
+    assert {f.module for f in find_models("*decree")} == {"paxos.single_decree"}
 
 
 def test_a_file_of_the_repository_is_the_module_it_is_imported_as() -> None:
     file = sys.modules[SingleDecree.__module__].__file__
     assert file is not None
-    found = find(str(Path(file).resolve()))
-    assert found == [Found("paxos.single_decree", m) for m in MODELS]
+    found = find_models(str(Path(file).resolve()))
+    assert found == [FoundModel("paxos.single_decree", m) for m in MODELS]
     assert find_protocol(found[0].source) is SingleDecree
 
 
@@ -128,21 +130,21 @@ def test_what_is_not_there_is_near_to_something() -> None:
 def test_the_models_of_a_file(tmp_path: Path) -> None:
     file = written(tmp_path, MINIMAL + MODEL)
     for target in (file, f"{file}::Tiny"):
-        (found,) = find(target)
+        (found,) = find_models(target)
         assert (found.module, found.model.name) == (file, "one node")
-    assert find_protocol(f"{file}::Tiny") is find(file)[0].model.protocol
+    assert find_protocol(f"{file}::Tiny") is find_models(file)[0].model.protocol
 
 
 def test_a_folder_may_be_called_as_a_file(tmp_path: Path) -> None:
     folder = tmp_path / "raft.py"
     file = written(folder, MINIMAL + MODEL)
-    assert [f.slug for f in find(file)] == ["one-node"]
-    assert [f.slug for f in find(f"{file}/one-node")] == ["one-node"]
+    assert [f.slug for f in find_models(file)] == ["one-node"]
+    assert [f.slug for f in find_models(f"{file}/one-node")] == ["one-node"]
     assert f"name a file in it, as in `{folder}/lease.py`" in refused(str(folder))
 
 
 def test_a_protocol_without_models_waits_for_sizes(tmp_path: Path) -> None:
-    (found,) = find(written(tmp_path, MINIMAL))
+    (found,) = find_models(written(tmp_path, MINIMAL))
     assert found.model.sizes == {}
     with pytest.raises(SpecError, match="the size of Node is missing"):
         found.model.universe()
@@ -156,7 +158,7 @@ from ballotproof.spec.paxos.single_decree import SingleDecree
 class Variant(SingleDecree):
     pass
 """
-    found = find(written(tmp_path, text) + "::Variant")
+    found = find_models(written(tmp_path, text) + "::Variant")
     assert [f.model.name for f in found] == [m.name for m in MODELS if not m.slow]
     assert all(f.model.protocol.__name__ == "Variant" for f in found)
     assert all(f.model.expect is None for f in found)
@@ -165,27 +167,27 @@ class Variant(SingleDecree):
 def test_neighbours_can_be_imported(tmp_path: Path) -> None:
     written(tmp_path, MINIMAL, "neighbour_of_mine.py")
     file = written(tmp_path, "from neighbour_of_mine import *\n" + MODEL)
-    assert find(file)[0].model.protocol.__module__ == "neighbour_of_mine"
+    assert find_models(file)[0].model.protocol.__module__ == "neighbour_of_mine"
 
 
 def test_a_file_in_a_package_can_import_relatively(tmp_path: Path) -> None:
     written(tmp_path, "", "my_package_of_specs/__init__.py")
     written(tmp_path, MINIMAL, "my_package_of_specs/base.py")
     file = written(tmp_path, "from .base import *\n" + MODEL, "my_package_of_specs/variant.py")
-    assert find(file)[0].model.protocol.__module__ == "my_package_of_specs.base"
+    assert find_models(file)[0].model.protocol.__module__ == "my_package_of_specs.base"
 
 
 def test_two_files_of_one_name_are_two_modules(tmp_path: Path) -> None:
     first = written(tmp_path, MINIMAL + MODEL, "a/mine.py")
     second = written(tmp_path, MINIMAL + MODEL.replace("one node", "other"), "b/mine.py")
-    assert [find(file)[0].model.name for file in (first, second)] == ["one node", "other"]
+    assert [find_models(file)[0].model.name for file in (first, second)] == ["one node", "other"]
     for file in (first, second):
-        assert find(file)[0].model.protocol is find(file)[0].model.protocol
+        assert find_models(file)[0].model.protocol is find_models(file)[0].model.protocol
 
 
 def test_a_file_may_have_the_name_of_a_module_of_python(tmp_path: Path) -> None:
     file = written(tmp_path, MINIMAL + MODEL, "queue.py")
-    assert find(file)[0].model.name == "one node"
+    assert find_models(file)[0].model.name == "one node"
     assert not hasattr(sys.modules.get("queue"), "MODELS")
 
 
@@ -231,7 +233,7 @@ def test_slugs() -> None:
 
 
 def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr(discover._Neighbours, "folders", {tmp_path.resolve()})
+    monkeypatch.setattr(discover._LocalImportFinder, "folders", {tmp_path.resolve()})
     for folder, name, from_text in (
         (".", "helper", True),
         ("src", "helper", True),
@@ -240,4 +242,6 @@ def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monk
     ):
         (tmp_path / folder).mkdir(parents=True, exist_ok=True)
         (tmp_path / folder / "helper.py").touch()
-        assert bool(discover._Neighbours.find_spec(name, [str(tmp_path / folder)])) == from_text
+        assert (
+            bool(discover._LocalImportFinder.find_spec(name, [str(tmp_path / folder)])) == from_text
+        )

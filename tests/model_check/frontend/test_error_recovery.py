@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.check import check
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
 
@@ -40,7 +40,7 @@ def mistakes_of(body: str, folder: Path) -> list[tuple[str, str]]:
     file = folder / f"mistaken_{next(numbers)}.py"  # a module of its own each time
     file.write_text(HEAD + inspect.cleandoc(body) + "\n", encoding="utf-8")
     lines = file.read_text(encoding="utf-8").splitlines()
-    (found,) = find(str(file))
+    (found,) = find_models(str(file))
     with pytest.raises(SpecError) as raised:
         check(found.model)
     every = raised.value.each
@@ -141,7 +141,7 @@ def test_the_same_mistake_again_is_told_once_with_its_lines(tmp_path: Path) -> N
                 self.cuont = 3
     """
     file.write_text(HEAD + inspect.cleandoc(text), encoding="utf-8")
-    (found,) = find(str(file))
+    (found,) = find_models(str(file))
     with pytest.raises(SpecError) as raised:
         read(found.model.protocol, found.model)
     assert len(raised.value.each) == 1

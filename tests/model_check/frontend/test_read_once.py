@@ -3,13 +3,13 @@
 from dataclasses import replace
 
 from ballotproof.model_check.frontend.context import ProtocolContext
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.frontend.read import _translate_protocol, read
 from ballotproof.spec.lang import BagNetwork, invariant
 
 
 def test_for_other_sizes_networks_and_restarts():
-    models = [f.model for f in find("raft.election")]
+    models = [f.model for f in find_models("raft.election")]
     models += [replace(models[0], restarts=2), replace(models[0], network=BagNetwork(capacity=7))]
     for model in models:
         assert read(model.protocol, model) == _translate_protocol(
@@ -22,7 +22,7 @@ def test_a_method_that_is_added_is_read(monkeypatch):
     def never(self) -> bool:
         return False
 
-    model = find("consensus")[0].model
+    model = find_models("consensus")[0].model
     read(model.protocol, model)
     monkeypatch.setattr(model.protocol, "never", never, raising=False)
     assert "never" in [p.name for p in read(model.protocol, model).properties]

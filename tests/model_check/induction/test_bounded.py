@@ -335,7 +335,7 @@ def test_the_document_has_each_condition_and_each_behaviour(tmp_path: Path) -> N
     codec = Codec(CARELESS.protocol, made.model.universe())
     for j, told in zip(made.judged, shown["ctis"], strict=True):
         read = msgspec.convert(told["trace"], Document)
-        assert codec.behaviour(read) == j.cti.behaviour
+        assert codec.decode_behaviour(read) == j.cti.behaviour
     for trace, steps, ends in (
         (shown["ctis"][1]["reach"]["trace"], 3, 0),  # the invariants hold there, and fall next
         (shown["seen"]["broken"]["trace"], 2, 12),

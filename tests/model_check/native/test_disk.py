@@ -24,7 +24,7 @@ import pytest
 
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import checkpoint, levels, store
 from ballotproof.model_check.native.search.checkpoint import Archive
@@ -115,7 +115,7 @@ def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store, "MOST_HELD", 5)
     monkeypatch.setattr(levels, "BUDGET", 5)
     monkeypatch.setattr(levels, "SHARED_BUDGET", 5)
-    for found in shipped():
+    for found in shipped_models():
         if found.identity in (
             "broken.paxos_own_value/3-acceptors-2-ballots",
             "broken.twopc_early_commit/3-resource-managers",

@@ -22,7 +22,7 @@ from pathlib import Path
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
@@ -58,7 +58,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     if not searched:
         return
     note(native="not done in time")
-    model = replace(find(str(path))[0].model, symmetry=False)
+    model = replace(find_models(str(path))[0].model, symmetry=False)
     whole = not (module.symmetry or module.view)  # else the stated count is of classes of states
     limits = Limits(states=None if whole or row.stated in FAILS else 10_000)
     try:

@@ -7,7 +7,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.check import check as check_ours
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.export.layout import format_definition, format_inline
 from ballotproof.model_check.tla.export.module import export
 from ballotproof.model_check.tla.export.simplify import simplify
@@ -27,7 +27,7 @@ from .tlc import found, run
     "raft.election/2-servers-2-terms-lossy-queues",
 ])  # fmt: skip
 def test_the_module_has_the_same_states(name: str, tmp_path: Path) -> None:
-    model = find(name)[0].model
+    model = find_models(name)[0].model
     made = export(model)
     verdict = check_module(put(made, tmp_path))
     assert made.left == ()
@@ -41,7 +41,7 @@ def test_the_module_has_the_same_states(name: str, tmp_path: Path) -> None:
 
 @pytest.mark.skipif(not found(), reason="TLC needs Java")
 def test_tlc_says_the_same(tmp_path: Path) -> None:
-    model = find("commit.two_phase/3-resource-managers")[0].model
+    model = find_models("commit.two_phase/3-resource-managers")[0].model
     said = run(put(export(model), tmp_path), deadlock=False, quick=True)
     assert as_expected(model, said), said.output
 
@@ -91,14 +91,16 @@ def test_what_can_be_said_briefly(long: str, brief: str) -> None:
 
 
 def test_fairness_for_each_message_is_exported(tmp_path: Path) -> None:
-    (found,) = find("broken.raft_prevote_lower_term_reply_dropped/2-of-3-servers-go-on")
+    (found,) = find_models("broken.raft_prevote_lower_term_reply_dropped/2-of-3-servers-go-on")
     made = export(found.model)
     assert not made.left
     assert len(traces_of(check_module(put(made, tmp_path)))) == 1
 
 
 def test_where_it_may_end_is_defined_before_next() -> None:
-    (found,) = find("paxos.state_machine_replication/2-replicas-2-ballots-1-write-and-1-read")
+    (found,) = find_models(
+        "paxos.state_machine_replication/2-replicas-2-ballots-1-write-and-1-read"
+    )
     text = export(found.model).module
     assert text.index("\nAllIdle ==") < text.index("\nNext ==")
 

@@ -15,7 +15,7 @@ from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import Mistake, check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
@@ -58,7 +58,7 @@ def test_imports_pass_mypy(tmp_path):
 def test_python_itself_finds_the_states_of_the_module(tmp_path):
     path = tmp_path / "imported_turns.py"
     path.write_text(imported(MODULES / "Turns.tla"), encoding="utf-8")
-    mine = check(find(str(path))[0].model, engine=Engine.PYTHON).evidence
+    mine = check(find_models(str(path))[0].model, engine=Engine.PYTHON).evidence
     theirs = checked(MODULES / "Turns.tla", "interpret")[0].evidence
     assert mine.complete
     assert (mine.states, mine.depth) == (theirs.states, theirs.depth)

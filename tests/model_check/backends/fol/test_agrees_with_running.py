@@ -38,7 +38,7 @@ from ballotproof.model_check.backends.fol.values import (
     record_cases,
 )
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.frontend.discover import Found, shipped, shipped_proofs
+from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import (
@@ -76,16 +76,16 @@ WITHOUT_FORM = {
 """Specifications with a part that the encoding refuses, and what it says."""
 
 
-def models() -> list[Found]:
+def models() -> list[FoundModel]:
     """One quick model of each protocol, proofs included: they have ghosts."""
-    chosen: dict[type, Found] = {}
-    for f in shipped():
+    chosen: dict[type, FoundModel] = {}
+    for f in shipped_models():
         if f.model.network is None and not f.model.slow:
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
         for m in p.proof.instances:
             free = replace(m, lengths=None, integers=None)
-            chosen.setdefault(m.protocol, Found(f"proofs.{p.module}", free))
+            chosen.setdefault(m.protocol, FoundModel(f"proofs.{p.module}", free))
     return list(chosen.values())
 
 
@@ -312,7 +312,7 @@ def walk(system: Interpreter, seed: int) -> list[Any]:
 
 
 @pytest.mark.parametrize("found", MODELS)
-def test_formulas_agree_with_the_interpreter(found: Found) -> None:
+def test_formulas_agree_with_the_interpreter(found: FoundModel) -> None:
     refused = WITHOUT_FORM.get(found.module)
     if refused is not None:
         with pytest.raises(Unsupported, match=refused):

@@ -14,7 +14,7 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import ElementSort, OptionSort, RecordSort
 from ballotproof.model_check.native.lower import element_patterns, layout
@@ -171,7 +171,7 @@ def test_shipped_models_with_beliefs_that_are_wrong(monkeypatch: pytest.MonkeyPa
         "raft.election/3-servers-1-term-1-restart",
         "broken.paxos_own_value/3-acceptors-2-ballots",
     ):
-        (found,) = [f for f in shipped() if f.identity == identity]
+        (found,) = [f for f in shipped_models() if f.identity == identity]
         agree(found.model, Limits(states=8_000), Compiled)
 
 

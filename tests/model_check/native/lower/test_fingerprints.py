@@ -25,7 +25,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import fingerprints
 from ballotproof.model_check.native.lower.fingerprints import Fingerprinter, fingerprint_text
@@ -194,13 +194,13 @@ def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
-    (found,) = [f for f in shipped() if f.identity == identity]
+    (found,) = [f for f in shipped_models() if f.identity == identity]
     agree(found.model, Limits(), Compiled, None, Resources(threads=1, fingerprint=SEED))
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("always")
-@pytest.mark.parametrize("found", [f for f in shipped() if not f.model.slow], ids=str)
+@pytest.mark.parametrize("found", [f for f in shipped_models() if not f.model.slow], ids=str)
 def test_all_shipped_models_agree_with_the_interpreter(found: Any) -> None:
     agree(found.model, Limits(states=1_000), Compiled, None, Resources(fingerprint=SEED))
 
@@ -216,7 +216,7 @@ BROKEN = (
 @pytest.mark.parametrize("symmetric", [False, True])
 @pytest.mark.parametrize("identity", BROKEN)
 def test_a_counterexample_is_as_short(identity: str, symmetric: bool) -> None:
-    (found,) = [f for f in shipped() if f.identity == identity]
+    (found,) = [f for f in shipped_models() if f.identity == identity]
     whole = explored(found.model, seed=None)
     for threads in (1, 2):
         few = explored(found.model, threads, symmetric=symmetric)
@@ -284,7 +284,9 @@ def test_no_more_searches_omit_a_state_than_the_formula_says(
 ) -> None:
     """288 states with 18 bits: at most 16 percent of the searches. It is fewer, since keys that
     differ alike share their marks in the same draws."""
-    model = next(f.model for f in shipped() if f.identity == "commit.two_phase/3-resource-managers")
+    model = next(
+        f.model for f in shipped_models() if f.identity == "commit.two_phase/3-resource-managers"
+    )
     monkeypatch.setattr(fingerprints, "BITS", 18)
     searches = 40
     found = [explored(model, seed=seed) for seed in range(searches)]
@@ -302,7 +304,7 @@ def test_what_is_found_is_real_though_states_are_taken_for_others(
 ) -> None:
     """A counterexample is never shorter than the shortest, and each of its steps is taken."""
     monkeypatch.setattr(fingerprints, "BITS", bits)
-    (one,) = [f for f in shipped() if f.identity == identity]
+    (one,) = [f for f in shipped_models() if f.identity == identity]
     system = Interpreter(read(one.model.protocol, one.model), one.model)
     least = shortest(breadth_first(system, Claims(system, deadlock=one.model.deadlock)))
     assert least is not None
@@ -344,7 +346,7 @@ LARGE = ("check", "raft.election/3-servers-1-term-1-restart", "--engine", "nativ
 @pytest.mark.parametrize("threads", [1, 3])
 def test_marks_of_64_bits(threads: int) -> None:
     resources = Resources(threads=threads, fingerprint=SEED, fingerprint_bits=64)
-    (broken,) = [f.model for f in shipped() if f.identity == BROKEN[2]]
+    (broken,) = [f.model for f in shipped_models() if f.identity == BROKEN[2]]
     for model in (PAXOS, broken):
         agree(model, Limits(), CHECKED, None, resources)
 

@@ -25,7 +25,7 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore import search
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.search import Exploration, Limits, Report, Why
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.search import cluster, member
 from ballotproof.model_check.native.search.cluster import Clustered, Spread
 from ballotproof.spec.lang.errors import UsageError
@@ -56,7 +56,7 @@ def searched(
     report: Report | None = None,
 ) -> Exploration:
     """By one process, or by workers."""
-    model = find(identity)[0].model if isinstance(identity, str) else identity
+    model = find_models(identity)[0].model if isinstance(identity, str) else identity
     system = system_of(model)
     selected = None if model.properties is None else set(model.properties)
     return native(
@@ -298,7 +298,7 @@ def test_ray_gives_the_same_figures_on_one_two_and_four_workers() -> None:
 def test_a_worker_that_is_killed_is_replaced() -> None:
     """By SIGKILL, in the middle of a level of a model of 185,369 states."""
     ray = importlib.import_module("ray")
-    model = find("paxos.single_decree/3-acceptors-3-ballots")[0].model
+    model = find_models("paxos.single_decree/3-acceptors-3-ballots")[0].model
     alone = figures(searched(model, None))
     spread = Spread(3, every_s=0)
     rounds = 0

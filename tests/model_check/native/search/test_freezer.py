@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine import emit
@@ -96,7 +96,7 @@ def test_pages_that_are_given_back_hold_nothing_that_is_needed(monkeypatch):
 @pytest.mark.parametrize("threads", [1, 3])
 def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
     monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 100)
-    broken = find("broken.paxos_own_value/3-acceptors-2-ballots")[0]
+    broken = find_models("broken.paxos_own_value/3-acceptors-2-ballots")[0]
     for model, claims in ((counting(3, 3, protocol=Broken), ()), (broken.model, None)):
         agree(model, Limits(), Compiled, claims, Resources(threads=threads))
         assert any(x.count for x in at_once)

@@ -8,7 +8,7 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import home, levels, rounds, store
 from ballotproof.model_check.native.search.checkpoint import read_header
@@ -47,7 +47,7 @@ def test_any_bits_will_do(share, parities, threads, monkeypatch):
 
     monkeypatch.setattr(home, "deciding", drawn)
     assert figures(searched(threads=threads)) == figures(searched(threads=1))
-    (broken,) = find("broken.paxos_own_value/3-acceptors-2-ballots")
+    (broken,) = find_models("broken.paxos_own_value/3-acceptors-2-ballots")
     agree(broken.model, Limits(), Compiled, None, Resources(threads=2))
 
 

@@ -14,7 +14,7 @@ from ballotproof.model_check.explore.fairness import demands_of
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import PredicateProperties
 from ballotproof.model_check.explore.search import Limits, MistakeFound
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.runtime import Interpreted
@@ -166,7 +166,7 @@ def test_random_specifications():
 
 @pytest.mark.slow
 def test_shipped_models_by_machine_code():
-    models = [f.model for f in shipped() if claims_of_long_run(f.model) and not f.model.slow]
+    models = [f.model for f in shipped_models() if claims_of_long_run(f.model) and not f.model.slow]
     assert sum(bool(agree(model, CHECKED, 10_000)) for model in models) > 5
 
 

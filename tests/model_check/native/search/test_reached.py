@@ -5,7 +5,7 @@ import pytest
 from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.search import freezer, levels, reached, room, search, store
@@ -119,7 +119,7 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
 @pytest.mark.parametrize("bits", [100, 384])
 def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
     monkeypatch.setattr(layout, "LARGEST_SET_BITS", bits)
-    (found,) = find("raft.replication/2-servers-2-terms-log-2")
+    (found,) = find_models("raft.replication/2-servers-2-terms-log-2")
     agree(found.model, Limits(states=3_000), Compiled, (), Resources(threads=1))
     assert max(rewritten) > 200
 

@@ -1,14 +1,14 @@
 """What the walks before a search find."""
 
 from ballotproof.model_check.engine import Engine, system_of
-from ballotproof.model_check.frontend.discover import find
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.search.room import sample
 
 
 def test_they_find_room_that_only_deep_states_need_and_the_same_each_time():
     """With room for fewer than 8 of these messages, the model may be compiled again."""
-    (found,) = find("raft.replication/2-servers-2-terms-log-2")
+    (found,) = find_models("raft.replication/2-servers-2-terms-log-2")
     system, first, second = system_of(found.model, Engine.INTERPRET), Bounds(), Bounds()
     sample(system, first)
     sample(system, second)

@@ -32,7 +32,7 @@ from ballotproof.model_check.explore.search import (
     Why,
 )
 from ballotproof.model_check.explore.system import State, Transition
-from ballotproof.model_check.frontend.discover import find, shipped
+from ballotproof.model_check.frontend.discover import find_models, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
@@ -237,14 +237,14 @@ def by_cpython(source: str) -> Interpreted:
 
 @pytest.mark.parametrize("identity", IDENTITIES)
 def test_walk_by_walk_as_the_interpreter(identity: str) -> None:
-    (found,) = [f for f in shipped() if f.identity == identity]
+    (found,) = [f for f in shipped_models() if f.identity == identity]
     seen = compare(found.model, Plan(seed=5, walks=4, steps=25, first=2), code=by_cpython)
     assert seen is not None
     assert seen.transitions
 
 
 def test_machine_code_takes_the_same_walks() -> None:
-    model = find(IDENTITIES[0])[0].model
+    model = find_models(IDENTITIES[0])[0].model
     system = system_of(model)
     plan = Plan(seed=1, walks=30, steps=40)
     made = [
@@ -271,7 +271,7 @@ def test_random_specifications() -> None:
 
 
 def test_a_walk_can_be_taken_alone() -> None:
-    model = find("broken.paxos_own_value")[0].model
+    model = find_models("broken.paxos_own_value")[0].model
     system = system_of(model)
     found = native_walks(system, Claims(system), Plan(seed=1, walks=1_000, steps=100))
     assert found.halted
@@ -283,7 +283,7 @@ def test_a_walk_can_be_taken_alone() -> None:
 def test_states_that_are_not_kept_are_judged_all_the_same(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    model = find("paxos.single_decree/3-acceptors-2-ballots")[0].model
+    model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = Plan(seed=1, walks=2_000, steps=60)
     everything = native_walks(system, Claims(system), plan)
@@ -296,7 +296,7 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     assert [c.transitions for c in few.actions.values()] == [
         c.transitions for c in everything.actions.values()
     ]
-    broken = find("broken.paxos_own_value")[0].model
+    broken = find_models("broken.paxos_own_value")[0].model
     system = system_of(broken)
     plan = Plan(seed=3, walks=500, steps=100)
     named = {f.name for f in native_walks(system, Claims(system), plan).findings}
@@ -306,7 +306,7 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
 
 
 def test_limits() -> None:
-    model = find("paxos.single_decree/3-acceptors-2-ballots")[0].model
+    model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = Plan(seed=1, walks=10, steps=100)
     found = native_walks(system, Claims(system), plan, Limits(states=50))
@@ -317,10 +317,10 @@ def test_limits() -> None:
 
 
 def test_many_steps_are_taken_natively_and_each_broken_claim_is_found() -> None:
-    model = find("broken.paxos_own_value")[0].model
+    model = find_models("broken.paxos_own_value")[0].model
     few = simulate(model, Walks(seed=1, number=2, steps=5))
     assert few.evidence.engine == "interpret"
-    sound = find("paxos.single_decree/3-acceptors-2-ballots")[0].model
+    sound = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     many = simulate(sound, Walks(seed=1, number=5_000, steps=100))
     assert isinstance(many, Unknown)
     assert many.evidence.engine == "native"

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.commands.running import CONSISTENCY
+from ballotproof.model_check.commands.validation_commands import CONSISTENCY
 from ballotproof.model_check.observed.history.linearize import Budget, Linearizable, linearize
 from ballotproof.model_check.observed.history.objects import KEY_VALUE, QUEUE
 from ballotproof.model_check.observed.history.operation import History, Operation

@@ -16,7 +16,7 @@ from ballotproof.impl.host.simulator.faults import FaultProfile
 from ballotproof.impl.host.simulator.runs import KINDS, run_of
 from ballotproof.impl.refine.raft.log import RaftLog
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.observed.logs.execution import IncrementalExecution
 from ballotproof.model_check.observed.logs.read import LogLine
 from ballotproof.model_check.observed.logs.shared_collections import (
@@ -38,7 +38,7 @@ def shown(execution: Execution, state: Snapshot) -> dict[str, Any]:
 
 def test_the_steps_are_those_of_plain_python() -> None:
     choice = random.Random(SEED)
-    models = {found.model.protocol: found.model for found in reversed(shipped())}
+    models = {found.model.protocol: found.model for found in reversed(shipped_models())}
     for model in choice.sample([*models.values()], SOME):
         plain, follower = Execution(model), IncrementalExecution(model)
         there, here = next(plain.initial()), next(follower.initial())

@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 from itertools import islice
 
-from ballotproof.model_check.frontend.discover import shipped
+from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.observed.logs.json_values import encode_value
 from ballotproof.model_check.observed.logs.read import LogLine
 from ballotproof.model_check.observed.logs.trace_validation import TraceValidator
@@ -30,7 +30,7 @@ def told(search: TraceValidator, state: Snapshot) -> LogLine:
 
 def test_states_and_steps_of_every_protocol_are_accepted() -> None:
     choice = random.Random(SEED)
-    models = {found.model.protocol: found.model for found in reversed(shipped())}
+    models = {found.model.protocol: found.model for found in reversed(shipped_models())}
     assert len(models) > 90
     for model in models.values():
         search = TraceValidator(model, 0, None)

@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.itf import Document
-from ballotproof.model_check.answers.itf_others import behaviour_of_others, is_of_others
+from ballotproof.model_check.answers.itf_foreign import decode_foreign_trace, is_foreign_trace
 from ballotproof.model_check.answers.replay import replay
 from ballotproof.model_check.commands.group import main
 from ballotproof.spec.lang import (
@@ -152,17 +152,17 @@ def document(states: list[dict[str, Any]], loop: int | None = None) -> Document:
 def test_actions_are_found(states: list[dict[str, Any]]) -> None:
     """The model has one node and one round; the trace has two of each, and so has its model."""
     found = document(states)
-    assert is_of_others(found)
-    model, behaviour = behaviour_of_others(found, MODELS[0])
+    assert is_foreign_trace(found)
+    model, behaviour = decode_foreign_trace(found, MODELS[0])
     calls = ["prepare(n2, r0)", "prepare(n1, r1)", "decide(n2)"]
     assert [step.call() for step in behaviour.steps] == calls
     assert dict(model.sizes) == {Node: 2, Round: 2}
-    assert replay(model, behaviour).real
+    assert replay(model, behaviour).is_valid
 
 
 def test_a_step_that_nothing_explains_is_none() -> None:
     first, second, _, last = quint()
-    model, behaviour = behaviour_of_others(document([first, second, last]), MODELS[0])
+    model, behaviour = decode_foreign_trace(document([first, second, last]), MODELS[0])
     taken = replay(model, behaviour)
     assert [state.real for state in taken.states] == [True, True, False]
     assert taken.states[2].reasons[:2] == (
@@ -173,20 +173,20 @@ def test_a_step_that_nothing_explains_is_none() -> None:
 
 def test_a_behaviour_may_stutter_and_go_on_for_ever() -> None:
     states = quint()
-    model, behaviour = behaviour_of_others(document([*states[:2], *states[1:]], 4), MODELS[0])
+    model, behaviour = decode_foreign_trace(document([*states[:2], *states[1:]], 4), MODELS[0])
     assert len(behaviour.steps) == 3
     assert behaviour.stops
-    assert replay(model, behaviour).real
+    assert replay(model, behaviour).is_valid
 
 
 def test_what_does_not_fit_is_named() -> None:
     first = quint()[0]
     del first["main::c::lastLeader"]
     with pytest.raises(UsageError, match=r"states\[0\]: there is no value for last_leader"):
-        behaviour_of_others(document([first]), MODELS[0])
+        decode_foreign_trace(document([first]), MODELS[0])
     first["lastLeader"] = [1]
     with pytest.raises(UsageError, match=r"states\[0\].last_leader: expected Node, found"):
-        behaviour_of_others(document([first]), MODELS[0])
+        decode_foreign_trace(document([first]), MODELS[0])
 
 
 def test_the_command_takes_them(tmp_path: Path) -> None:

@@ -94,13 +94,13 @@ def check(
     elif config is not None:
         raise UsageError('config= is for TLA+ modules: check("Foo.tla", config="Small.cfg")')
     else:
-        model = _model(what, given)
+        model = _resolve_model(what, given)
     try:
         verdict = examine(
             model,
             limits=Limits(states=max_states, seconds=timeout),
-            report=_Watch().report,
-            resources=_resources(threads, memory, forget_outside),
+            report=_GrowthWarning().report,
+            resources=_parse_resources(threads, memory, forget_outside),
             coverage=True,
         )
     except InternalError:
@@ -161,7 +161,7 @@ def verify(
     return result
 
 
-class _Watch:
+class _GrowthWarning:
     """Warns once on stderr, during the search, that the state space may be infinite."""
 
     def __init__(self) -> None:
@@ -206,7 +206,7 @@ def _resolve_tla_model(
     return TlaModel(path, configuration, assignments, properties, symmetry=given.get("symmetry"))
 
 
-def _model(what: Any, given: Mapping[str, Any]) -> Model:
+def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
     """Build the model that the arguments describe. **Errors** UsageError, with what to type."""
     if isinstance(what, Model):
         if not given:
@@ -232,12 +232,12 @@ def _model(what: Any, given: Mapping[str, Any]) -> Model:
     }
     constants = {name: given.get("constants", {}).get(name) for name in constants_of(what)}
     if None in [*sizes.values(), *constants.values()]:
-        raise UsageError(_advice(what, sizes, constants))
+        raise UsageError(_missing_sizes_message(what, sizes, constants))
     name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items()) or "as given"
     return Model(name=name, protocol=what, span=called_from(), **given)
 
 
-def _resources(threads: object, memory: object, forget_outside: bool) -> Resources:
+def _parse_resources(threads: object, memory: object, forget_outside: bool) -> Resources:
     """Validate the resource arguments as the command line does. **Errors** UsageError."""
     from .model_check.explore.resources import Resources, bytes_in  # noqa: PLC0415  # light
 
@@ -277,7 +277,7 @@ def _check_sizes(protocol: type[Protocol], given: object) -> None:
         )
 
 
-def _advice(
+def _missing_sizes_message(
     protocol: type[Protocol], sizes: Mapping[type[Sort], int | None], constants: Mapping[str, Any]
 ) -> str:
     """Name the missing sizes and constants, and show a call that supplies them."""
@@ -342,7 +342,7 @@ def check_history(
     if isinstance(history, str | PathLike):
         history = read_history(history)
     elif not isinstance(history, History):
-        history = _of_events(history)
+        history = _history_from_events(history)
     shared, budget = OBJECTS[model], Budget(seconds=timeout)
     try:
         if consistency == "linearizable":
@@ -353,7 +353,7 @@ def check_history(
     return HistoryResult(history, shared, judgement, consistency)
 
 
-def _of_events(events: Iterable[Mapping[str, object]]) -> History:
+def _history_from_events(events: Iterable[Mapping[str, object]]) -> History:
     """Parse in-memory events, by writing them to a temporary file with one event per line."""
     import msgspec  # noqa: PLC0415  # keeps the import light
 

@@ -16,10 +16,10 @@ from .model import STANDARD_SETS, Model
 from .parse import parse_expression
 from .syntax import NOWHERE
 
-__all__ = ["replaying"]
+__all__ = ["build_replay_module"]
 
 
-def replaying(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
+def build_replay_module(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
     """The module of this name, and its configuration."""
     root = model.root
     states = behaviour.variables()
@@ -47,16 +47,16 @@ def replaying(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
     lines += [f"    /\\ {v} = TheBehaviour[Len(TheBehaviour)].{v}" for v in variables]
     lines += ["", "===="]
     config = ["INIT ReplayInit", "NEXT ReplayNext", "INVARIANT Replaying"]
-    config += [constant(c) for c in model.configuration.constants]
-    config += [f"CONSTANT {x} = {x}" for x in declared if not given(x, model)]
+    config += [format_constant_entry(c) for c in model.configuration.constants]
+    config += [f"CONSTANT {x} = {x}" for x in declared if not is_configured(x, model)]
     return "\n".join(lines) + "\n", "\n".join(config) + "\n"
 
 
-def given(name: str, model: Model) -> bool:
+def is_configured(name: str, model: Model) -> bool:
     return any(c.name == name for c in model.configuration.constants)
 
 
-def constant(c: Given) -> str:
+def format_constant_entry(c: Given) -> str:
     """As it stands in the configuration."""
     module = f"[{c.module}]" if c.module else ""
     # After `=`, a .cfg would read these values of --const differently.

@@ -27,9 +27,9 @@ from .arguments import (
     TARGETS,
     TLA_CONSTANTS,
     Duration,
-    Memory,
-    file_to_write,
-    typed,
+    MemorySize,
+    given_options,
+    output_file_option,
 )
 from .options import Options
 from .shell import EXIT_CODES, main
@@ -109,13 +109,13 @@ from .shell import EXIT_CODES, main
     "--coverage", is_flag=True, help="Show how often each line of the protocol was reached."
 )
 @CONFIG
-@file_to_write(
+@output_file_option(
     "--replay-module",
     "For TLA+: write the counterexample as a module and .cfg that TLC replays.",
     "FILE.tla",
 )
-@file_to_write("--itf", "Write the counterexample as an ITF trace (one model only).")
-@file_to_write(
+@output_file_option("--itf", "Write the counterexample as an ITF trace (one model only).")
+@output_file_option(
     "--html",
     "Write the result as a page that steps through the counterexample (one model only).",
 )
@@ -145,7 +145,7 @@ def check(**given: Any) -> int:
       ballotproof check Foo.tla --config Small.cfg
     """
     has_module = any(target.lower().endswith(".tla") for target in given["targets"])
-    for name, flag in typed().items():
+    for name, flag in given_options().items():
         if name in ("config", "replay_module") and not has_module:
             raise click.UsageError(f"{flag} is for TLA+ modules; name Foo.tla, or leave it out")
     from .run import run_check  # noqa: PLC0415  # keeps --help quick
@@ -180,12 +180,12 @@ def check(**given: Any) -> int:
 @click.option(
     "--memory",
     "memory_bytes",
-    type=Memory(),
+    type=MemorySize(),
     metavar="SIZE",
     help="Stop when the process uses 500MiB or 4GiB (exit code 20). "
     "[default: three quarters of the available memory]",
 )
-@file_to_write("--itf", "Write the counterexample as an ITF trace (one model only).")
+@output_file_option("--itf", "Write the counterexample as an ITF trace (one model only).")
 @click.option(
     "--strict",
     is_flag=True,
@@ -281,7 +281,7 @@ def survey(**given: Any) -> int:
 @CLAIMS
 @LIMITS
 @CONFIG
-@file_to_write(
+@output_file_option(
     "--itf", "Write the counterexample, or the sample, as an ITF trace (one model only)."
 )
 @OUTPUT

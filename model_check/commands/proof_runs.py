@@ -12,18 +12,24 @@ from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
 from ..models import FoundModule, TlaModel, is_tla
-from .common import complain
+from .common import print_error
 from .options import Options, ProveOptions
-from .targets import found_by
+from .targets import resolve_targets
 
-__all__ = ["Attempt", "attempted", "lookup_with_import", "named_proofs", "selected_proofs"]
+__all__ = [
+    "ProofAttempt",
+    "attempt_proofs",
+    "lookup_with_import",
+    "named_proofs",
+    "selected_proofs",
+]
 
 T = TypeVar("T")
 Lookup = Callable[[str], list[FoundProof]]
 
 
 @dataclass(frozen=True)
-class Attempt(Generic[T]):
+class ProofAttempt(Generic[T]):
     """The result for one proof; ``made`` is None if an error prevented the attempt."""
 
     found: FoundProof
@@ -60,7 +66,7 @@ def named_proofs(
     including the slow ones only if ``slow`` is set. **Errors** UsageError."""
     if not targets:
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
-    named = found_by(lookup, targets).values()
+    named = resolve_targets(lookup, targets).values()
     return list({f.identity: f for some in named for f in some}.values())
 
 
@@ -73,21 +79,21 @@ def selected_proofs(
         return named_proofs(targets, slow=slow), 0
     chosen: dict[str, FoundProof] = {}
     named: set[str] = set()
-    for found in found_by(lookup, targets).values():
+    for found in resolve_targets(lookup, targets).values():
         taken = [f for f in found if slow or not f.proof.slow] or found
         chosen |= {f.identity: f for f in taken}
         named |= {f.identity for f in found}
     return list(chosen.values()), len(named - chosen.keys())
 
 
-def attempted(
+def attempt_proofs(
     found: Sequence[FoundProof],
     work: Callable[[FoundProof], T],
     code: Callable[[T], ExitCode],
     progress: Progress,
     *,
     keep_errors: bool = False,
-) -> Iterator[Attempt[T]]:
+) -> Iterator[ProofAttempt[T]]:
     """Apply ``work`` to each proof. An error is printed at once, and the other proofs continue.
 
     **Errors** those of ``work`` if there is only one proof, unless ``keep_errors`` is set.
@@ -100,7 +106,7 @@ def attempted(
             progress.clear()
             if len(found) == 1 and not keep_errors:
                 raise
-            yield Attempt(one, None, complain(error), error)
+            yield ProofAttempt(one, None, print_error(error), error)
         else:
             progress.clear()
-            yield Attempt(one, made, code(made))
+            yield ProofAttempt(one, made, code(made))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import click
 
-from .arguments import DEBUG, POSITIVE, Duration, file_to_write
+from .arguments import DEBUG, POSITIVE, Duration, output_file_option
 from .shell import main
 
 CONSISTENCY = (
@@ -40,7 +40,7 @@ CONSISTENCY = (
     metavar="MODEL",
     help=f"The consistency model: {', '.join(CONSISTENCY)}.",
 )
-@file_to_write("--picture", "Draw a violation, as an HTML page.")
+@output_file_option("--picture", "Draw a violation, as an HTML page.")
 @click.option("--time", type=Duration(), metavar="TIME", help="Give up after 90, 90s, 5m or 1h.")
 @click.option(
     "--configurations",

@@ -35,13 +35,13 @@ from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, elements
 from ..engine import Engine, system_of
 from ..explore.system import Transition
 from .counterexample import Behaviour, State, Step
-from .itf import NONE, Codec, Document, integer
+from .itf import NONE, Codec, Document, decode_integer
 from .rendering import render
 
-__all__ = ["behaviour_of_others", "is_of_others"]
+__all__ = ["decode_foreign_trace", "is_foreign_trace"]
 
 
-def is_of_others(document: Document) -> bool:
+def is_foreign_trace(document: Document) -> bool:
     """Whether no step of the trace names its action."""
     if len(document.states) == 1 and "::" in document.meta.source and document.meta.model:
         return False  # one of ours that has no step
@@ -49,7 +49,7 @@ def is_of_others(document: Document) -> bool:
     return bool(document.states) and not any(isinstance(x, dict) and "action" in x for x in said)
 
 
-def behaviour_of_others(document: Document, model: Model) -> tuple[Model, Behaviour]:
+def decode_foreign_trace(document: Document, model: Model) -> tuple[Model, Behaviour]:
     """Decode the behaviour, and resize the model to the elements that occur in the trace.
 
     A step that no action explains gets an empty name. A stuttering step that is no action is
@@ -57,32 +57,32 @@ def behaviour_of_others(document: Document, model: Model) -> tuple[Model, Behavi
 
     **Errors** UsageError if a value does not fit the protocol.
     """
-    values = _Values(model)
+    values = _ValueConverter(model)
     for raw in document.states:
-        values.state(raw)
-    model = values.name_elements()
+        values.convert_state(raw)
+    model = values.assign_elements()
     codec = Codec(model.protocol, model.universe())
-    states = codec.states([values.state(raw) for raw in document.states])
-    return model, _explained(model, states, document.loop)
+    states = codec.decode_states([values.convert_state(raw) for raw in document.states])
+    return model, _infer_actions(model, states, document.loop)
 
 
 # ------------------------------------------------------------------------------------- values
 NOTHING = frozenset({"none", "nil", "null", "nothing"})
 
 
-def _bare(name: str) -> str:
+def _normalise_name(name: str) -> str:
     """Remove qualifiers, case and punctuation: ``main::votedFor`` becomes ``votedfor``."""
     return re.sub(r"[\W_]", "", name.rpartition("::")[2]).lower()
 
 
-def _natural(name: object) -> tuple[Any, ...]:
+def _natural_sort_key(name: object) -> tuple[Any, ...]:
     """Sort n2 before n10."""
     parts = re.split(r"(\d+)", str(name))
     return tuple(int(x) if x.isdigit() else x for x in parts)
 
 
 @dataclass(slots=True)
-class _Values:
+class _ValueConverter:
     """Converts foreign values to our ITF encoding, directed by the field types. A value that does
     not fit is left for :class:`Codec` to refuse. ``met`` collects the names seen for each sort, and
     ``names`` maps them to our elements once all are known."""
@@ -97,15 +97,19 @@ class _Values:
         found = fields_of(self.model.protocol).items()
         self.fields = {name: persistence(t)[0] for name, t in found}
 
-    def state(self, raw: dict[str, Any]) -> dict[str, Any]:
-        theirs = {_bare(name): x for name, x in raw.items() if not name.startswith(("#", "mbt::"))}
+    def convert_state(self, raw: dict[str, Any]) -> dict[str, Any]:
+        theirs = {
+            _normalise_name(name): x
+            for name, x in raw.items()
+            if not name.startswith(("#", "mbt::"))
+        }
         return {
-            name: self.value(theirs[_bare(name)], t)
+            name: self.convert_value(theirs[_normalise_name(name)], t)
             for name, t in self.fields.items()
-            if _bare(name) in theirs
+            if _normalise_name(name) in theirs
         }
 
-    def name_elements(self) -> Model:
+    def assign_elements(self) -> Model:
         """Map each foreign name to an element, and return the model with sorts of that size."""
         sizes = dict(self.model.sizes)
         for sort, met in self.met.items():
@@ -123,7 +127,7 @@ class _Values:
                 if not numbered and all(str(x) in ours for x in met):
                     continue
                 low = min((x for x in met if isinstance(x, int)), default=0)
-                for place, name in enumerate(sorted(met, key=_natural)):
+                for place, name in enumerate(sorted(met, key=_natural_sort_key)):
                     if numbered and isinstance(name, int):
                         place = name - (low > 0)  # noqa: PLW2901  # of the number, not of the order
                     if place < len(ours):
@@ -131,44 +135,54 @@ class _Values:
         return model
 
     # ---------------------------------------------------------------------- one kind of value
-    def value(self, raw: Any, t: Any) -> Any:
+    def convert_value(self, raw: Any, t: Any) -> Any:
         """Convert a value of type ``t`` to our encoding."""
         arguments = get_args(t)
         match get_origin(t):
             case None if t in (None, NoneType):
-                return NONE if _is_nothing(raw) else raw
+                return NONE if _is_none(raw) else raw
             case None if isinstance(t, type) and issubclass(t, SubsetOf):
-                return {"#set": [self.value(x, t.base()) for x in _items(raw)]}
+                return {"#set": [self.convert_value(x, t.base()) for x in _collection_items(raw)]}
             case None if isinstance(t, type) and issubclass(t, Sort):
-                return self.element(raw, t)
+                return self.convert_element(raw, t)
             case None if isinstance(t, type) and issubclass(t, Enum):
-                said = _bare(str(_tag(raw)))
-                return next((x.name for x in t if _bare(x.name) == said), raw)
+                said = _normalise_name(str(_variant_tag(raw)))
+                return next((x.name for x in t if _normalise_name(x.name) == said), raw)
             case None if getattr(t, "__record__", False):
-                return self.record(raw, [t])
+                return self.convert_record(raw, [t])
             case origin if origin in (Union, UnionType):
-                return self.one_of(raw, arguments)
+                return self.convert_union(raw, arguments)
             case origin if origin is tuple and arguments[-1] is ...:
-                return [self.value(x, arguments[0]) for x in _items(raw)]
+                return [self.convert_value(x, arguments[0]) for x in _collection_items(raw)]
             case origin if origin is tuple:
-                items = _items(raw)
+                items = _collection_items(raw)
                 if len(items) != len(arguments):
                     return raw
-                return {"#tup": [self.value(x, a) for x, a in zip(items, arguments, strict=True)]}
+                return {
+                    "#tup": [
+                        self.convert_value(x, a) for x, a in zip(items, arguments, strict=True)
+                    ]
+                }
             case origin if origin in (frozenset, Set):
-                return {"#set": [self.value(x, arguments[0]) for x in _items(raw)]}
+                return {
+                    "#set": [self.convert_value(x, arguments[0]) for x in _collection_items(raw)]
+                }
             case origin if origin is Map:
-                return self.map(raw, *arguments)
+                return self.convert_map(raw, *arguments)
             case origin if origin is Bag:
-                return {"#map": [[self.value(x, arguments[0]), n] for x, n in _counts(raw)]}
+                return {
+                    "#map": [
+                        [self.convert_value(x, arguments[0]), n] for x, n in _element_counts(raw)
+                    ]
+                }
             case origin if origin is Network:
-                return self.network(raw, arguments[0])
+                return self.convert_network(raw, arguments[0])
             case _:
                 return raw
 
-    def element(self, raw: Any, sort: type[Sort]) -> Any:
-        number = integer(raw)
-        name = number if number is not None else _tag(raw)
+    def convert_element(self, raw: Any, sort: type[Sort]) -> Any:
+        number = decode_integer(raw)
+        name = number if number is not None else _variant_tag(raw)
         if not isinstance(name, int | str):
             return raw
         if isinstance(name, str):
@@ -176,82 +190,95 @@ class _Values:
         self.met.setdefault(sort, {})[name] = None
         return self.names.get((sort, name), name)
 
-    def one_of(self, raw: Any, kinds: Sequence[Any]) -> Any:
+    def convert_union(self, raw: Any, kinds: Sequence[Any]) -> Any:
         """Convert an optional value, or one of several records."""
         some = [kind for kind in kinds if kind is not NoneType]
         records = [kind for kind in some if getattr(kind, "__record__", False)]
         if len(some) < len(kinds):
             sorts = any(isinstance(kind, type) and issubclass(kind, Sort) for kind in some)
-            if _is_nothing(raw) or (sorts and integer(raw) == -1):
+            if _is_none(raw) or (sorts and decode_integer(raw) == -1):
                 return NONE
             if isinstance(raw, dict) and raw.get("tag") == "Some":
-                return self.one_of(raw.get("value"), some)
+                return self.convert_union(raw.get("value"), some)
         if records and (len(records) == len(some) or isinstance(raw, dict)):
-            return self.record(raw, records)
+            return self.convert_record(raw, records)
         others = [kind for kind in some if kind not in records]
-        return self.value(raw, others[0]) if others else raw
+        return self.convert_value(raw, others[0]) if others else raw
 
-    def record(self, raw: Any, kinds: Sequence[Any]) -> Any:
+    def convert_record(self, raw: Any, kinds: Sequence[Any]) -> Any:
         """Convert to the record class that the tag names, or else to the one with these fields."""
         if not isinstance(raw, dict):
             return raw
         inside = raw
-        said = {_bare(x) for x in raw.values() if isinstance(x, str)}
+        said = {_normalise_name(x) for x in raw.values() if isinstance(x, str)}
         if raw.keys() == {"tag", "value"} and isinstance(raw["value"], dict):
-            inside, said = raw["value"], {_bare(str(raw["tag"]))}
-        theirs = {_bare(name): x for name, x in inside.items()}
+            inside, said = raw["value"], {_normalise_name(str(raw["tag"]))}
+        theirs = {_normalise_name(name): x for name, x in inside.items()}
 
-        def fitness(kind: Any) -> tuple[bool, int]:
-            called = _bare(kind.__name__)
+        def match_score(kind: Any) -> tuple[bool, int]:
+            called = _normalise_name(kind.__name__)
             return bool(said & {called, called.removesuffix("message")}), len(get_type_hints(kind))
 
-        fitting = [k for k in kinds if all(_bare(name) in theirs for name in get_type_hints(k))]
+        fitting = [
+            k for k in kinds if all(_normalise_name(name) in theirs for name in get_type_hints(k))
+        ]
         if not fitting:
             return raw
-        kind = max(fitting, key=fitness)
+        kind = max(fitting, key=match_score)
         types = get_type_hints(kind)
-        parts = {name: self.value(theirs[_bare(name)], t) for name, t in types.items()}
+        parts = {
+            name: self.convert_value(theirs[_normalise_name(name)], t) for name, t in types.items()
+        }
         return {"tag": kind.__name__, "value": parts}
 
-    def map(self, raw: Any, key: Any, to: Any) -> Any:
+    def convert_map(self, raw: Any, key: Any, to: Any) -> Any:
         keys = get_args(key) if get_origin(key) is tuple else (key,)
         self.keys.update(k for k in keys if isinstance(k, type) and issubclass(k, Sort))
         entries = []
-        for parts, x in _entries(raw, len(keys)):
-            names = [self.value(part, k) for part, k in zip(parts, keys, strict=True)]
-            entries.append([names[0] if len(keys) == 1 else {"#tup": names}, self.value(x, to)])
+        for parts, x in _flatten_entries(raw, len(keys)):
+            names = [self.convert_value(part, k) for part, k in zip(parts, keys, strict=True)]
+            entries.append(
+                [names[0] if len(keys) == 1 else {"#tup": names}, self.convert_value(x, to)]
+            )
         return {"#map": entries}
 
-    def network(self, raw: Any, t: Any) -> Any:
+    def convert_network(self, raw: Any, t: Any) -> Any:
         """Convert messages held as a set, as a bag, or as one queue per pair of nodes."""
         match self.model.network:
             case FifoNetwork():
                 return raw
             case BagNetwork():
-                return {"#map": [[self.value(x, t), n] for x, n in _counts(raw)]}
+                return {"#map": [[self.convert_value(x, t), n] for x, n in _element_counts(raw)]}
             case _:
-                return {"#set": [self.value(x, t) for x, _ in _counts(raw)]}
+                return {"#set": [self.convert_value(x, t) for x, _ in _element_counts(raw)]}
 
 
-def _tag(raw: Any) -> Any:
+def _variant_tag(raw: Any) -> Any:
     """Return the tag of a variant, and any other value unchanged."""
     return raw["tag"] if isinstance(raw, dict) and raw.keys() == {"tag", "value"} else raw
 
 
-def _is_nothing(raw: Any) -> bool:
-    return raw is None or (isinstance(_tag(raw), str) and _bare(_tag(raw)) in NOTHING)
+def _is_none(raw: Any) -> bool:
+    return raw is None or (
+        isinstance(_variant_tag(raw), str) and _normalise_name(_variant_tag(raw)) in NOTHING
+    )
 
 
-def _items(raw: Any) -> list[Any]:
+def _collection_items(raw: Any) -> list[Any]:
     """The elements of a list, tuple, set or function on 1..n; empty for other values."""
     if isinstance(raw, dict):
         if "#map" in raw:
-            return [x for _, x in sorted(_pairs(raw), key=lambda pair: integer(pair[0]) or 0)]
+            return [
+                x
+                for _, x in sorted(
+                    _function_pairs(raw), key=lambda pair: decode_integer(pair[0]) or 0
+                )
+            ]
         raw = raw.get("#tup", raw.get("#set"))
     return raw if isinstance(raw, list) else []
 
 
-def _pairs(raw: Any) -> list[tuple[Any, Any]]:
+def _function_pairs(raw: Any) -> list[tuple[Any, Any]]:
     """The key-value pairs of a map, a record, or a list (indexed from 1)."""
     match raw:
         case {"#map": list(pairs)}:
@@ -261,30 +288,30 @@ def _pairs(raw: Any) -> list[tuple[Any, Any]]:
         case dict():
             return [(name, x) for name, x in raw.items() if not name.startswith("#")]
         case _:
-            return list(enumerate(_items(raw), 1))
+            return list(enumerate(_collection_items(raw), 1))
 
 
-def _entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
+def _flatten_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
     """Yield entries whose keys have ``parts`` components, uncurrying nested functions."""
-    for key, x in _pairs(raw):
-        whole = _items(key)
+    for key, x in _function_pairs(raw):
+        whole = _collection_items(key)
         if parts == 1:
             yield [key], x
         elif len(whole) == parts:
             yield whole, x
         else:
-            yield from (([key, *rest], y) for rest, y in _entries(x, parts - 1))
+            yield from (([key, *rest], y) for rest, y in _flatten_entries(x, parts - 1))
 
 
-def _counts(raw: Any) -> list[tuple[Any, Any]]:
+def _element_counts(raw: Any) -> list[tuple[Any, Any]]:
     """The elements of a bag with their multiplicities; each element of a set counts once."""
     if isinstance(raw, dict) and "#map" in raw:
-        return _pairs(raw)
-    return [(x, 1) for x in _items(raw)]
+        return _function_pairs(raw)
+    return [(x, 1) for x in _collection_items(raw)]
 
 
 # -------------------------------------------------------------------------------------- steps
-def _explained(model: Model, states: Sequence[State], loop: int | None) -> Behaviour:
+def _infer_actions(model: Model, states: Sequence[State], loop: int | None) -> Behaviour:
     """Build a behaviour from states, by finding an action for each consecutive pair."""
     execution = Execution(model)
     system = system_of(model, Engine.PYTHON)
@@ -293,7 +320,7 @@ def _explained(model: Model, states: Sequence[State], loop: int | None) -> Behav
     place = [0]  # of each state, how many steps lead there
     restarts = 0
 
-    def go(before: State, after: State) -> None:
+    def infer_step(before: State, after: State) -> None:
         nonlocal restarts
         with execution.universe:
             start = execution.freeze(execution.protocol(**before), restarts)
@@ -308,10 +335,10 @@ def _explained(model: Model, states: Sequence[State], loop: int | None) -> Behav
             steps.append(Step("", {}, after))
 
     for before, after in itertools.pairwise(states):
-        go(before, after)
+        infer_step(before, after)
         place.append(len(steps))
     if loop is None or not 0 <= loop < len(states):
         return Behaviour(states[0], tuple(steps), loop)
     if states[loop] != states[-1]:
-        go(states[-1], states[loop])
+        infer_step(states[-1], states[loop])
     return Behaviour(states[0], tuple(steps), place[loop])

@@ -23,42 +23,42 @@ from ...models import AnyModel
 from ..chart import FAULTS, Chart, Event
 from ..counterexample import Behaviour, behaviour_of, notation_of
 from ..rendering import in_order
-from .story import (
-    Cast,
-    Happening,
-    Rule,
-    Scene,
-    happening,
-    names_of,
-    rules_of,
-    scene,
+from .trace_data import (
+    ActionSource,
+    ProtocolData,
+    StateData,
+    StepData,
+    action_sources,
+    build_state_data,
+    build_step_data,
+    node_labels,
     tla_action_source,
 )
 
 if TYPE_CHECKING:
     from ...tla.system import TlaSystem
 
-__all__ = ["Explorer", "Place", "World"]
+__all__ = ["ExploredState", "Explorer", "ExplorerData"]
 
 SAMPLE = 60
 """The number of states examined to find the participating nodes."""
 
 
-class Choice(Happening):
+class EnabledStep(StepData):
     """An enabled step, the number of its target, and the step properties that it violates."""
 
     to: int
     broken: list[str]
 
 
-class Place(Scene):
+class ExploredState(StateData):
     """A state, the properties that it violates, and its enabled steps."""
 
     broken: list[str]
-    choices: list[Choice]
+    choices: list[EnabledStep]
 
 
-class World(Cast):
+class ExplorerData(ProtocolData):
     """The initial data of a page. ``places`` has states by number; the page requests missing ones.
 
     Shared parts are interned in ``things``. A state lists its lines, the entries of each node, its
@@ -91,24 +91,24 @@ class Explorer:
         self.states: list[State] = []
         self.numbers: dict[State, int] = {}
         self.senders: dict[Any, Sort | None] = {}  # of messages that do not say it
-        self.first = [self.number(state) for state in self.system.initial()]
-        self.nodes = self.taking_part() if self.protocol else ()
+        self.first = [self.number_state(state) for state in self.system.initial()]
+        self.nodes = self.find_participants() if self.protocol else ()
 
-    def number(self, state: State) -> int:
+    def number_state(self, state: State) -> int:
         if state not in self.numbers:
             self.numbers[state] = len(self.states)
             self.states.append(state)
         return self.numbers[state]
 
-    def taking_part(self) -> Sequence[Sort | None]:
+    def find_participants(self) -> Sequence[Sort | None]:
         """Find the nodes to draw, from the steps of the first states in breadth-first order."""
         found: dict[Sort | None, None] = {}
         seen = 0
         while seen < min(SAMPLE, len(self.states)):
             state = self.states[seen]
             for step in self.system.successors(state) if self.system.within(state) else ():
-                self.number(step.target)
-                nodes, event = self.seen(behaviour_of(self.system, Path(state, (step,))))
+                self.number_state(step.target)
+                nodes, event = self.chart_step(behaviour_of(self.system, Path(state, (step,))))
                 found |= dict.fromkeys(node for node in nodes if node is not None)
                 if event is not None and step.action not in FAULTS:
                     ends = [event.node, *(m.source for m in (*event.received, *event.sent))]
@@ -117,7 +117,7 @@ class Explorer:
         others = [None] if None in found else []
         return (*others, *in_order(n for n in found if n is not None))
 
-    def seen(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
+    def chart_step(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
         """Return the nodes of a single step and its event. A message's sender is remembered from
         the step that sent it."""
         chart = Chart.from_behaviour(behaviour)
@@ -132,7 +132,7 @@ class Explorer:
         )
         return chart.nodes, replace(event, received=tuple(received))
 
-    def place(self, number: int) -> Place:
+    def describe_state(self, number: int) -> ExploredState:
         """Describe the state with this number. **Errors** IndexError if it is not discovered
         yet."""
         state = self.states[number]
@@ -140,70 +140,70 @@ class Explorer:
         steps = self.system.successors(state) if inside else ()
         broken = self.claims.initial(state) if number in self.first else self.claims.state(state)
         broken += self.claims.stuck(state, len(steps)) if inside else []
-        choices: list[Choice] = []
+        choices: list[EnabledStep] = []
         for step in without_cut_steps(self.system, state, steps):
-            breaks = [self.told(b) for b in self.claims.step(state, step.target)]
+            breaks = [self.describe_violation(b) for b in self.claims.step(state, step.target)]
             if step.target == state and not breaks:
                 continue  # it would only be in the way of the others
             behaviour = behaviour_of(self.system, Path(state, (step,)))
             (taken,) = behaviour.steps
-            _, event = self.seen(behaviour)
+            _, event = self.chart_step(behaviour)
             choices.append(
                 {
-                    **happening(taken.call(), taken.action, event, self.nodes),
-                    "to": self.number(step.target),
+                    **build_step_data(taken.call(), taken.action, event, self.nodes),
+                    "to": self.number_state(step.target),
                     "broken": breaks,
                 }
             )
         return {
-            **scene(self.system.show(state), self.nodes, notation_of(self.system)),
-            "broken": [self.told(b) for b in broken],
+            **build_state_data(self.system.show(state), self.nodes, notation_of(self.system)),
+            "broken": [self.describe_violation(b) for b in broken],
             "choices": choices,
         }
 
-    def told(self, broken: Broken) -> str:
+    def describe_violation(self, broken: Broken) -> str:
         """Describe a violated property, quoting its docstring."""
         if broken.kind is Kind.DEADLOCK:
             return "Nothing can happen any more."
         said = self.docs.get(broken.name)
         return f"{broken.name} is false" + (f": {said}" if said else "")
 
-    def action_sources(self) -> dict[str, Rule]:
+    def action_sources(self) -> dict[str, ActionSource]:
         if isinstance(self.model, Model):
-            return dict(rules_of(self.protocol, set(self.system.actions)))
+            return dict(action_sources(self.protocol, set(self.system.actions)))
         _, labels = cast("TlaSystem", self.system).machine.successors()
         return {x.name: tla_action_source(x.at) for x in labels if not x.at.file.startswith("<")}
 
-    def world(self, most: int) -> World | None:
+    def full_page_data(self, most: int) -> ExplorerData | None:
         """Return every state and step, or None if there are more than ``most`` states."""
-        places: dict[int, Place] = {}
+        places: dict[int, ExploredState] = {}
         while len(places) < len(self.states) <= most:
-            places[len(places)] = self.place(len(places))
-        return None if len(self.states) > most else self.begun(places)
+            places[len(places)] = self.describe_state(len(places))
+        return None if len(self.states) > most else self.page_data(places)
 
-    def begun(self, places: dict[int, Place] | None = None) -> World:
+    def page_data(self, places: dict[int, ExploredState] | None = None) -> ExplorerData:
         """Pack these states for a page; by default the initial ones, and the page requests the
         rest."""
         things: dict[str, int] = {}
 
-        def thing(x: object) -> int:
+        def intern(x: object) -> int:
             return things.setdefault(json.dumps(x), len(things))
 
-        found = {n: self.place(n) for n in self.first} if places is None else places
+        found = {n: self.describe_state(n) for n in self.first} if places is None else places
         return {
             "title": self.title,
-            "nodes": names_of(self.nodes),
+            "nodes": node_labels(self.nodes),
             "hub": None in self.nodes,
             "rules": self.action_sources(),
             "first": self.first,
             "places": {
                 number: (
-                    [thing(line) for line in place["state"]],
-                    [thing(entries) for entries in place["own"]],
+                    [intern(line) for line in place["state"]],
+                    [intern(entries) for entries in place["own"]],
                     place["broken"],
                     [
                         (
-                            thing({k: x for k, x in c.items() if k not in OF_HERE}),
+                            intern({k: x for k, x in c.items() if k not in OF_HERE}),
                             c["to"],
                             c["broken"],
                         )

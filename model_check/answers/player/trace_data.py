@@ -30,10 +30,10 @@ from ..rendering import (
     render_key,
 )
 
-__all__ = ["Story", "story_of"]
+__all__ = ["TraceData", "build_trace_data"]
 
 
-class Sending(TypedDict):
+class MessageData(TypedDict):
     """A message: its sender, its receiver, its class, its full text, and its fields by name."""
 
     source: int | None
@@ -43,18 +43,18 @@ class Sending(TypedDict):
     fields: str
 
 
-class Happening(TypedDict):
+class StepData(TypedDict):
     """A step: its action, the node that takes it, and the messages received and sent."""
 
     call: str
     action: str
     node: int | None
-    received: list[Sending]
-    sent: list[Sending]
+    received: list[MessageData]
+    sent: list[MessageData]
     lost: bool
 
 
-class Scene(TypedDict):
+class StateData(TypedDict):
     """A state."""
 
     state: list[tuple[str, str | list[str]]]
@@ -63,39 +63,39 @@ class Scene(TypedDict):
     """For each node, its entry in every map keyed by nodes; a sequence is a list of its items."""
 
 
-class Moment(Happening, Scene):
+class FrameData(StepData, StateData):
     """A state, and the step that led to it; the initial state has an empty one."""
 
 
-class Rule(TypedDict):
+class ActionSource(TypedDict):
     """The source text of an action, and its location."""
 
     place: str
     text: str
 
 
-class Cast(TypedDict):
+class ProtocolData(TypedDict):
     """The nodes and actions of a protocol."""
 
     title: str
     nodes: list[str]
     hub: bool
     """Whether the first node is not a server, but stands for all other actors."""
-    rules: dict[str, Rule]
+    rules: dict[str, ActionSource]
 
 
-class Story(Cast):
+class TraceData(ProtocolData):
     """Everything that the player shows of one behaviour."""
 
-    moments: list[Moment]
+    moments: list[FrameData]
     end: list[str]
     good: bool
     """Whether the behaviour ends in a desired state."""
 
 
-def story_of(
+def build_trace_data(
     title: str, behaviour: Behaviour, protocol: type[Protocol] | None, claim: Claim | None = None
-) -> Story:
+) -> TraceData:
     """Convert a behaviour, and the property that it violates, for the player."""
     chart = Chart.from_behaviour(behaviour)
     nodes = () if chart is None else chart.nodes
@@ -105,8 +105,11 @@ def story_of(
     steps += [
         (s.call(), s.action, e, s.state) for s, e in zip(behaviour.steps, events, strict=True)
     ]
-    moments: list[Moment] = [
-        {**happening(call, action, event, nodes), **scene(state, nodes, behaviour.notation)}
+    moments: list[FrameData] = [
+        {
+            **build_step_data(call, action, event, nodes),
+            **build_state_data(state, nodes, behaviour.notation),
+        }
         for call, action, event, state in steps
     ]
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
@@ -115,29 +118,29 @@ def story_of(
         end += claim.because
     return {
         "title": title,
-        "nodes": names_of(nodes),
+        "nodes": node_labels(nodes),
         "hub": None in nodes,
         "moments": moments,
-        "rules": dict(rules_of(protocol, {step.action for step in behaviour.steps}))
+        "rules": dict(action_sources(protocol, {step.action for step in behaviour.steps}))
         | {s.action: tla_action_source(s.place) for s in behaviour.steps if s.place is not None},
         "end": end,
         "good": False,
     }
 
 
-def happening(
+def build_step_data(
     call: str, action: str, event: Event | None, nodes: Sequence[Sort | None]
-) -> Happening:
+) -> StepData:
     """Convert a step for the player."""
 
-    def number(node: Sort | None) -> int | None:
+    def node_index(node: Sort | None) -> int | None:
         return nodes.index(node) if node in nodes else None
 
-    def sending(message: Message) -> Sending:
+    def build_message_data(message: Message) -> MessageData:
         record = message.record
         return {
-            "source": number(message.source),
-            "dest": None if message.dest is None else number(message.dest),
+            "source": node_index(message.source),
+            "dest": None if message.dest is None else node_index(message.dest),
             "name": type(record).__name__,
             "text": render(record),
             "fields": ", ".join(f"{name}={render(x)}" for name, x in parts_of(record)),
@@ -146,28 +149,30 @@ def happening(
     return {
         "call": call,
         "action": action,
-        "node": None if event is None else number(event.node),
-        "received": [] if event is None else [sending(m) for m in event.received],
-        "sent": [] if event is None else [sending(m) for m in event.sent],
+        "node": None if event is None else node_index(event.node),
+        "received": [] if event is None else [build_message_data(m) for m in event.received],
+        "sent": [] if event is None else [build_message_data(m) for m in event.sent],
         "lost": action == "lose",
     }
 
 
-def scene(state: Mapping[str, Any], nodes: Sequence[Sort | None], notation: Notation) -> Scene:
+def build_state_data(
+    state: Mapping[str, Any], nodes: Sequence[Sort | None], notation: Notation
+) -> StateData:
     """Convert a state for the player."""
-    format_field = _lines if notation is PYTHON_NOTATION else _tla_variable_lines
+    format_field = _field_lines if notation is PYTHON_NOTATION else _tla_variable_lines
     return {
         "state": [line for name, value in state.items() for line in format_field(name, value)],
-        "own": [[] if node is None else list(_own(state, node)) for node in nodes],
+        "own": [[] if node is None else list(_entries_of_node(state, node)) for node in nodes],
     }
 
 
-def names_of(nodes: Sequence[Sort | None]) -> list[str]:
+def node_labels(nodes: Sequence[Sort | None]) -> list[str]:
     """The labels of the nodes' circles."""
     return [NOBODY if node is None else render(node) for node in nodes]
 
 
-def _lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
+def _field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
     """Format a field; a map gets one line per entry."""
     match value:
         case Map():
@@ -192,57 +197,66 @@ def _tla_variable_lines(name: str, value: Any) -> Iterator[tuple[str, str | list
         yield name, show(value)
 
 
-def tla_action_source(place: Span) -> Rule:
+def tla_action_source(place: Span) -> ActionSource:
     """Quote a TLA+ definition: its first line, and the indented or bulleted lines that follow."""
     first, *rest = linecache.getlines(place.file)[place.line - 1 :] or [""]
     body = takewhile(lambda line: line.startswith((" ", "\t", "\n", "/\\", "\\/")), rest)
     return {"place": str(place), "text": "".join([first, *body]).rstrip()}
 
 
-def _own(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:
+def _entries_of_node(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:
     for name, value in state.items():
         for key, entry in value.items() if isinstance(value, Map) else ():
             first, *rest = key if type(key) is tuple else (key,)
             if first == node and not any(type(x) is type(node) for x in rest):
                 place = name + "".join(f"[{render(x)}]" for x in rest)
-                yield place, [*map(_cell, entry)] if type(entry) is tuple else render(entry)
+                yield (
+                    place,
+                    [*map(_abbreviate_item, entry)] if type(entry) is tuple else render(entry),
+                )
 
 
-def _cell(item: Any) -> str:
+def _abbreviate_item(item: Any) -> str:
     """Abbreviate an item of a sequence: ``Entry(t1, v1)`` becomes ``t1 v1``."""
     return " ".join(render(x) for _, x in parts_of(item)) if is_record(item) else render(item)
 
 
-def rules_of(protocol: type[Protocol] | None, actions: set[str]) -> Iterator[tuple[str, Rule]]:
+def action_sources(
+    protocol: type[Protocol] | None, actions: set[str]
+) -> Iterator[tuple[str, ActionSource]]:
     """Yield the source text of these actions; those that the network adds have none."""
     if protocol is None:
         return
     for name, method in methods_of(protocol, "action").items():
         if name in actions:
             try:
-                text = _rule(protocol, name)
+                text = _action_source(protocol, name)
             except (OSError, TypeError):  # typed in, not read from a file
                 continue
             yield name, {"place": str(span_of(method)), "text": text}
 
 
-def _rule(protocol: type[Protocol], action: str) -> str:
+def _action_source(protocol: type[Protocol], action: str) -> str:
     """The source of an action, followed by that of its helpers that a variant overrides."""
-    text = _method(protocol, action)
+    text = _method_source(protocol, action)
     called = dict.fromkeys(re.findall(r"\bself\.(\w+)\(", text))
-    changed = [name for name in called if name in vars(protocol) and _versions(protocol, name)[1:]]
-    return "\n\n".join([text, *(_method(protocol, name) for name in changed)])
+    changed = [
+        name
+        for name in called
+        if name in vars(protocol) and _definitions_in_mro(protocol, name)[1:]
+    ]
+    return "\n\n".join([text, *(_method_source(protocol, name) for name in changed)])
 
 
-def _method(protocol: type[Protocol], name: str) -> str:
+def _method_source(protocol: type[Protocol], name: str) -> str:
     """The source of a method, followed by the definitions that it calls through ``super()``."""
     texts = []
-    for method in _versions(protocol, name):
+    for method in _definitions_in_mro(protocol, name):
         texts.append(textwrap.dedent(inspect.getsource(method)).rstrip())
         if f"super().{name}(" not in texts[-1]:
             break
     return "\n\n# super():\n".join(texts)
 
 
-def _versions(protocol: type[Protocol], name: str) -> list[Any]:
+def _definitions_in_mro(protocol: type[Protocol], name: str) -> list[Any]:
     return [vars(cls)[name] for cls in protocol.__mro__ if name in vars(cls)]

@@ -18,17 +18,17 @@ import click
 from ...spec.lang.classes import dataclass
 from ..answers.progress import Progress, duration
 from ..answers.verdict import ExitCode, unearned, word_of
-from ..frontend.discover import Found
+from ..frontend.discover import FoundModel
 from ..induction.worker_pool import can_fork, submit_tasks
 from .run import Run
 
-__all__ = ["Judged", "judged"]
+__all__ = ["ModelSummary", "check_models"]
 
 LOOK_S = 0.5
 
 
 @dataclass(frozen=True)
-class Judged:
+class ModelSummary:
     """The result of one model: its figures for a table, and its captured output."""
 
     module: str
@@ -42,10 +42,14 @@ class Judged:
     """The output on stderr."""
 
 
-def judged(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
+def check_models(run: Run, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
     """Check the models, ``jobs`` at a time, and yield results in order until one is interrupted."""
     jobs = min(jobs, len(found))
-    results = _side_by_side(run, found, jobs) if jobs > 1 and can_fork() else _in_turn(run, found)
+    results = (
+        _check_in_parallel(run, found, jobs)
+        if jobs > 1 and can_fork()
+        else _check_sequentially(run, found)
+    )
     for result in results:
         run.progress.clear()
         yield result
@@ -53,15 +57,17 @@ def judged(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
             break
 
 
-def _in_turn(run: Run, found: Sequence[Found]) -> Iterator[Judged]:
+def _check_sequentially(run: Run, found: Sequence[FoundModel]) -> Iterator[ModelSummary]:
     for number, one in enumerate(found, start=1):
         run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
-        yield _judge(run, one)
+        yield _check_and_capture(run, one)
 
 
-def _side_by_side(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judged]:
+def _check_in_parallel(run: Run, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
     start_s = time.monotonic()
-    with submit_tasks([partial(_one, run, one) for one in found], jobs, patient=True) as waiting:
+    with submit_tasks(
+        [partial(_check_in_worker, run, one) for one in found], jobs, patient=True
+    ) as waiting:
         try:
             for number, (one, future) in enumerate(zip(found, waiting, strict=True), start=1):
                 run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
@@ -70,33 +76,33 @@ def _side_by_side(run: Run, found: Sequence[Found], jobs: int) -> Iterator[Judge
                         run.progress.report_text(lambda: duration(time.monotonic() - start_s))
                     result = future.result()
                 except KeyboardInterrupt:
-                    result = interrupted(one)
+                    result = interrupted_summary(one)
                 yield result
         finally:
             for future in waiting:
                 future.cancel()
 
 
-def _is_done(one: Future[Judged]) -> bool:
+def _is_done(one: Future[ModelSummary]) -> bool:
     return one in wait_for([one], timeout=LOOK_S).done
 
 
-def _one(run: Run, here: Found) -> Judged:
+def _check_in_worker(run: Run, here: FoundModel) -> ModelSummary:
     """Check one model in a worker process."""
     run.progress = Progress(sys.stderr, quiet=True)
-    if _Interruption.met:
-        return interrupted(here)
-    signal.signal(signal.SIGINT, _Interruption.note)
-    _Interruption.busy = True
+    if _InterruptHandler.met:
+        return interrupted_summary(here)
+    signal.signal(signal.SIGINT, _InterruptHandler.handle_signal)
+    _InterruptHandler.busy = True
     try:
-        return _judge(run, here)
+        return _check_and_capture(run, here)
     except KeyboardInterrupt:
-        return interrupted(here)
+        return interrupted_summary(here)
     finally:
-        _Interruption.busy = False
+        _InterruptHandler.busy = False
 
 
-class _Interruption:
+class _InterruptHandler:
     """Handles Ctrl-C in a worker, which abandons its model and starts no other. It must not die,
     because the pool would then count as broken."""
 
@@ -104,17 +110,17 @@ class _Interruption:
     busy = False
 
     @classmethod
-    def note(cls, signal_number: int, frame: FrameType | None) -> None:
+    def handle_signal(cls, signal_number: int, frame: FrameType | None) -> None:
         cls.met = True
         if cls.busy:
             raise KeyboardInterrupt
 
 
-def interrupted(found: Found) -> Judged:
-    return Judged(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
+def interrupted_summary(found: FoundModel) -> ModelSummary:
+    return ModelSummary(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
 
 
-def _judge(run: Run, found: Found) -> Judged:
+def _check_and_capture(run: Run, found: FoundModel) -> ModelSummary:
     said, mistakes = io.StringIO(), io.StringIO()
     context = click.get_current_context(silent=True)
     if context is not None:
@@ -124,7 +130,7 @@ def _judge(run: Run, found: Found) -> Judged:
         run.tell(result, alone=False)
     verdict = None if result.outcome is None else result.outcome.verdict
     evidence = None if verdict is None else verdict.evidence
-    return Judged(
+    return ModelSummary(
         found.module,
         result.code,
         "error" if verdict is None else "vacuous" if unearned(verdict) else word_of(verdict),

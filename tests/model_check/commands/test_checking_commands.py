@@ -6,7 +6,7 @@ from unittest.mock import Mock
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.commands import run, searches
+from ballotproof.model_check.commands import checking_commands, run
 
 
 def check(*arguments):
@@ -55,7 +55,9 @@ def test_advice_for_a_module(monkeypatch, tmp_path):
 def test_the_help_lists_what_a_module_refuses():
     listed = check("--help").output.split("Not for TLA+ modules:")[1].split("Examples:")[0]
     values = {"--size": "A=1", "--quorum": "Q=majority", "--network": "set", "--cluster": "local"}
-    takes_value = {p.opts[0] for p in searches.check.params if not getattr(p, "is_flag", False)}
+    takes_value = {
+        p.opts[0] for p in checking_commands.check.params if not getattr(p, "is_flag", False)
+    }
     assert len(listed.split()) == 8
     for flag in listed.split():
         result = check("Any.tla", flag, *[values.get(flag, "1")] * (flag in takes_value))
