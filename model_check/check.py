@@ -22,7 +22,16 @@ from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from .engine import Engine, system_of
 from .explore.claims import Kind
 from .explore.resources import NO_RESOURCES, Resources
-from .explore.search import NO_LIMITS, Exploration, Limits, MistakeFound, Report, Walks, Why
+from .explore.search import (
+    NO_LIMITS,
+    Exploration,
+    Limits,
+    MistakeFound,
+    Report,
+    Stopped,
+    Walks,
+    Why,
+)
 from .explore.system import Form
 from .languages.base import ABORTED, LoadedModel, Mistake, discard_checkpoint
 from .models import AnyModel, TlaModel, run_on_suitable_stack
@@ -144,9 +153,12 @@ def run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdi
     """Check the assumptions, search, validate the search, and report. **Errors** Mistake."""
     if (verdict := loaded.check_assumptions()) is not None:
         return verdict
-    loaded.compile()
     try:
-        found = with_deep_stack(search, loaded)
+        with loaded.enforce_time_limit():
+            loaded.compile()
+            found = with_deep_stack(search, loaded)
+    except Stopped as stop:  # outside a search, which would have returned its counts
+        return Unknown(loaded.describe_instance(), stop.why)
     except MistakeFound as error:
         behaviour = None if error.path is None else behaviour_of(loaded.system, error.path)
         raise Mistake(error.error, behaviour) from error

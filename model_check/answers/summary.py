@@ -17,7 +17,6 @@ from ..models import FoundModule
 from .expectation import Outcome, shown_expectation
 from .paint import Paint
 from .progress import duration
-from .space_time import Marks, space_time
 from .verdict import (
     AssumptionFalse,
     DeadAction,
@@ -36,6 +35,7 @@ from .words import count
 
 if TYPE_CHECKING:
     from ..frontend.discover import FoundModel
+    from .space_time import Marks
 
 __all__ = [
     "Examined",
@@ -352,9 +352,11 @@ def format_violation(
     lines: list[str] = []
     if behaviour is not None:
         lines += [*behaviour.text(paint), ""]
-        chart = [] if marks is None else space_time(behaviour, width=width, marks=marks)
-        if behaviour.steps and chart:
-            lines += [*chart, ""]
+        if marks is not None and behaviour.steps:
+            from .space_time import space_time  # noqa: PLC0415  # only for a diagram
+
+            if chart := space_time(behaviour, width=width, marks=marks):
+                lines += [*chart, ""]
     return lines + counterexample.verdict_lines(paint)
 
 

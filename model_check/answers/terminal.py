@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
-from typing import TextIO
+from typing import TYPE_CHECKING, TextIO
 
-from .space_time import ASCII, UNICODE, Marks
+if TYPE_CHECKING:
+    from .space_time import Marks
 
 __all__ = ["can_write", "marks_for", "width"]
 
@@ -21,6 +22,8 @@ def width() -> int:
 
 def marks_for(stream: TextIO) -> Marks:
     """Return the diagram characters that a stream can encode."""
+    from .space_time import ASCII, UNICODE  # noqa: PLC0415  # only for a diagram
+
     needed = UNICODE.life + UNICODE.event + UNICODE.right + UNICODE.dashes
     return UNICODE if can_write(stream, needed) else ASCII
 

@@ -28,7 +28,6 @@ from ..answers.counterexample import Behaviour
 from ..answers.expectation import outcome_of, shown_expectation
 from ..answers.paint import paint_for
 from ..answers.progress import Progress
-from ..answers.space_time import Marks, space_time
 from ..answers.summary import (
     Examined,
     format_closing_line,
@@ -50,6 +49,7 @@ from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_co
 
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
+    from ..answers.space_time import Marks
     from ..frontend.discover import FoundModel
 
 __all__ = [
@@ -485,7 +485,8 @@ class Run:
             if not (news and (result.surprising or self.options.coverage)):
                 return
         tell = told if alone else paragraph
-        shown = tell(result, self.paint, width=width(), marks=marks(self.options))
+        drawn = None if isinstance(result.found, FoundModule) else marks(self.options)
+        shown = tell(result, self.paint, width=width(), marks=drawn)
         echo_lines(shown if alone else ["", *shown, ""])
         if not self.options.coverage or result.outcome is None:
             return
@@ -584,6 +585,8 @@ def write_sample(
 
 
 def tell_chart(behaviour: Behaviour, options: Options) -> None:
+    from ..answers.space_time import space_time  # noqa: PLC0415  # only for a diagram
+
     drawn = marks(options)
     chart = [] if drawn is None else space_time(behaviour, width=width(), marks=drawn)
     if behaviour.steps and chart:

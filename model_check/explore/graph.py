@@ -12,9 +12,10 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from typing import Any
 
 from .fairness import Concern, Demand, concerns_of
-from .system import State, System, Transition, key_function
+from .system import FastSuccessors, State, System, Transition, key_function
 
 __all__ = ["Graph", "build_state_graph"]
 
@@ -101,6 +102,9 @@ class _GraphBuilder:
     def __init__(self, system: System, states: Sequence[State], demands: Sequence[Demand]) -> None:
         self.system = system
         self.demands = demands
+        self.list_steps: Callable[[State], Sequence[tuple[str, Any, State]]] = system.successors
+        if not demands and isinstance(system, FastSuccessors):
+            self.list_steps = system.triples
         self.graph = Graph(states)
         self.admits: Callable[[State, State], bool] | None = None
         keys = states if system.key is None else map(system.key, states)
@@ -116,13 +120,13 @@ class _GraphBuilder:
         found: dict[int, int] = {}
         enabled = 0
         key_of, admits = self.system.key, self.admits
-        for step in self.system.successors(state):
-            target = step.target
+        for action, arguments, target in self.list_steps(state):
             if target == state and key_of is None:
                 continue
-            label = labels.get((step.action, step.arguments)) if self.demands else 0
+            label = labels.get((action, arguments)) if self.demands else 0
             if label is None:
-                label = labels[step.action, step.arguments] = self._fairness_label(step)
+                step = Transition(action, arguments, target)
+                label = labels[action, arguments] = self._fairness_label(step)
             if label:
                 enabled = self._union(enabled, label)
             if admits is not None and not admits(state, target):

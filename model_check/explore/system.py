@@ -252,7 +252,7 @@ class FastSuccessors(Protocol):
     """A system that lists steps faster if it need not build :class:`Transition` objects."""
 
     def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
-        """Return what ``successors`` returns, as plain tuples."""
+        """Return what ``successors`` returns, as plain tuples. TLA+ leaves the arguments out."""
         ...
 
 

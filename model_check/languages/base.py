@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from typing import Generic, TypeVar
 
@@ -65,6 +66,10 @@ class LoadedModel(ABC, Generic[S]):
     @abstractmethod
     def compile(self) -> None:
         """Build the transition system, and select its properties. **Errors** SpecError."""
+
+    def enforce_time_limit(self) -> AbstractContextManager[None]:
+        """Return a context in which even one long evaluation raises Stopped at the time limit."""
+        return nullcontext()
 
     def assumption_false(self, name: str, doc: str) -> Verdict:
         return AssumptionFalse(self.describe_instance(), name, doc)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
@@ -110,6 +110,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
         from ..tla.native.entry import confirm_natively  # noqa: PLC0415  # loads the kernel
 
         return confirm_natively(self.machine, assumption, self.plan.resources)
+
+    @contextmanager
+    def enforce_time_limit(self) -> Iterator[None]:
+        try:
+            with within(self.limits.seconds):
+                yield
+        except Overdue:
+            raise Stopped(Why.TIME) from None
 
     def compile(self) -> None:
         self.system = self._build_system(symmetry=self.plan.walks is None)

@@ -337,8 +337,10 @@ class TlaSystem:
                 record = alias(unwrap(state).values, unwrap(after).values)
             except (SpecError, ArithmeticError, LookupError, TypeError, AttributeError):
                 record = None
-            is_record = isinstance(record, Function) and all(isinstance(k, str) for k in record)
-            shown.append(dict(record) if is_record else self.show(state))
+            if isinstance(record, Function) and all(isinstance(k, str) for k in record):
+                shown.append(dict(record))
+            else:
+                shown.append(self.show(state))
         return shown
 
 

@@ -49,13 +49,6 @@ class Machine:
             self._starts = self.steps_of.initial(*self.conjunction(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
-    def initial(self) -> list[State]:
-        """Return the initial states, possibly with duplicates."""
-        found: list[State] = []
-        with self.explained():
-            self.starts()(found.append)
-        return found
-
     def conjunction(self, parts: Sequence[Formula]) -> Formula:
         """Combine formulas from several scopes into one conjunction."""
         if len(parts) == 1:
@@ -83,11 +76,6 @@ class Machine:
             detailed = self._detailed = self.x.globals[name]
         with self.explained():
             return detailed(state)
-
-    def call(self, step: Step) -> str:
-        """Format a step: ``Send(p1, 3)``."""
-        label = self.labels[step[0]]
-        return f"{label.name}({', '.join(map(show, step[1]))})" if step[1] else label.name
 
     # -------------------------------------------------------------------------- expressions
     def predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:

@@ -11,7 +11,7 @@ import pytest
 from ballotproof.model_check.answers.verdict import Unknown, code_of, violations_of
 from ballotproof.model_check.check import Order, Walks, simulate
 from ballotproof.model_check.explore import liveness
-from ballotproof.model_check.explore.search import Why
+from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.models import TlaModel
 from ballotproof.spec.lang.errors import Unsupported
 
@@ -163,3 +163,12 @@ def test_depth_first_search_and_the_product_graph_find_the_same(seed, tmp_path):
     assert summary_of(path, order=Order.DEPTH_FIRST) == expected
     with patch.object(liveness, "_match_common_shape", return_value=None):
         assert summary_of(path) == expected
+
+
+def test_the_time_limit_interrupts_one_long_step_of_a_walk(tmp_path):
+    module = r"""EXTENDS Naturals
+VARIABLE x
+Init == x = 0
+Next == (\A s \in SUBSET (1..40) : x \notin s) /\ x' = x"""
+    model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next"))
+    assert simulate(model, Walks(seed=1), limits=Limits(seconds=0.05)).why is Why.TIME
