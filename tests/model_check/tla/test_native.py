@@ -69,7 +69,7 @@ def outcome(path, engine, *, states=True, **settings):
     }
     return (
         broken,
-        evidence.levels,
+        list(evidence.levels),
         [action.transitions for action in evidence.actions],
         [action.enabled_in for action in evidence.actions],
         sum(action.discovered for action in evidence.actions),
