@@ -1,4 +1,4 @@
-"""What :func:`ballotproof.check` answers: a verdict to test, to print, to look at and to keep."""
+"""The result of :func:`ballotproof.check`: a verdict to test, print, display and save."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ __all__ = ["Result"]
 
 
 class Result:
-    """The answer to a check. It is true if everything that was claimed holds, and false otherwise:
-    if a claim is broken, if no property is stated, and if the search ended before it knew.
+    """The result of a check. It is true if every property holds. It is false if a property is
+    violated, if there is no property, and if the search ended early.
 
-    ``print(result)`` gives what the command prints. A notebook draws it.
+    ``print(result)`` gives the report of the command line, and a notebook draws the counterexample.
     """
 
     def __init__(self, model: AnyModel, verdict: Verdict) -> None:
@@ -39,17 +39,17 @@ class Result:
 
     @property
     def ok(self) -> bool:
-        """Whether everything that was claimed holds, for the instance that was checked."""
+        """Whether every property holds for the instance that was checked."""
         return bool(self.verdict)
 
     @property
     def states(self) -> int:
-        """How many states were visited; orbits, if the model has ``symmetry=True``."""
+        """The number of states visited; of orbits, under symmetry reduction."""
         return self.verdict.evidence.states
 
     @property
     def counterexample(self) -> Counterexample | None:
-        """The behaviour that breaks the first claim to fall, and which claim that is."""
+        """The first violated property, with the behaviour that violates it."""
         return next((v.counterexample for v in violations_of(self.verdict)), None)
 
     def __bool__(self) -> bool:
@@ -66,8 +66,7 @@ class Result:
         return "\n".join(told(examined, PLAIN, width=width(), marks=marks_for(sys.stdout)))
 
     def warn(self) -> None:
-        """Raise a ``UserWarning`` if something was written and had no effect: nobody prints the
-        result of a test that passes."""
+        """Raise a ``UserWarning`` for vacuity, since nobody prints the result of a passing test."""
         differences = outcome_of(self.verdict, self.model.expect).differences
         unmet = [f"warning: the model's `expect` is not met: {line}" for line in differences]
         lines = [*unmet, *warnings(self.verdict)]
@@ -84,9 +83,9 @@ class Result:
         return part(self.headline, self._behaviour, str(self), self._trace_data())
 
     def save(self, path: str | PathLike[str]) -> None:
-        """Write a file, by its suffix: ``.html`` is a page with all there is to say, ``.svg`` a
-        drawing of the counterexample, ``.itf.json`` its steps, for ``ballotproof replay`` and other
-        tools.
+        """Write a file in the format of its suffix: ``.html`` for the full report, ``.svg`` for a
+        drawing of the counterexample, or ``.itf.json`` for a trace that ``ballotproof replay`` and
+        other tools read.
 
         **Errors** UsageError when there is no counterexample, or the file cannot be written.
         """
@@ -107,7 +106,7 @@ class Result:
                 raise UsageError(f"{file}: end the name in .html, .svg or .itf.json")
 
     def write_page(self, file: Path) -> None:
-        """All there is to say as HTML, with the counterexample to step through.
+        """Write the full report as HTML, with a player for the counterexample.
 
         **Errors** UsageError when the file cannot be written.
         """
@@ -131,7 +130,7 @@ class Result:
         return build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
 
     def _found_model(self) -> FoundModel | FoundModule:
-        """The model with where its protocol is written."""
+        """Pair the model with the file or module that defines it."""
         if isinstance(self.model, TlaModel):
             return FoundModule(str(self.model.path), self.model)
         protocol = self.model.protocol

@@ -11,8 +11,8 @@ from click.core import ParameterSource
 from .shell import Ballotproof
 
 __all__ = [
-    "ANEW",
-    "CLAIMS",
+    "NO_CACHE",
+    "CHECKING",
     "CONFIG",
     "DEBUG",
     "EVERY",
@@ -206,7 +206,7 @@ PROPERTIES = click.option(
     help="Check only this property. May be repeated.",
 )
 
-CLAIMS = combine_options(
+CHECKING = combine_options(
     PROPERTIES,
     click.option(
         "--deadlock/--no-deadlock",
@@ -307,7 +307,7 @@ JOBS = click.option(
     help="Run N jobs in parallel. [default: one per processor]",
 )
 
-ANEW = click.option(
+NO_CACHE = click.option(
     "--no-cache",
     "cache",
     is_flag=True,

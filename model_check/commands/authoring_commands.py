@@ -11,12 +11,12 @@ from typing import Any
 import click
 
 from .arguments import (
-    ANEW,
     CONFIG,
     DEBUG,
     INSTANCE,
     JOBS,
     JSON,
+    NO_CACHE,
     POSITIVE,
     TARGETS,
     TLA_CONSTANTS,
@@ -74,7 +74,7 @@ def new(name: str, base: str | None, change: str | None) -> int:
 )
 @click.option("--no-proof", is_flag=True, help="Do not try the proof of BASE on the variant.")
 @JOBS
-@ANEW
+@NO_CACHE
 @JSON
 @DEBUG
 def compare(proof_time: float, no_proof: bool, **given: Any) -> int:

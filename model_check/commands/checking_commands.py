@@ -10,8 +10,7 @@ from typing import Any
 import click
 
 from .arguments import (
-    ANEW,
-    CLAIMS,
+    CHECKING,
     CONFIG,
     DEBUG,
     EVERY,
@@ -19,6 +18,7 @@ from .arguments import (
     JOBS,
     LIMITS,
     MACHINE,
+    NO_CACHE,
     OUTPUT,
     POSITIVE,
     PROPERTIES,
@@ -39,7 +39,7 @@ from .shell import EXIT_CODES, main
 @TARGETS
 @click.option("--all", "every_model", is_flag=True, help="Include slow models.")
 @INSTANCE
-@CLAIMS
+@CHECKING
 @click.option(
     "--symmetry/--no-symmetry",
     default=None,
@@ -278,7 +278,7 @@ def survey(**given: Any) -> int:
 )
 @click.option("--sample", is_flag=True, help="Show the first walk and check nothing.")
 @INSTANCE
-@CLAIMS
+@CHECKING
 @LIMITS
 @CONFIG
 @output_file_option(
@@ -374,7 +374,7 @@ def replay(file: str, protocol: str | None, **given: Any) -> int:
     "--time", "time_s", type=Duration(), help="The time limit for each model: 90s, 5m, 2h."
 )
 @JOBS
-@ANEW
+@NO_CACHE
 @click.option("--junit", metavar="FILE", help="Write a JUnit report (XML).")
 @click.option("--sarif", metavar="FILE", help="Write a SARIF report, for GitHub's code scanning.")
 @click.option("--gitlab", metavar="FILE", help="Write a code quality report for GitLab.")

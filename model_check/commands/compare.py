@@ -212,12 +212,12 @@ def compare_instance(
     found = pair.find_differences(options.time_s)
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not claims_of_long_run(ours) and not claims_of_long_run(theirs)
-    there = here = check_all_properties(replace(theirs, symmetry=orbits), options)
+    there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
     if found.identical:  # by their translations, so that of the variant is validated all the same
         check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
     else:
         here = check_variant(
-            partial(check_all_properties, replace(ours, symmetry=orbits), options), there
+            partial(check_with_cache, replace(ours, symmetry=orbits), options), there
         )
     return InstanceComparison(
         name=model.name,
@@ -249,7 +249,7 @@ def decorator_kind(protocol: type[Protocol], name: str) -> str | None:
     return getattr(getattr(protocol, name, None), "__kind__", None)
 
 
-def check_all_properties(model: Model, options: Options, most: int | None = None) -> ProtocolResult:
+def check_with_cache(model: Model, options: Options, most: int | None = None) -> ProtocolResult:
     """Check every property. The result is cached, since the base rarely changes between runs."""
     kept, name = verdict_cache(enabled=options.cache), CacheKeys().key_for(model, "compare")
     if (known := kept.get(name)) is not None:

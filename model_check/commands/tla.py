@@ -34,7 +34,7 @@ def python_only_flags(options: Options) -> list[str]:
 
 
 def refuse_misplaced_options(options: Options, modules: int, others: int) -> None:
-    """Refuse options that do not apply to so many TLA+ modules and other targets.
+    """Refuse options that do not apply to these numbers of TLA+ modules and other targets.
 
     **Errors** UsageError.
     """

@@ -21,32 +21,35 @@ import linecache
 import os
 import re
 import sys
-import zlib
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from functools import partial
-from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
-from types import CodeType, ModuleType
-from typing import Any, ClassVar
+from types import ModuleType
+from typing import Any
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import (
-    BallotproofError,
     ErrorCollector,
     Span,
-    SpecError,
     UsageError,
-    shown_path,
 )
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
 from ...spec.lang.values import SubsetOf
+from .importing import (
+    PROOFS,
+    SPEC,
+    dotted_name,
+    import_by_path,
+    import_with_diagnostics,
+    refuse_name_clash,
+)
 from .specifications import find_specifications, local_imports
 
 __all__ = [
@@ -65,12 +68,6 @@ __all__ = [
     "shipped_modules",
     "shipped_proofs",
 ]  # fmt: skip
-
-SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
-"""The package of the shipped specifications, ``ballotproof.spec``."""
-
-PROOFS = __name__.rpartition(".model_check.")[0] + ".proofs"
-"""The package of the shipped proofs, ``ballotproof.proofs``."""
 
 EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
 """The package of the examples that the lessons use, ``ballotproof.examples``."""
@@ -136,7 +133,7 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
     """Load the models of all shipped specifications, or of some. **Errors** SpecError."""
     found = []
     for name in shipped_modules() if modules is None else modules:
-        module = _import_with_diagnostics(partial(importlib.import_module, f"{SPEC}.{name}"))
+        module = import_with_diagnostics(partial(importlib.import_module, f"{SPEC}.{name}"))
         found += _models_of(module, name)
     return found
 
@@ -183,7 +180,7 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
     """The shipped proofs, or those of some modules of ``proofs``. **Errors** SpecError."""
     found = []
     for name in shipped_modules(PROOFS) if modules is None else modules:
-        module = _import_with_diagnostics(partial(importlib.import_module, f"{PROOFS}.{name}"))
+        module = import_with_diagnostics(partial(importlib.import_module, f"{PROOFS}.{name}"))
         found += _proofs_of(module, name)
     return found
 
@@ -355,7 +352,7 @@ def find_protocol(source: str) -> type[Protocol]:
     if folder == "proofs" and rest in shipped_modules(PROOFS):
         dotted = f"{PROOFS}.{rest}"
         return _find_protocol_class(
-            _import_with_diagnostics(partial(importlib.import_module, dotted)), name, left
+            import_with_diagnostics(partial(importlib.import_module, dotted)), name, left
         )
     _, module = _import_target(left)
     return _find_protocol_class(module, name, left)
@@ -482,21 +479,11 @@ def import_file(file: Path) -> ModuleType:
     """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
     a file that it imports, with another of the same name."""
     for name, neighbour in local_imports(file):
-        _refuse_name_clash(name, neighbour)  # or the import may fail, for a reason that is none
+        refuse_name_clash(name, neighbour)  # or the import may fail, for a reason that is none
     module = _import_target(str(file))[1]
     for name, path in [(module.__name__, file), *local_imports(file)]:
-        _refuse_name_clash(name, path)
+        refuse_name_clash(name, path)
     return module
-
-
-def _refuse_name_clash(name: str, file: Path) -> None:
-    """Python imports one module per name, so a second file would be checked as the first."""
-    other = getattr(sys.modules.get(name), "__file__", None)
-    if other is not None and Path(other).resolve() != file.resolve():
-        raise UsageError(
-            f"{shown_path(str(file))} and {shown_path(other)} are both imported as {name}, and "
-            "Python takes one for the other; rename one of them"
-        )
 
 
 def _import_target(place: str) -> tuple[str, ModuleType]:
@@ -504,13 +491,13 @@ def _import_target(place: str) -> tuple[str, ModuleType]:
     if not place.lower().endswith(".py"):
         if place in example_modules():
             example = f"{EXAMPLES}.{place.partition('.')[2]}"
-            return place, _import_with_diagnostics(partial(importlib.import_module, example))
+            return place, import_with_diagnostics(partial(importlib.import_module, example))
         modules = shipped_modules()
         named = [m for m in modules if _matches_module(place.lower(), m)]
         if len(named) != 1:
             modules += example_modules()
             raise UsageError(f"there is no specification {place}{_did_you_mean(place, modules)}")
-        return named[0], _import_with_diagnostics(
+        return named[0], import_with_diagnostics(
             lambda: importlib.import_module(f"{SPEC}.{named[0]}")
         )
     path = Path(place)
@@ -519,180 +506,11 @@ def _import_target(place: str) -> tuple[str, ModuleType]:
     if not path.is_file():
         near = [str(p) for p in path.parent.glob("*.py")] if path.parent.is_dir() else []
         raise UsageError(f"there is no file {place}{_did_you_mean(place, near)}")
-    dotted = _dotted_name(path.resolve())
+    dotted = dotted_name(path.resolve())
     if dotted is not None:
         shown = dotted.removeprefix(SPEC + ".").removeprefix(PROOFS + ".")
-        return shown, _import_with_diagnostics(lambda: importlib.import_module(dotted), path)
-    return place, _import_with_diagnostics(lambda: _import_by_path(path.resolve()), path)
-
-
-def _dotted_name(path: Path) -> str | None:
-    """Return the name under which a file in a package is imported.
-
-    Shipped packages come first, because the repository's folders are reached through links. For any
-    other folder with an ``__init__.py``, the parent is added to the path.
-    """
-    for package in (SPEC, PROOFS):
-        ours = Path(next(iter(importlib.import_module(package).__path__))).resolve()
-        if path.is_relative_to(ours):
-            return ".".join([package, *path.relative_to(ours).with_suffix("").parts])
-    parts = [path.stem]
-    folder = path.parent
-    while (folder / "__init__.py").is_file():
-        parts.insert(0, folder.name)
-        folder = folder.parent
-    if len(parts) == 1:
-        return None
-    _add_to_sys_path(folder)
-    return ".".join(parts)
-
-
-MOST_LINES = 100_000
-"""A longer file is refused, because reading it would take minutes."""
-
-
-def _import_by_path(path: Path) -> ModuleType:
-    """Import a file by path, under its own name if that is free; it can import its neighbours."""
-    _add_to_sys_path(path.parent)
-    name = path.stem
-    if name in sys.stdlib_module_names or not _is_name_free(name, path):
-        name = f"{path.stem}_{zlib.crc32(str(path).encode()):08x}"
-    text = path.read_bytes()
-    if text.count(b"\n") > MOST_LINES:
-        raise UsageError(
-            f"{path}: a specification has {MOST_LINES:,} lines at most; if a program wrote it, "
-            "let actions take parameters where it repeats them"
-        )
-    if name in sys.modules and getattr(sys.modules[name], "__text__", None) == text:
-        return sys.modules[name]
-    spec = importlib.util.spec_from_file_location(
-        name, path, loader=_UncachedLoader(name, str(path))
-    )
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    vars(module)["__text__"] = text
-    sys.modules[name] = module  # records and protocols look up their module while it is made
-    try:
-        spec.loader.exec_module(module)
-    except BaseException:
-        del sys.modules[name]
-        raise
-    return module
-
-
-class _UncachedLoader(SourceFileLoader):
-    """Compiles the current source. Python validates cached bytecode by whole seconds and file size,
-    and so misses a quick edit of one character."""
-
-    def get_code(self, fullname: str) -> CodeType:
-        code: CodeType = self.source_to_code(self.get_data(self.path), self.path)
-        return code
-
-
-_CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")
-_INSTALLED = frozenset({"site-packages", "dist-packages"})
-
-
-class _LocalImportFinder(PathFinder):
-    """Finds the modules that a user's file imports from its own folder, and loads them uncached.
-
-    The folder may also hold an environment, or the checker itself. These keep their bytecode, since
-    compiling them would take longer than most checks.
-    """
-
-    folders: ClassVar[set[Path]] = set()
-
-    @classmethod
-    def find_spec(
-        cls,
-        fullname: str,
-        path: Sequence[str] | None = None,
-        target: ModuleType | None = None,
-    ) -> ModuleSpec | None:
-        if fullname.startswith(_CHECKER) or fullname.partition(".")[0] in sys.stdlib_module_names:
-            return None
-        spec = super().find_spec(fullname, path, target)
-        if spec is None or type(spec.loader) is not SourceFileLoader or spec.origin is None:
-            return None
-        file = Path(spec.origin).resolve()
-        ways = (file.relative_to(x).parts for x in cls.folders if file.is_relative_to(x))
-        if not any(map(_INSTALLED.isdisjoint, ways)):
-            return None
-        spec.loader = _UncachedLoader(fullname, spec.origin)
-        return spec
-
-
-def _add_to_sys_path(folder: Path) -> None:
-    """Make the files of a folder importable."""
-    if str(folder) not in sys.path:
-        sys.path.insert(0, str(folder))
-    _LocalImportFinder.folders.add(folder.resolve())
-    if _LocalImportFinder not in sys.meta_path:
-        sys.meta_path.insert(0, _LocalImportFinder)
-
-
-def _is_name_free(name: str, path: Path) -> bool:
-    """Whether no other file has been imported under this name."""
-    known = sys.modules.get(name)
-    return known is None or getattr(known, "__file__", None) == str(path)
-
-
-def _import_with_diagnostics(
-    load: Callable[[], ModuleType], path: Path | None = None
-) -> ModuleType:
-    """Import a module, and turn any failure into a SpecError with its location."""
-    try:
-        return load()
-    except (KeyboardInterrupt, BallotproofError) as error:
-        if isinstance(error, SpecError) and error.span is None:
-            error.span = _author_span(error)
-        raise
-    except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
-        file = getattr(error, "filename", None) or str(path)
-        from .source_encoding import find_encoding_error  # noqa: PLC0415  # only for an error
-
-        if (wrong := find_encoding_error(file)) is not None:
-            raise wrong from None
-        if not isinstance(error, SyntaxError):
-            raise _loading_error(error) from None
-        line, column = error.lineno or 1, max(0, (error.offset or 1) - 1)
-        span = Span(error.filename or str(path), line, column, line, column + 1)
-        raise Diagnostic.NOT_PYTHON.error(span, error=error.msg) from None
-    except ImportError as error:
-        raise Diagnostic.IMPORT_FAILS.error(_author_span(error), error=error) from None
-    except BaseException as error:  # SystemExit too: it is what the user's file does when imported
-        raise _loading_error(error) from None
-
-
-def _loading_error(error: BaseException) -> SpecError:
-    said = f"{type(error).__name__}: {error}"
-    span = _author_span(error)
-    from .advice import advise_on_import_error  # noqa: PLC0415  # only for an error
-
-    return Diagnostic.LOADING_FAILS.error(span, error=said).advised(
-        advise_on_import_error(error, span)
-    )
-
-
-def _author_span(error: BaseException) -> Span | None:
-    """The innermost traceback line that is in the user's own code."""
-    ours = str(Path(__file__).resolve().parents[1])
-    language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())
-    import sysconfig  # noqa: PLC0415  # only for an error
-
-    python = [str(Path(sysconfig.get_path(x)).resolve()) for x in ("stdlib", "purelib")]
-    found = None
-    import traceback  # noqa: PLC0415  # only for an error
-
-    for frame in traceback.extract_tb(error.__traceback__):
-        file = str(Path(frame.filename).resolve())
-        if file.startswith((ours, language, *python)) or frame.filename.startswith("<"):
-            continue
-        line, column = frame.lineno or 1, frame.colno or 0
-        end = frame.end_colno or column + 1
-        found = Span(frame.filename, line, column, frame.end_lineno or line, end)
-    return found
+        return shown, import_with_diagnostics(lambda: importlib.import_module(dotted), path)
+    return place, import_with_diagnostics(lambda: import_by_path(path.resolve()), path)
 
 
 def _file_span(module: ModuleType, wanted: str = "MODELS") -> Span | None:

@@ -42,7 +42,7 @@ def build_replay_module(behaviour: Behaviour, model: Model, name: str) -> tuple[
     lines += ["", "ReplayInit ==", *(f"   /\\ {v} = TheBehaviour[1].{v}" for v in variables)]
     lines += ["", "ReplayNext ==", '   /\\ TLCGet("level") < Len(TheBehaviour)']
     lines += [f'   /\\ {v}\' = TheBehaviour[TLCGet("level") + 1].{v}' for v in variables]
-    # Releases of TLC count the level of the state that is judged in two ways.
+    # Releases of TLC count the level of the checked state in two ways.
     lines += ["", "Replaying ==", '   ~/\\ TLCGet("level") >= Len(TheBehaviour) - 1']
     lines += [f"    /\\ {v} = TheBehaviour[Len(TheBehaviour)].{v}" for v in variables]
     lines += ["", "===="]

@@ -1,6 +1,6 @@
 """Write a distributed protocol as a Python class, and see the shortest run that breaks it.
 
-Everything that a specification needs, and the questions to ask of it, in one import::
+Everything that a specification needs, and the functions that check it, in one import::
 
     from ballotproof import Map, Protocol, Sort, action, check, invariant, require
 
@@ -77,7 +77,7 @@ if not os.path.isdir(os.path.join(__path__[0], "model_check")):
     __path__.append(os.path.dirname(os.path.dirname(__path__[0])))
 
 __all__ = [
-    # the questions
+    # checking
     "check",
     "check_history",
     "read_history",

@@ -316,7 +316,7 @@ def check_history(
     consistency: Consistency = "linearizable",
     timeout: float | None = None,
 ) -> HistoryResult:
-    """Is there an order of the operations that explains all that clients saw?
+    """Check whether some order of the operations explains everything that the clients observed.
 
     ``history`` is what :func:`read_history` gives, a file, or the events themselves:
     ``{"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 1}`` and so on. ``model``

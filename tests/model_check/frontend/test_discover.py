@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.frontend import discover
+from ballotproof.model_check.frontend import importing
 from ballotproof.model_check.frontend.discover import (
     SPEC,
     FoundModel,
@@ -233,7 +233,7 @@ def test_slugs() -> None:
 
 
 def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr(discover._LocalImportFinder, "folders", {tmp_path.resolve()})
+    monkeypatch.setattr(importing._LocalImportFinder, "folders", {tmp_path.resolve()})
     for folder, name, from_text in (
         (".", "helper", True),
         ("src", "helper", True),
@@ -243,5 +243,6 @@ def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monk
         (tmp_path / folder).mkdir(parents=True, exist_ok=True)
         (tmp_path / folder / "helper.py").touch()
         assert (
-            bool(discover._LocalImportFinder.find_spec(name, [str(tmp_path / folder)])) == from_text
+            bool(importing._LocalImportFinder.find_spec(name, [str(tmp_path / folder)]))
+            == from_text
         )
