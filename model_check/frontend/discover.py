@@ -310,8 +310,9 @@ def find_models(target: str) -> list[FoundModel]:
         return shipped_models(named)
     # Module and slug is the name that `list` shows: no other specification need be imported for it.
     home, _, model = pattern.rpartition("/")
-    if home in modules:
-        of_home = [f for f in shipped_models([home]) if fnmatch.fnmatchcase(f.slug, model)]
+    homes = [home] if home in modules else [m for m in modules if m.rpartition(".")[2] == home]
+    if homes:
+        of_home = [f for f in shipped_models(homes) if fnmatch.fnmatchcase(f.slug, model)]
         if of_home:
             return of_home
     example, _, model = pattern.partition("/")

@@ -246,3 +246,8 @@ def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monk
             bool(importing._LocalImportFinder.find_spec(name, [str(tmp_path / folder)]))
             == from_text
         )
+
+
+def test_a_model_is_found_under_the_short_name_of_its_module() -> None:
+    found = find_models("two_phase/3-resource-managers")
+    assert [f.identity for f in found] == ["commit.two_phase/3-resource-managers"]
