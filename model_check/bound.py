@@ -14,9 +14,9 @@ from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Vi
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.restriction import dropped_properties
+from .answers.phrases import count
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
-from .answers.words import count
 from .backends.interpret import Interpreter
 from .backends.z3.bounded import BoundedResult, bounded_model_check
 from .check import run_stages, versions

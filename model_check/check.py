@@ -268,9 +268,9 @@ def _require_properties(model: Model, names: Sequence[str]) -> None:
     known = property_names(model)
     for name in names:
         if name not in known:
-            from .answers.nearest import hint_for  # noqa: PLC0415  # only for an error
+            from .answers.suggestions import suggest_name  # noqa: PLC0415  # only for an error
 
-            hint = hint_for(name, known, "it has")
+            hint = suggest_name(name, known, "it has")
             raise UsageError(f"{model.protocol.__name__} has no property {name}; {hint}")
 
 

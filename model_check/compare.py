@@ -27,7 +27,7 @@ from .explore.system import State
 from .frontend.read import read
 from .inclusion import Inclusion, SubsetNode, TraceInclusion
 from .ir import nodes as n
-from .languages.python_search import natively
+from .languages.python_search import search_natively
 from .passes.inline import inline
 
 __all__ = ["ProtocolPair", "with_protocol"]
@@ -154,7 +154,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         system = Interpreter(spec, self.mine.model, protocol=protocol)
         left_s = None if until_s is None else max(0.0, until_s - time.monotonic())
         try:
-            found = natively(
+            found = search_natively(
                 system,
                 Claims(system),
                 Limits(seconds=left_s),

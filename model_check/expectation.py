@@ -1,5 +1,5 @@
 """The documented address of :mod:`.answers.expectation`."""
 
-from .answers.expectation import Outcome, outcome_of, shown_expectation
+from .answers.expectation import Outcome, format_expectation, outcome_of
 
-__all__ = ["Outcome", "outcome_of", "shown_expectation"]
+__all__ = ["Outcome", "format_expectation", "outcome_of"]

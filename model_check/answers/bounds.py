@@ -17,7 +17,7 @@ from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import Form
 from .rendering import render
 
-__all__ = ["Bounds", "bounds_of", "claims_of_long_run"]
+__all__ = ["Bounds", "bounds_of", "liveness_property_names"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -105,7 +105,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
         integers=model.integers,
         constraints=tuple(methods_of(model.protocol, "constraint")),
         ignored=tuple(ignored),
-        fairness=tuple(map(str, model.fairness)) if claims_of_long_run(model) else (),
+        fairness=tuple(map(str, model.fairness)) if liveness_property_names(model) else (),
         only=None if model.properties is None else tuple(model.properties),
         never_restarted=not model.restarts
         and any(persistence(x)[1] == "volatile" for x in declared),
@@ -127,7 +127,7 @@ def fairness_phrases(assumed: Iterable[str]) -> list[str]:
     return [f"{kind} of {', '.join(subjects)}" for kind, subjects in kinds.items()]
 
 
-def claims_of_long_run(model: Model) -> list[str]:
+def liveness_property_names(model: Model) -> list[str]:
     """Return the names of the selected liveness properties. Only these depend on fairness."""
     names = [name for form in Form for name in methods_of(model.protocol, form.value)]
     return [x for x in names if model.properties is None or x in model.properties]

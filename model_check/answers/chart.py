@@ -16,7 +16,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 from .counterexample import Behaviour, Step
-from .rendering import copies_in, in_order, is_record, parts_of, render_call
+from .rendering import count_elements, is_record, record_fields, render_call, sort_values
 
 __all__ = ["NOBODY", "Chart", "Event", "Message"]
 
@@ -45,7 +45,7 @@ class Message:
         said = {SOURCES: self.source, DESTINATIONS: self.dest}
         rest = [
             value
-            for name, value in parts_of(self.record)
+            for name, value in record_fields(self.record)
             if not any(name in names and value is end for names, end in said.items())
         ]
         name = type(self.record).__name__
@@ -82,7 +82,7 @@ class Chart:
         ends = [m.source for e in events for m in (*e.sent, *e.received)]
         if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
             nodes.insert(0, None)
-        return cls(tuple(nodes), tuple(events), behaviour.for_ever())
+        return cls(tuple(nodes), tuple(events), behaviour.describe_loop())
 
 
 def node_sort(behaviour: Behaviour) -> type[Sort] | None:
@@ -101,7 +101,7 @@ def node_sort(behaviour: Behaviour) -> type[Sort] | None:
     if not votes:
         for step in behaviour.steps:
             for record in (*step.arguments.values(), *_records_in_state(step.state)):
-                for name, value in parts_of(record) if is_record(record) else ():
+                for name, value in record_fields(record) if is_record(record) else ():
                     if name in (*SOURCES, *DESTINATIONS, *NODES) and isinstance(value, Sort):
                         votes[type(value)] += 1
     return max(votes, key=lambda s: votes[s], default=None)
@@ -127,7 +127,7 @@ def message_fields(behaviour: Behaviour) -> tuple[str, ...]:
 def _records_in_state(state: Mapping[str, Any]) -> Iterator[Any]:
     for value in state.values():
         if isinstance(value, Set | Bag | Network):
-            yield from copies_in(value)
+            yield from count_elements(value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +147,7 @@ class EventExtractor:
             ends = [event.node]
             ends += [end for m in (*event.received, *event.sent) for end in (m.source, m.dest)]
             found |= {end for end in ends if end is not None}
-        return in_order(found)
+        return sort_values(found)
 
     def events(self, behaviour: Behaviour) -> Iterator[Event]:
         senders: dict[Any, Sort | None] = {}
@@ -158,7 +158,7 @@ class EventExtractor:
                 x
                 for x in arguments
                 if is_record(x)
-                and any(x in before[n] or x in copies_in(before[n]) for n in self.fields)
+                and any(x in before[n] or x in count_elements(before[n]) for n in self.fields)
             ]
             node = next((x for x in arguments if isinstance(x, self.sort)), None)
             if node is None:
@@ -184,8 +184,10 @@ class EventExtractor:
     def added_messages(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
         for name in self.fields:
             if before[name] is not after[name]:
-                old, new = copies_in(before[name]), copies_in(after[name])
-                yield from in_order(x for x, n in new.items() if n > old.get(x, 0) and is_record(x))
+                old, new = count_elements(before[name]), count_elements(after[name])
+                yield from sort_values(
+                    x for x, n in new.items() if n > old.get(x, 0) and is_record(x)
+                )
 
     def source(self, record: Any) -> Sort | None:
         return self._node_in_fields(record, SOURCES)
@@ -194,5 +196,5 @@ class EventExtractor:
         return self._node_in_fields(record, DESTINATIONS)
 
     def _node_in_fields(self, record: Any, names: Sequence[str]) -> Sort | None:
-        ends = dict(parts_of(record))
+        ends = dict(record_fields(record))
         return next((ends[n] for n in names if isinstance(ends.get(n), self.sort)), None)

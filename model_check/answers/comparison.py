@@ -9,9 +9,9 @@ import msgspec
 
 from .document import violations_of
 from .paint import Paint
-from .summary import columns
-from .verdict import AssumptionFalse, ExitCode, Verdict, code_of_kind, worst
-from .words import count, describe_trace_length
+from .phrases import count, describe_trace_length
+from .summary import align_columns
+from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
 
 __all__ = [
     "Comparison",
@@ -70,7 +70,7 @@ def summarise_verdict(verdict: Verdict, claimed: Iterable[str]) -> ProtocolResul
             if run.behaviour is None
             else f"violated in {describe_trace_length(run)}"
         )
-        claims[violation.name] = PropertyResult(said, code_of_kind(violation.kind), run.steps)
+        claims[violation.name] = PropertyResult(said, exit_code_of_kind(violation.kind), run.steps)
     if isinstance(verdict, AssumptionFalse):
         claims[verdict.assumption] = PropertyResult("false", ExitCode.ASSUMPTION)
     return ProtocolResult(
@@ -128,7 +128,7 @@ class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
             codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
         if self.dropped_properties:
             codes.append(ExitCode.INCONCLUSIVE)
-        return worst(codes)
+        return worst_exit_code(codes)
 
 
 class ProofReuse(msgspec.Struct, frozen=True, kw_only=True):
@@ -175,7 +175,7 @@ class Comparison(msgspec.Struct, kw_only=True):
 
     @property
     def code(self) -> ExitCode:
-        return worst(one.code for one in self.instances)
+        return worst_exit_code(one.code for one in self.instances)
 
     def json(self) -> str:
         document = {"exit_code": self.code, **msgspec.structs.asdict(self)}
@@ -202,7 +202,7 @@ class Comparison(msgspec.Struct, kw_only=True):
             counts = [f"{'> ' * (not s.complete)}{s.states:,}" for s in (one.base, one.mine)]
             name = f"{number}  {one.name}{' *' * one.mine.symmetry}"
             rows.append((name, counts[0], counts[1], str(one.gained), str(one.lost)))
-        yield from columns(rows)
+        yield from align_columns(rows)
         if any(one.mine.symmetry for one in self.instances):
             yield "* counted up to symmetry"
 
@@ -215,7 +215,7 @@ class Comparison(msgspec.Struct, kw_only=True):
             (name, *(f"{steps[name]:,}" if name in steps else "-" for steps in (there, here)))
             for name in dict.fromkeys([*there, *here])
         ]
-        yield from columns([("steps out of these states", self.base, self.mine), *rows])
+        yield from align_columns([("steps out of these states", self.base, self.mine), *rows])
 
     def _describe_inclusion(
         self, one: str, other: str, found: Sequence[Difference], paint: Paint
@@ -251,7 +251,7 @@ class Comparison(msgspec.Struct, kw_only=True):
                     rows[head] = min(row, rows.get(head, row))
         if rows:
             head_row = ("properties", self.base, self.mine, "instance")
-            yield from columns([head_row, *(row for _, row in rows.values())])
+            yield from align_columns([head_row, *(row for _, row in rows.values())])
         lost = {name for one in self.instances for name in one.mine.newly_violated(one.base)}
         if lost:
             least = "at least " * (not all(one.mine.complete for one in self.instances))

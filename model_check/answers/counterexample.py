@@ -19,7 +19,7 @@ from .difference import differences, initial_lines
 from .paint import PLAIN, Paint
 from .rendering import render, render_call
 
-__all__ = ["Behaviour", "Claim", "Counterexample", "Step", "behaviour_of", "notation_of"]
+__all__ = ["Behaviour", "Counterexample", "Step", "ViolatedProperty", "behaviour_of", "notation_of"]
 
 State = Mapping[str, Any]
 
@@ -81,7 +81,7 @@ class Behaviour:
         """Whether the behaviour stutters for ever after its last step."""
         return self.loop == len(self.steps)
 
-    def for_ever(self) -> str:
+    def describe_loop(self) -> str:
         """Say how a lasso continues after its last step; empty for a finite behaviour."""
         if self.loop is None:
             return ""
@@ -119,7 +119,7 @@ class Behaviour:
             lines += [indent + _colour_diff_line(line, paint) for line in changed]
             before = step.state
         if self.loop is not None:
-            lines.append(indent + paint("action", self.for_ever()))
+            lines.append(indent + paint("action", self.describe_loop()))
         return lines
 
 
@@ -132,7 +132,7 @@ def _colour_diff_line(line: str, paint: Paint) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class ViolatedProperty:
     """A violated property, with its docstring and its place in the source.
 
     ``because`` says which values make it false of the last state or step, as far as that is known.
@@ -146,11 +146,11 @@ class Claim:
     is_mapping: bool = field(default=True, repr=False)
     """Whether a refinement is a mapping, and not the initial predicate of a TLA+ PROPERTY."""
 
-    def with_reasons(self, *reasons: str) -> Claim:
+    def with_reasons(self, *reasons: str) -> ViolatedProperty:
         """Return the property with further reasons why it is false."""
         return replace(self, because=(*self.because, *reasons))
 
-    def with_images(self, *images: State) -> Claim:
+    def with_images(self, *images: State) -> ViolatedProperty:
         """Return a refinement with the image of the last step, or of the initial state, as its
         reason."""
         lines = ["there it would be"]
@@ -168,7 +168,7 @@ class Counterexample:
     """A violated property and a behaviour that violates it: in its last state, in its last step, or
     as a lasso. The behaviour is None if a ``@reachable`` property is never reached."""
 
-    claim: Claim
+    claim: ViolatedProperty
     behaviour: Behaviour | None
 
     @property

@@ -11,9 +11,9 @@ from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
-from .rendering import copies_in, in_order, is_record, parts_of, render, render_key
+from .rendering import count_elements, is_record, record_fields, render, render_key, sort_values
 
-__all__ = ["changes", "differences", "initial_lines"]
+__all__ = ["diff_values", "differences", "initial_lines"]
 
 COLLECTIONS = (Set, frozenset, Bag, Network)
 WHOLE = 32
@@ -22,10 +22,10 @@ WHOLE = 32
 
 def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
     """Return the changes from one state to another, field by field in order of declaration."""
-    return [line for name in after for line in changes(name, before.get(name), after[name])]
+    return [line for name in after for line in diff_values(name, before.get(name), after[name])]
 
 
-def changes(place: str, old: Any, new: Any) -> Iterator[str]:
+def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
     """Yield the changes at one place; nothing if the values are equal."""
     if type(old) is type(new) and old == new:
         return
@@ -33,14 +33,16 @@ def changes(place: str, old: Any, new: Any) -> Iterator[str]:
         case Map(), Map():
             entries = dict(old.items())
             for key, value in new.items():
-                yield from changes(f"{place}[{render_key(key)}]", entries.get(key), value)
+                yield from diff_values(f"{place}[{render_key(key)}]", entries.get(key), value)
         case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
-            yield from _diff_collections(place, copies_in(old), copies_in(new))
+            yield from _diff_collections(place, count_elements(old), count_elements(new))
         case tuple(), tuple():
             yield from _diff_sequences(place, old, new)
         case _ if is_record(new) and type(old) is type(new) and not _both_fit_on_a_line(old, new):
-            for (name, was), (_, becomes) in zip(parts_of(old), parts_of(new), strict=True):
-                yield from changes(f"{place}.{name}", was, becomes)
+            for (name, was), (_, becomes) in zip(
+                record_fields(old), record_fields(new), strict=True
+            ):
+                yield from diff_values(f"{place}.{name}", was, becomes)
         case _:
             yield f"{place}: {render(old)} -> {render(new)}"
 
@@ -50,10 +52,10 @@ def _both_fit_on_a_line(old: Any, new: Any) -> bool:
 
 
 def _diff_collections(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
-    for x in in_order(old):
+    for x in sort_values(old):
         if new.get(x, 0) < old[x]:
             yield f"{place}: - {render(x)}{_describe_copies(old[x] - new.get(x, 0), new.get(x, 0))}"
-    for x in in_order(new):
+    for x in sort_values(new):
         if old.get(x, 0) < new[x]:
             yield f"{place}: + {render(x)}{_describe_copies(new[x] - old.get(x, 0), new[x])}"
 
@@ -73,7 +75,7 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
         yield f"{place}: - [0] {render(old[0])}"
         return
     for i, (was, becomes) in enumerate(zip(old, new, strict=False)):
-        yield from changes(f"{place}[{i}]", was, becomes)
+        yield from diff_values(f"{place}[{i}]", was, becomes)
     for i in range(len(new), len(old)):
         yield f"{place}: - [{i}] {render(old[i])}"
     for i in range(len(old), len(new)):

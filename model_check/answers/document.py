@@ -19,7 +19,7 @@ from ..explore.fingerprint import Fingerprint
 from ..models import FoundModule
 from .bounds import Bounds
 from .counterexample import Counterexample
-from .expectation import Outcome, shown_expectation
+from .expectation import Outcome, format_expectation
 from .itf import Document, behaviour_to_document
 from .verdict import (
     AssumptionFalse,
@@ -30,8 +30,8 @@ from .verdict import (
     Unknown,
     Verdict,
     Violated,
+    verdict_word,
     violations_of,
-    word_of,
 )
 
 if TYPE_CHECKING:
@@ -43,17 +43,17 @@ __all__ = [
     "ModelAnswer",
     "ReplayAnswer",
     "ReplayedAnswer",
-    "answer_of",
     "bounds_answer",
-    "error_of",
+    "encode_document",
+    "encode_model_list",
+    "error_answer",
     "failed_answer",
     "first_trace",
     "format_first_trace",
-    "listed_answer",
     "model_answer",
+    "verdict_word",
     "violation_answer",
     "violations_of",
-    "word_of",
 ]
 
 VERSION = 1
@@ -199,7 +199,7 @@ class ListAnswer(msgspec.Struct, frozen=True, kw_only=True):
     models: list[ListedModel]
 
 
-def listed_answer(found: Sequence[FoundModel]) -> bytes:
+def encode_model_list(found: Sequence[FoundModel]) -> bytes:
     """Encode the output of ``list --json``."""
     models = [
         ListedModel(
@@ -209,7 +209,7 @@ def listed_answer(found: Sequence[FoundModel]) -> bytes:
             protocol=f.model.protocol.__name__,
             sizes={sort.__name__: size for sort, size in f.model.sizes.items()},
             slow=f.model.slow,
-            expected=None if f.model.expect is None else shown_expectation(f.model.expect),
+            expected=None if f.model.expect is None else format_expectation(f.model.expect),
         )
         for f in found
     ]
@@ -230,12 +230,12 @@ def reason_of_verdict(verdict: Verdict) -> str | None:
             return None
 
 
-def error_of(error: BaseException) -> ErrorAnswer:
+def error_answer(error: BaseException) -> ErrorAnswer:
     """Convert an error for the JSON output."""
     match error:
         case SpecError():
             place = None if error.span is None else str(error.span)
-            more = [error_of(other) for other in error.each[1:]]
+            more = [error_answer(other) for other in error.each[1:]]
             return ErrorAnswer(
                 code=error.code, message=error.message, advice=error.advice, place=place, more=more
             )
@@ -271,7 +271,7 @@ def failed_answer(
         protocol=found.slug if isinstance(found, FoundModule) else found.model.protocol.__name__,
         verdict="error",
         exit_code=int(code),
-        error=error_of(error),
+        error=error_answer(error),
     )
 
 
@@ -288,10 +288,10 @@ def model_answer(found: FoundModel | FoundModule, outcome: Outcome) -> ModelAnsw
         model=found.model.name,
         slug=found.slug,
         protocol=evidence.protocol,
-        verdict=word_of(verdict),
+        verdict=verdict_word(verdict),
         exit_code=int(outcome.code),
         why=reason_of_verdict(verdict),
-        expected=None if outcome.expect is None else shown_expectation(outcome.expect),
+        expected=None if outcome.expect is None else format_expectation(outcome.expect),
         as_expected=outcome.as_expected,
         differences=list(outcome.differences),
         evidence=evidence,
@@ -365,7 +365,9 @@ def violation_answer(broken: Counterexample, trace: msgspec.Raw | None) -> Viola
 
 def first_trace(found: FoundModel, verdict: Verdict) -> Document | None:
     """Return the first counterexample that has a behaviour, as an ITF document."""
-    traces = (_trace(v.counterexample, found, verdict.evidence) for v in violations_of(verdict))
+    traces = (
+        _trace_document(v.counterexample, found, verdict.evidence) for v in violations_of(verdict)
+    )
     return next(filter(None, traces), None)
 
 
@@ -386,7 +388,7 @@ def _encode_trace(
     broken: Counterexample, found: FoundModel | FoundModule, evidence: Evidence
 ) -> msgspec.Raw | None:
     if not isinstance(found, FoundModule):
-        document = _trace(broken, found, evidence)
+        document = _trace_document(broken, found, evidence)
         return None if document is None else msgspec.Raw(document.encode())
     from .itf_tla import encode_behaviour  # noqa: PLC0415  # only for TLA+
 
@@ -395,14 +397,14 @@ def _encode_trace(
     return msgspec.Raw(msgspec.json.encode(encode_behaviour(broken.behaviour, found.source)))
 
 
-def _trace(broken: Counterexample, found: FoundModel, seen: Evidence) -> Document | None:
+def _trace_document(broken: Counterexample, found: FoundModel, seen: Evidence) -> Document | None:
     if broken.behaviour is None:
         return None
     said = {"description": broken.verdict_lines()[0], "engine": seen.engine, "seed": seen.seed}
     return behaviour_to_document(found.model, broken.behaviour, found.source, broken.claim, **said)
 
 
-def answer_of(
+def encode_document(
     command: str,
     code: ExitCode,
     seconds: float,
@@ -417,6 +419,6 @@ def answer_of(
         exit_code=int(code),
         seconds=round(seconds, 3),
         models=[_flatten_model_answer(model) for model in models],
-        error=None if error is None else error_of(error),
+        error=None if error is None else error_answer(error),
     )
     return _encode_indented(made)

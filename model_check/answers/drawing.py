@@ -16,7 +16,7 @@ from .counterexample import Behaviour
 from .player import TraceData, player_element, player_script, player_style
 from .rendering import render
 
-__all__ = ["document", "page", "part", "svg"]
+__all__ = ["render_fragment", "render_page", "render_svg", "wrap_in_page"]
 
 COLUMN, LINE, CHARACTER, MARGIN, NUMBERS = 130, 18, 7.3, 16, 30
 """Pixels: between two nodes, between two lines, a character's width, around all, for the numbers of
@@ -42,13 +42,15 @@ STYLE = """\
 """
 
 
-def page(title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None) -> str:
+def render_page(
+    title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None
+) -> str:
     """Return an HTML page with a player for the behaviour, and the text report."""
-    figure = _player(behaviour, story, "step")
-    return document(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
+    figure = _render_player(behaviour, story, "step")
+    return wrap_in_page(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
 
 
-def document(title: str, content: str, *, bad: bool = False) -> str:
+def wrap_in_page(title: str, content: str, *, bad: bool = False) -> str:
     """Wrap HTML content in a complete page."""
     mark = ' class="bad"' if bad else ""
     return f"""\
@@ -74,29 +76,32 @@ h1 {{ overflow-wrap: anywhere; }}
 """
 
 
-def part(title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None) -> str:
-    """Return the same as :func:`page` as an HTML fragment, for a notebook."""
+def render_fragment(
+    title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None
+) -> str:
+    """Return the same as :func:`render_page` as an HTML fragment, for a notebook."""
     return (
         f'<div class="ballotproof"><style>{STYLE}</style><p><strong>{escape(title)}</strong></p>'
-        f"{_player(behaviour, story)}<details><summary>details</summary><pre>{escape(text)}</pre>"
+        f"{_render_player(behaviour, story)}"
+        f"<details><summary>details</summary><pre>{escape(text)}</pre>"
         "</details></div>"
     )
 
 
-def _player(behaviour: Behaviour | None, story: TraceData | None, name: str = "") -> str:
-    figure = "" if behaviour is None else f"<figure>{svg(behaviour)}</figure>\n"
+def _render_player(behaviour: Behaviour | None, story: TraceData | None, name: str = "") -> str:
+    figure = "" if behaviour is None else f"<figure>{render_svg(behaviour)}</figure>\n"
     if story is None:
         return figure
     player = player_element(story, figure, name)
     return f"<style>{player_style()}</style>\n{player}\n<script>{player_script()}</script>\n"
 
 
-def svg(behaviour: Behaviour) -> str:
+def render_svg(behaviour: Behaviour) -> str:
     """Return the drawing as a complete SVG file."""
-    return _Drawing(behaviour).text()
+    return _SvgChart(behaviour).text()
 
 
-class _Drawing:
+class _SvgChart:
     """Lays out the SVG. All positions are in pixels."""
 
     def __init__(self, behaviour: Behaviour) -> None:
@@ -114,27 +119,28 @@ class _Drawing:
         y = MARGIN + LINE
         for i, node in enumerate(self.nodes):
             name = NOBODY if node is None else render(node)
-            self.put(self.x(i), y, name, "node", middle=True)
+            self.add_text(self.column_x(i), y, name, "node", middle=True)
         top = y + LINE // 2
         notation = self.behaviour.notation
-        y = self.say(y, "initial state", notation.initial_lines(self.behaviour.initial))
+        y = self.write_step(y, "initial state", notation.initial_lines(self.behaviour.initial))
         before = self.behaviour.initial
         for number, (step, event) in enumerate(
             zip(self.behaviour.steps, self.events, strict=True), start=1
         ):
             y += LINE // 2
-            self.put(MARGIN, y + LINE, str(number), "number")
-            drawn = y if event is None else self.draw(event, y + LINE - 4)
+            self.add_text(MARGIN, y + LINE, str(number), "number")
+            drawn = y if event is None else self.draw_event(event, y + LINE - 4)
             y = max(
-                drawn, self.say(y + LINE, step.call(), notation.differences(before, step.state))
+                drawn,
+                self.write_step(y + LINE, step.call(), notation.differences(before, step.state)),
             )
             before = step.state
         if self.behaviour.loop is not None:
-            y = self.say(y + LINE, self.behaviour.for_ever(), ())
+            y = self.write_step(y + LINE, self.behaviour.describe_loop(), ())
         bottom = y + LINE // 2
         lives = [
             f'<line class="life" x1="{x}" y1="{top}" x2="{x}" y2="{bottom}"/>'
-            for x in map(self.x, range(len(self.nodes)))
+            for x in map(self.column_x, range(len(self.nodes)))
         ]
         width, height = self.words + int(self.widest * CHARACTER) + MARGIN, bottom + MARGIN
         return "\n".join(
@@ -150,55 +156,57 @@ class _Drawing:
             ]
         )
 
-    def x(self, column: int) -> int:
+    def column_x(self, column: int) -> int:
         return MARGIN + NUMBERS + COLUMN // 2 + COLUMN * column
 
-    def put(self, x: float, y: float, text: str, kind: str, *, middle: bool = False) -> None:
+    def add_text(self, x: float, y: float, text: str, kind: str, *, middle: bool = False) -> None:
         anchor = ' text-anchor="middle"' if middle else ""
         self.parts.append(f'<text class="{kind}" x="{x:g}" y="{y:g}"{anchor}>{escape(text)}</text>')
 
-    def say(self, y: int, call: str, changes: Sequence[str]) -> int:
+    def write_step(self, y: int, call: str, changes: Sequence[str]) -> int:
         """Write a step and its changes, and return the position of the last line."""
-        self.put(self.words, y, call, "call")
+        self.add_text(self.words, y, call, "call")
         for change in changes:
             y += LINE
-            self.put(self.words + 12, y, change, "change")
+            self.add_text(self.words + 12, y, change, "change")
         self.widest = max(self.widest, len(call), *(len(change) + 2 for change in changes), 0)
         return y
 
-    def draw(self, event: Event, y: int) -> int:
+    def draw_event(self, event: Event, y: int) -> int:
         """Draw an event with its messages, and return the position of its end."""
         at = self.nodes.index(event.node) if event.node in self.nodes else None
         for number, message in enumerate(event.received):
             if number:
                 y += LINE
-            self.arrow(message, y, "way")
+            self.draw_arrow(message, y, "way")
         if at is not None:
             if event.step.action == "lose":
-                x = self.x(at)
+                x = self.column_x(at)
                 self.parts.append(
                     f'<path class="lost" d="M{x - 5} {y - 5}l10 10m0 -10l-10 10" fill="none"/>'
                 )
             else:
-                self.parts.append(f'<circle class="event" cx="{self.x(at)}" cy="{y}" r="5"/>')
+                self.parts.append(
+                    f'<circle class="event" cx="{self.column_x(at)}" cy="{y}" r="5"/>'
+                )
         for message in event.sent:
             # A broadcast has no arrow; it appears in the text of the step.
             if message.dest not in (None, message.source):
                 y += LINE
-                self.arrow(message, y, "way sent")
+                self.draw_arrow(message, y, "way sent")
         return y + 4
 
-    def arrow(self, message: Message, y: int, kind: str) -> None:
+    def draw_arrow(self, message: Message, y: int, kind: str) -> None:
         """Draw an arrow from sender to receiver; a short one if there is no other sender."""
         start = self.nodes.index(message.source) if message.source in self.nodes else None
         end = None if message.dest is None else self.nodes.index(message.dest)
         if end is None:
             return
         if start is None or start == end:
-            span = (self.x(end) - 40, self.x(end) - 7)
+            span = (self.column_x(end) - 40, self.column_x(end) - 7)
         else:
             to = 7 if start < end else -7
-            span = (self.x(start), self.x(end) - to)
+            span = (self.column_x(start), self.column_x(end) - to)
         head = 6 if span[0] < span[1] else -6
         self.parts.append(
             f'<g><title>{escape(render(message.record))}</title><path class="{kind}" '
@@ -206,4 +214,4 @@ class _Drawing:
             f'd="M{span[1] - head} {y - 4}L{span[1]} {y}L{span[1] - head} {y + 4}"/></g>'
         )
         name = type(message.record).__name__
-        self.put((span[0] + span[1]) / 2, y - 4, name, "change", middle=True)
+        self.add_text((span[0] + span[1]) / 2, y - 4, name, "change", middle=True)

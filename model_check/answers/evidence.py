@@ -50,7 +50,7 @@ class DeadAction:
     requires: tuple[RequireCount, ...]
 
     @property
-    def blocking(self) -> RequireCount | None:
+    def blocking_guard(self) -> RequireCount | None:
         """The first guard that was evaluated and never held."""
         return next((r for r in self.requires if r.asked and not r.held), None)
 
@@ -154,7 +154,7 @@ class Evidence:
         return "state" if self.permutations is None else "orbit"
 
     @property
-    def claims_nothing(self) -> bool:
+    def has_no_properties(self) -> bool:
         """Whether the model has no property, so that the verdict is vacuous."""
         return not self.properties and not self.unjudged
 
@@ -164,7 +164,7 @@ class Evidence:
         check had to leave a property out."""
         if self.gates is not None:
             return bool(self.warnings or self.unjudged)
-        silent = self.dead or self.vacuous or self.warnings or self.claims_nothing
+        silent = self.dead or self.vacuous or self.warnings or self.has_no_properties
         return self.complete and (bool(silent) or not self.states)
 
 

@@ -22,7 +22,7 @@ from .verdict import (
     code_of,
 )
 
-__all__ = ["Outcome", "outcome_of", "shown_expectation"]
+__all__ = ["Outcome", "format_expectation", "outcome_of"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ def _compare_with_expectation(
     verdict: Verdict, expect: expected.Expectation, shortest: bool
 ) -> tuple[bool, list[str]]:
     """Return whether the verdict is of the expected kind, and a sentence for each difference."""
-    other = [f"should be: {shown_expectation(expect)}"]
+    other = [f"should be: {format_expectation(expect)}"]
     match expect:
         case expected.Holds(_, depth):
             if not isinstance(verdict, Holds):
@@ -89,7 +89,7 @@ def _compare_with_expectation(
                 return False, other
             counterexample = found.counterexample
             if cycle is not None and counterexample.cycle is None:
-                return True, [f"should be: {shown_expectation(expect)}, but it has no cycle"]
+                return True, [f"should be: {format_expectation(expect)}, but it has no cycle"]
             if not shortest:
                 return True, []
             differences = _describe_mismatch("number of steps", steps, counterexample.steps)
@@ -131,7 +131,7 @@ def _describe_mismatch(what: str, wanted: int | None, found: int | None) -> list
     return [f"{what} should be {wanted:,} and is {found:,}"]
 
 
-def shown_expectation(expect: expected.Expectation) -> str:
+def format_expectation(expect: expected.Expectation) -> str:
     """Format an expectation: ``agreement violated in 7 steps``."""
 
     def format_steps(count: int | None) -> str:

@@ -18,7 +18,7 @@ from ...spec.lang.source import method_ast, span_of
 from ...spec.lang.values import Universe
 from ..explore.claims import Kind
 from ..explore.system import Form
-from .counterexample import Behaviour, Claim
+from .counterexample import Behaviour, ViolatedProperty
 from .rendering import render, sort_key
 
 __all__ = ["describe_violated_property", "explain_why_false"]
@@ -37,15 +37,15 @@ DEEPEST = 12
 
 def describe_violated_property(
     model: Model, universe: Universe, kind: Kind, name: str, behaviour: Behaviour | None
-) -> Claim:
+) -> ViolatedProperty:
     """Return a violated property with its docstring, its place, and the values that violate it."""
     if kind is Kind.DEADLOCK:
-        return Claim(kind, name, because=_deadlock_advice(model))
+        return ViolatedProperty(kind, name, because=_deadlock_advice(model))
     words = [form.value for form in Form] if kind is Kind.LIVENESS else [KINDS[kind]]
     found = (methods_of(model.protocol, word).get(name) for word in words)
     method = next((m for m in found if m is not None), None)
     if method is None:
-        return Claim(kind, name)
+        return ViolatedProperty(kind, name)
     because: tuple[str, ...] = ()
     if behaviour is not None and kind in (Kind.INVARIANT, Kind.STEP_INVARIANT):
         states = behaviour.states()
@@ -53,7 +53,7 @@ def describe_violated_property(
             because = explain_why_false(model.protocol, universe, method, states[-1])
         elif len(states) > 1:
             because = explain_why_false(model.protocol, universe, method, states[-2], states[-1])
-    return Claim(kind, name, docstring_summary(method), str(span_of(method)), because)
+    return ViolatedProperty(kind, name, docstring_summary(method), str(span_of(method)), because)
 
 
 def _deadlock_advice(model: Model) -> tuple[str, ...]:

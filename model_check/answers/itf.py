@@ -45,8 +45,8 @@ from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..files import read_text, refuse_large_trace, write_text
 from ..frontend.overrides import format_network, parse_network
-from .counterexample import Behaviour, Claim, Step
-from .rendering import in_order, parts_of, render
+from .counterexample import Behaviour, Step, ViolatedProperty
+from .rendering import record_fields, render, sort_values
 
 __all__ = [
     "NONE",
@@ -177,7 +177,11 @@ def write_document(document: Document, path: Path) -> None:
 
 
 def behaviour_to_document(
-    model: Model, behaviour: Behaviour, source: str, claim: Claim | None = None, **said: Any
+    model: Model,
+    behaviour: Behaviour,
+    source: str,
+    claim: ViolatedProperty | None = None,
+    **said: Any,
 ) -> Document:
     """Encode a behaviour with its instance and the violated property. ``said`` has further fields
     of :class:`Meta`."""
@@ -557,12 +561,12 @@ def encode(value: Any, t: Any) -> Any:
             return _encode_tuple(value, t)
         case frozenset() | Set():
             inner = _element_type(t, frozenset, Set)
-            return {"#set": [encode(x, inner) for x in in_order(value)]}
+            return {"#set": [encode(x, inner) for x in sort_values(value)]}
         case Bag():
             inner = arguments[0] if arguments else None
             return {
                 "#map": [
-                    [encode(x, inner), _encode_bigint(value.count(x))] for x in in_order(value)
+                    [encode(x, inner), _encode_bigint(value.count(x))] for x in sort_values(value)
                 ]
             }
         case Map():
@@ -572,7 +576,7 @@ def encode(value: Any, t: Any) -> Any:
             return _encode_network(value, arguments[0] if arguments else None)
         case _:
             types = hints_of(type(value))
-            inside = {name: encode(part, types[name]) for name, part in parts_of(value)}
+            inside = {name: encode(part, types[name]) for name, part in record_fields(value)}
             return {"tag": type(value).__name__, "value": inside}
 
 
@@ -589,18 +593,18 @@ def _encode_tuple(value: tuple[Any, ...], t: Any) -> Any:
 def _encode_network(network: Network[Any], t: Any) -> Any:
     match network._model:
         case SetNetwork():
-            return {"#set": [encode(m, t) for m in in_order(network._bag)]}
+            return {"#set": [encode(m, t) for m in sort_values(network._bag)]}
         case FifoNetwork():
             queues = network._queues
             return {
                 "#map": [
                     [{"#tup": list(map(render, ends))}, [encode(m, t) for m in queues[ends]]]
-                    for ends in in_order(queues)
+                    for ends in sort_values(queues)
                 ]
             }
         case _:
             bag = network._bag
-            return {"#map": [[encode(m, t), _encode_bigint(bag[m])] for m in in_order(bag)]}
+            return {"#map": [[encode(m, t), _encode_bigint(bag[m])] for m in sort_values(bag)]}
 
 
 def _union_members(t: Any) -> tuple[Any, ...]:

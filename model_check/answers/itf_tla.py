@@ -13,7 +13,7 @@ from ...spec.lang.errors import UsageError
 from ..models import FoundModule
 from ..tla.evaluate.values import Function, Value, function, in_order
 from ..tla.notation import forced
-from .counterexample import Behaviour, Claim
+from .counterexample import Behaviour, ViolatedProperty
 
 __all__ = ["decode_value", "encode_behaviour", "encode_value", "format_trace"]
 
@@ -40,7 +40,9 @@ def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
     return document
 
 
-def format_trace(behaviour: Behaviour, found: FoundModule, claim: Claim | None = None) -> str:
+def format_trace(
+    behaviour: Behaviour, found: FoundModule, claim: ViolatedProperty | None = None
+) -> str:
     """Return the text of an ITF file, with all that ``ballotproof replay`` needs to know."""
     document, model = encode_behaviour(behaviour, found.source), found.model
     assignments = (text.partition("=") for text in model.constants)

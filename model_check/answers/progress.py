@@ -12,7 +12,7 @@ from typing import TextIO
 
 from ..explore.search import Exploration
 
-__all__ = ["Progress", "duration", "estimate_remaining_states"]
+__all__ = ["Progress", "estimate_remaining_states", "format_duration"]
 
 EVERY_S = 0.5
 EVERY_IN_CI_S = 30.0
@@ -106,7 +106,7 @@ def format_progress(so_far: Exploration) -> str:
         said.append(f"{rate:,.0f} states/s")
     if so_far.levels and not so_far.walks:
         said += [f"depth {len(so_far.levels)}", f"frontier {so_far.frontier:,}"]
-    said.append(duration(so_far.seconds))
+    said.append(format_duration(so_far.seconds))
     if so_far.levels:
         said.append(f"left: {format_time_left(so_far)}")
     return ", ".join(said)
@@ -118,7 +118,7 @@ def format_time_left(so_far: Exploration) -> str:
     expanded = so_far.states - so_far.frontier
     if states is None or expanded <= 0 or so_far.seconds <= 0:
         return "unknown"
-    low, high = (duration(n * so_far.seconds / expanded) for n in states)
+    low, high = (format_duration(n * so_far.seconds / expanded) for n in states)
     return low if low == high else f"{low} to {high}"
 
 
@@ -163,10 +163,10 @@ def _sum_shrinking_levels(size: float, r: float, c: float) -> float:
     return total
 
 
-def duration(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """Format a duration: ``0.4 s``, ``12 s``, ``3 min 20 s``, ``2 h 5 min``.
 
-    >>> [duration(s) for s in (0.42, 12.3, 200, 7500)]
+    >>> [format_duration(s) for s in (0.42, 12.3, 200, 7500)]
     ['0.4 s', '12 s', '3 min 20 s', '2 h 5 min']
     """
     if seconds < 10:

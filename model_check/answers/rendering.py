@@ -15,8 +15,16 @@ from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf
 
 __all__ = [
-    "copies_in", "in_flight", "in_order", "is_record", "parts_of", "render", "render_call",
-    "render_elements", "render_key", "sort_key",
+    "count_elements",
+    "is_record",
+    "messages_in_flight",
+    "record_fields",
+    "render",
+    "render_call",
+    "render_elements",
+    "render_key",
+    "sort_key",
+    "sort_values",
 ]  # fmt: skip
 
 
@@ -25,7 +33,7 @@ def is_record(value: object) -> bool:
     return is_dataclass(value) and not isinstance(value, type)
 
 
-def parts_of(record: Any) -> list[tuple[str, Any]]:
+def record_fields(record: Any) -> list[tuple[str, Any]]:
     """Return the fields of a record with their values, in the order of their declaration."""
     return [(f.name, getattr(record, f.name)) for f in fields(record)]
 
@@ -54,31 +62,31 @@ def sort_key(value: Any) -> tuple[Any, ...]:
         case frozenset():
             return (8, len(value), tuple(sorted(map(sort_key, value))))
         case _ if is_record(value):
-            return (6, type(value).__name__, tuple(sort_key(v) for _, v in parts_of(value)))
+            return (6, type(value).__name__, tuple(sort_key(v) for _, v in record_fields(value)))
         case _:
             return (9, type(value).__name__, repr(value))
 
 
-def in_order(values: Iterable[Any]) -> list[Any]:
+def sort_values(values: Iterable[Any]) -> list[Any]:
     """Return the values sorted by :func:`sort_key`."""
     return sorted(values, key=sort_key)
 
 
-def in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
+def messages_in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
     """Yield every message in a network with its number of copies, including queued ones."""
     counts: dict[Any, int] = dict(network._bag)
     for queue in network._queues.values():
         for message in queue:
             counts[message] = counts.get(message, 0) + 1
-    for message in in_order(counts):
+    for message in sort_values(counts):
         yield message, counts[message]
 
 
-def copies_in(collection: Any) -> dict[Any, int]:
+def count_elements(collection: Any) -> dict[Any, int]:
     """Count each element of a set, bag or network."""
     match collection:
         case Network():
-            return dict(in_flight(collection))
+            return dict(messages_in_flight(collection))
         case Bag():
             return {x: collection.count(x) for x in collection}
         case _:
@@ -105,7 +113,7 @@ def render(value: Any) -> str:
         case Map():
             return "{" + ", ".join(f"{render_key(k)}: {render(v)}" for k, v in value.items()) + "}"
         case _ if is_record(value):
-            return render_call(type(value).__name__, (v for _, v in parts_of(value)))
+            return render_call(type(value).__name__, (v for _, v in record_fields(value)))
         case _:
             return repr(value)
 
@@ -122,5 +130,5 @@ def render_call(name: str, arguments: Iterable[Any]) -> str:
 
 def render_elements(collection: Any) -> list[str]:
     """Format the elements of a set, bag or network in order, with their counts if above one."""
-    counts = copies_in(collection)
-    return [render(x) + f" x{counts[x]}" * (counts[x] != 1) for x in in_order(counts)]
+    counts = count_elements(collection)
+    return [render(x) + f" x{counts[x]}" * (counts[x] != 1) for x in sort_values(counts)]

@@ -18,8 +18,8 @@ from ...spec.lang.model import Model
 from ...spec.lang.protocol import Disabled
 from ..engine import Engine, system_of
 from ..explore.claims import Broken, Claims, Kind
-from ..explore.fairness import account_of, demands_of
-from ..explore.predicate_liveness import breaks
+from ..explore.fairness import demands_of, fairness_of_lasso
+from ..explore.predicate_liveness import lasso_violates
 from ..explore.search import Path
 from ..explore.system import Transition
 from .counterexample import Behaviour, State, Step
@@ -139,12 +139,12 @@ class _Replayer:
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
         steps = (Transition(s.action, tuple(s.arguments.values()), t) for s, t in pairs)
         path = Path(snapshots[0], tuple(steps))
-        accounts = account_of(self.system, demands_of(self.model), path, loop)
-        unfair = [a.demand.text for a in accounts if not a.fair]
+        accounts = fairness_of_lasso(self.system, demands_of(self.model), path, loop)
+        unfair = [a.demand.text for a in accounts if not a.is_fair]
         broken = [
             Broken(Kind.LIVENESS, name)
             for name in ([] if unfair else self.claims.liveness)
-            if any(breaks(self.system, c, path, loop) for c in self.system.long_run(name))
+            if any(lasso_violates(self.system, c, path, loop) for c in self.system.long_run(name))
         ]
         return Replay(tuple(states), tuple(broken), tuple(dict.fromkeys(unfair)))
 

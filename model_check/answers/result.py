@@ -15,11 +15,11 @@ from ..frontend.discover import SPEC, FoundModel
 from ..models import AnyModel, FoundModule, TlaModel
 from .counterexample import Behaviour, Counterexample
 from .document import format_first_trace, violations_of
-from .drawing import page, part, svg
+from .drawing import render_fragment, render_page, render_svg
 from .expectation import outcome_of
 from .paint import PLAIN
 from .player import TraceData, build_trace_data
-from .summary import Examined, told, warnings
+from .summary import ModelResult, format_full_report, format_warnings
 from .terminal import marks_for, width
 from .verdict import Verdict, headline
 
@@ -62,14 +62,16 @@ class Result:
 
     def __str__(self) -> str:
         outcome = outcome_of(self.verdict, self.model.expect)
-        examined = Examined(self._found_model(), outcome)
-        return "\n".join(told(examined, PLAIN, width=width(), marks=marks_for(sys.stdout)))
+        examined = ModelResult(self._found_model(), outcome)
+        return "\n".join(
+            format_full_report(examined, PLAIN, width=width(), marks=marks_for(sys.stdout))
+        )
 
     def warn(self) -> None:
         """Raise a ``UserWarning`` for vacuity, since nobody prints the result of a passing test."""
         differences = outcome_of(self.verdict, self.model.expect).differences
         unmet = [f"warning: the model's `expect` is not met: {line}" for line in differences]
-        lines = [*unmet, *warnings(self.verdict)]
+        lines = [*unmet, *format_warnings(self.verdict)]
         if lines or not self.ok:  # the headline may say that no property is stated
             warn(
                 "\n".join([f"{self._name}: {self.headline}", *lines]),
@@ -80,7 +82,7 @@ class Result:
         return f"<{self._name}: {self.headline}>"
 
     def _repr_html_(self) -> str:
-        return part(self.headline, self._behaviour, str(self), self._trace_data())
+        return render_fragment(self.headline, self._behaviour, str(self), self._trace_data())
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write a file in the format of its suffix: ``.html`` for the full report, ``.svg`` for a
@@ -97,7 +99,7 @@ class Result:
                 raise UsageError(f"{file}: there is no counterexample to draw; save it as .html")
             case ".svg":
                 assert self._behaviour is not None
-                write_text(file, svg(self._behaviour))
+                write_text(file, render_svg(self._behaviour))
             case ".json":
                 text = format_first_trace(self._found_model(), self.verdict)
                 assert text is not None
@@ -111,7 +113,8 @@ class Result:
         **Errors** UsageError when the file cannot be written.
         """
         write_text(
-            file, page(headline(self.verdict), self._behaviour, str(self), self._trace_data())
+            file,
+            render_page(headline(self.verdict), self._behaviour, str(self), self._trace_data()),
         )
 
     @property

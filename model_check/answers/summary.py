@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
 from ..models import FoundModule
-from .expectation import Outcome, shown_expectation
+from .expectation import Outcome, format_expectation
 from .paint import Paint
-from .progress import duration
+from .phrases import count
+from .progress import format_duration
 from .verdict import (
     AssumptionFalse,
     DeadAction,
@@ -27,26 +28,25 @@ from .verdict import (
     Verdict,
     Violation,
     headline,
-    unearned,
+    holds_vacuously,
+    verdict_word,
     violations_of,
-    word_of,
 )
-from .words import count
 
 if TYPE_CHECKING:
     from ..frontend.discover import FoundModel
     from .space_time import Marks
 
 __all__ = [
-    "Examined",
-    "columns",
+    "ModelResult",
+    "align_columns",
     "format_action_counts",
     "format_closing_line",
+    "format_full_report",
+    "format_result_line",
+    "format_result_paragraph",
     "format_results_table",
     "format_violation",
-    "line",
-    "paragraph",
-    "told",
 ]
 
 STATES_FOR_MEMORY = 100_000
@@ -55,7 +55,7 @@ INDENT = "  "
 NOT_CHECKED = "liveness needs a complete search"
 
 
-class Examined:
+class ModelResult:
     """The result of one model: an outcome, or the error that kept it from being checked."""
 
     def __init__(
@@ -81,7 +81,7 @@ class Examined:
         return self.outcome.code
 
     @property
-    def surprising(self) -> bool:
+    def needs_attention(self) -> bool:
         """Whether the result needs the user's attention."""
         return self.code is not ExitCode.HOLDS
 
@@ -89,7 +89,7 @@ class Examined:
 # ------------------------------------------------------------------------------------- phrases
 def colour_role_of(code: ExitCode, verdict: Verdict | None) -> str:
     """Return the colour role of a verdict."""
-    if unearned(verdict):
+    if holds_vacuously(verdict):
         return "open"
     if code is ExitCode.HOLDS:
         return "good"
@@ -107,7 +107,7 @@ def qualified_headline(verdict: Verdict) -> str:
 def format_statistics(evidence: Evidence) -> str:
     """Format the counts and the time of a search."""
     if evidence.gates is not None:
-        return f"{count(evidence.gates, 'gate')}, {duration(evidence.seconds)}"
+        return f"{count(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
     said = ["at least " * evidence.at_least + count(evidence.states, evidence.unit)]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
@@ -121,7 +121,7 @@ def format_statistics(evidence: Evidence) -> str:
         rate = f"{evidence.transitions / evidence.seconds:,.0f} steps/s"
     else:
         rate = f"{evidence.states_per_s:,.0f} {evidence.unit}s/s"
-    said.append(f"{duration(evidence.seconds)} ({rate})")
+    said.append(f"{format_duration(evidence.seconds)} ({rate})")
     return ", ".join(said)
 
 
@@ -138,15 +138,15 @@ def format_memory_use(evidence: Evidence) -> str | None:
 
 
 # -------------------------------------------------------------------------------------- views
-def line(result: Examined, paint: Paint) -> str:
+def format_result_line(result: ModelResult, paint: Paint) -> str:
     """Format the result of one of several models as one line."""
     name = result.found.identity
     if result.outcome is None:
         return f"{paint('bad', 'error')}  {name}"
     verdict = result.outcome.verdict
     evidence = verdict.evidence
-    mark = paint("good", "ok   ") if not result.surprising else paint("bad", "FAIL ")
-    if isinstance(verdict, Unknown) or (unearned(verdict) and not result.surprising):
+    mark = paint("good", "ok   ") if not result.needs_attention else paint("bad", "FAIL ")
+    if isinstance(verdict, Unknown) or (holds_vacuously(verdict) and not result.needs_attention):
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
     if evidence.gates is None:
@@ -156,10 +156,12 @@ def line(result: Examined, paint: Paint) -> str:
     said = f"{qualified_headline(verdict).rstrip(',')}{expected}, {seen}"
     if result.same_as is not None:
         return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
-    return f"{mark}  {name}: {said}, {duration(evidence.seconds)}"
+    return f"{mark}  {name}: {said}, {format_duration(evidence.seconds)}"
 
 
-def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> list[str]:
+def format_result_paragraph(
+    result: ModelResult, paint: Paint, *, width: int, marks: Marks | None
+) -> list[str]:
     """Format one model: the counterexamples, the warnings, and last the verdict with its bounds.
 
     ``marks`` are the characters of the diagrams; None leaves them out.
@@ -185,7 +187,7 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
             continue
         shown = counterexample.behaviour
         lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
-    warned = warnings(verdict)
+    warned = format_warnings(verdict)
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     role = colour_role_of(outcome.code, verdict)
@@ -222,9 +224,11 @@ def paragraph(result: Examined, paint: Paint, *, width: int, marks: Marks | None
     return lines
 
 
-def told(result: Examined, paint: Paint, *, width: int, marks: Marks | None) -> list[str]:
+def format_full_report(
+    result: ModelResult, paint: Paint, *, width: int, marks: Marks | None
+) -> list[str]:
     """Format the full report of one model: the paragraph, and the table of action counts."""
-    lines = paragraph(result, paint, width=width, marks=marks)
+    lines = format_result_paragraph(result, paint, width=width, marks=marks)
     if result.outcome is not None and result.outcome.verdict.evidence.actions:
         lines += ["", *format_action_counts(result.outcome.verdict.evidence)]
     return lines
@@ -287,7 +291,7 @@ def format_checked_properties(evidence: Evidence) -> list[str]:
 def format_expectation_result(outcome: Outcome, paint: Paint) -> list[str]:
     if outcome.as_expected is None:
         assert outcome.expect is not None
-        return [f"this cannot tell whether it is as expected: {shown_expectation(outcome.expect)}"]
+        return [f"this cannot tell whether it is as expected: {format_expectation(outcome.expect)}"]
     if outcome.as_expected:
         if isinstance(outcome.verdict, Holds):
             return [paint("good", "as expected")]
@@ -295,7 +299,7 @@ def format_expectation_result(outcome: Outcome, paint: Paint) -> list[str]:
     return [paint("bad", f"not as expected: {text}") for text in outcome.differences]
 
 
-def warnings(verdict: Verdict) -> list[str]:
+def format_warnings(verdict: Verdict) -> list[str]:
     """Return the warnings and notes that weaken a verdict."""
     evidence = verdict.evidence
     said: list[str] = []
@@ -334,7 +338,7 @@ def warnings(verdict: Verdict) -> list[str]:
 def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
     """Warn of an action that was never enabled, and name the guard that blocks it."""
     said = [f"warning: {action.name} was never enabled{so_far}"]
-    blocking = action.blocking
+    blocking = action.blocking_guard
     if blocking is not None:
         said.append(f"  line {blocking.line}: {blocking.text}")
         said.append(f"  was evaluated {count(blocking.asked, 'time')} and never held")
@@ -368,10 +372,10 @@ def format_action_counts(evidence: Evidence) -> list[str]:
         (a.name, f"{a.transitions:,}", f"{a.enabled_in:,}", f"{a.discovered:,}")
         for a in evidence.actions
     ]
-    return [INDENT + row for row in columns(rows)]
+    return [INDENT + row for row in align_columns(rows)]
 
 
-def format_results_table(results: Sequence[Examined], *, width: int) -> list[str]:
+def format_results_table(results: Sequence[ModelResult], *, width: int) -> list[str]:
     """Format the table of all models. The verdict with its bounds is in the last column if it fits,
     and otherwise below its row."""
     figures = [("states", "depth", "transitions", "time")]
@@ -388,10 +392,10 @@ def format_results_table(results: Sequence[Examined], *, width: int) -> list[str
             depth = "" if e.depth is None else str(e.depth)
             states = f"{e.states:,}" if e.permutations is None else count(e.states, e.unit)
             seen = (states, depth, f"{e.transitions:,}")
-        figures.append((seen[0], seen[1], seen[2], duration(e.seconds)))
+        figures.append((seen[0], seen[1], seen[2], format_duration(e.seconds)))
         differences = "".join(f"; NOT AS EXPECTED: {d}" for d in result.outcome.differences)
         verdicts.append(f"{qualified_headline(verdict)} for {e.bounds}{differences}")
-    middle = columns([("", *row) for row in figures])
+    middle = align_columns([("", *row) for row in figures])
     names = ["model", *(r.found.identity for r in results)]
     room = width - max(map(len, middle))
     name_width = min(room, max(map(len, names)))
@@ -410,7 +414,7 @@ def format_results_table(results: Sequence[Examined], *, width: int) -> list[str
     return lines
 
 
-def columns(rows: Sequence[Sequence[str]]) -> list[str]:
+def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Align rows as a table: the first column to the left, the others to the right."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return [
@@ -422,25 +426,25 @@ def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     ]
 
 
-def format_closing_line(results: Sequence[Examined], code: ExitCode, paint: Paint) -> str:
+def format_closing_line(results: Sequence[ModelResult], code: ExitCode, paint: Paint) -> str:
     """Format the last line of a run over several models."""
-    good = sum(not r.surprising for r in results)
+    good = sum(not r.needs_attention for r in results)
     if good == len(results):
         said = f"all {len(results)} models yield what they should"
         verdicts = [r.outcome.verdict for r in results if r.outcome is not None]
-        empty = Counter(headline(v) for v in verdicts if unearned(v))
+        empty = Counter(headline(v) for v in verdicts if holds_vacuously(v))
         said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
         return paint("open" if empty else "good", said)
-    words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.surprising))
+    words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.needs_attention))
     text = f"{len(results) - good} of {count(len(results), 'model')} to look at: {words}"
     return paint("bad", f"{text} (exit code {int(code)})")
 
 
-def _failure_category(result: Examined) -> str:
+def _failure_category(result: ModelResult) -> str:
     if result.outcome is None:
         return "error"
     if result.code is ExitCode.UNEXPECTED:
         return "not as expected"
     if result.code is ExitCode.VACUOUS:
         return "vacuous"
-    return word_of(result.outcome.verdict)
+    return verdict_word(result.outcome.verdict)

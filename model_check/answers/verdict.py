@@ -21,7 +21,7 @@ from ..explore.claims import Kind
 from ..explore.search import Why
 from .counterexample import Counterexample
 from .evidence import ActionCoverage, DeadAction, Evidence, Property
-from .words import count, describe_stop_reason, describe_trace_length
+from .phrases import count, describe_stop_reason, describe_trace_length
 
 __all__ = [
     "ActionCoverage",
@@ -37,12 +37,12 @@ __all__ = [
     "Violated",
     "Violation",
     "code_of",
-    "code_of_kind",
+    "exit_code_of_kind",
     "headline",
-    "unearned",
+    "holds_vacuously",
+    "verdict_word",
     "violations_of",
-    "word_of",
-    "worst",
+    "worst_exit_code",
 ]
 
 
@@ -98,10 +98,10 @@ SEVERITY = (
 violations, then inconclusive results."""
 
 
-def worst(codes: Iterable[ExitCode]) -> ExitCode:
+def worst_exit_code(codes: Iterable[ExitCode]) -> ExitCode:
     """Return the most severe of the codes; HOLDS if there are none.
 
-    >>> worst([ExitCode.LIMIT, ExitCode.SAFETY, ExitCode.HOLDS]).name
+    >>> worst_exit_code([ExitCode.LIMIT, ExitCode.SAFETY, ExitCode.HOLDS]).name
     'SAFETY'
     """
     return min(codes, key=SEVERITY.index, default=ExitCode.HOLDS)
@@ -117,7 +117,7 @@ class Violation:
     counterexample: Counterexample
 
 
-class Judged:
+class VerdictBase:
     """The base class of verdicts. A verdict is true only if all properties hold, so that ``assert
     check(model)`` works."""
 
@@ -126,7 +126,7 @@ class Judged:
     def __bool__(self) -> bool:
         return False
 
-    def resting_on(self, evidence: Evidence) -> Self:
+    def with_evidence(self, evidence: Evidence) -> Self:
         """Return the same verdict with other evidence, which must have the same counts."""
         made = copy(self)
         for name, value in {**vars(self), "evidence": evidence}.items():
@@ -138,7 +138,7 @@ class Judged:
 
 
 @dataclass(frozen=True, init=False)
-class Holds(Judged, expected.Holds):
+class Holds(VerdictBase, expected.Holds):
     """Every property is true of every reachable state and step of the instance."""
 
     # Patterns begin with the evidence.
@@ -154,11 +154,11 @@ class Holds(Judged, expected.Holds):
         object.__setattr__(self, "evidence", evidence)
 
     def __bool__(self) -> bool:
-        return not self.evidence.claims_nothing
+        return not self.evidence.has_no_properties
 
 
 @dataclass(frozen=True, init=False)
-class Violated(Judged, expected.Violated):
+class Violated(VerdictBase, expected.Violated):
     """At least one property is false. ``property``, ``steps`` and ``cycle`` describe the first that
     was found, whose behaviour is a shortest one if the search was breadth first."""
 
@@ -178,7 +178,7 @@ class Violated(Judged, expected.Violated):
 
 
 @dataclass(frozen=True, init=False)
-class Deadlocked(Judged, expected.Deadlocks):
+class Deadlocked(VerdictBase, expected.Deadlocks):
     """A reachable state has no successor and is not terminal."""
 
     # Patterns begin with the evidence.
@@ -196,7 +196,7 @@ class Deadlocked(Judged, expected.Deadlocks):
 
 
 @dataclass(frozen=True, init=False)
-class AssumptionFalse(Judged, expected.AssumptionFails):
+class AssumptionFalse(VerdictBase, expected.AssumptionFails):
     """An assumption of the specification is false of this instance, so nothing was explored."""
 
     # Patterns begin with the evidence.
@@ -215,7 +215,7 @@ class AssumptionFalse(Judged, expected.AssumptionFails):
 
 
 @dataclass(frozen=True)
-class Unknown(Judged):
+class Unknown(VerdictBase):
     """No violation was found, but the search was incomplete."""
 
     evidence: Evidence
@@ -225,10 +225,10 @@ class Unknown(Judged):
 Verdict = Holds | Violated | Deadlocked | AssumptionFalse | Unknown
 
 
-def unearned(verdict: Verdict | None) -> bool:
+def holds_vacuously(verdict: Verdict | None) -> bool:
     """Whether a model holds only because it has no property, or because no step is allowed."""
     return isinstance(verdict, Holds) and (
-        verdict.evidence.claims_nothing or verdict.evidence.cut_off
+        verdict.evidence.has_no_properties or verdict.evidence.cut_off
     )
 
 
@@ -236,7 +236,7 @@ def headline(verdict: Verdict) -> str:
     """Return the verdict in a few words, without its bounds."""
     match verdict:
         case Holds(evidence):
-            if evidence.claims_nothing:
+            if evidence.has_no_properties:
                 return "no property is stated"
             return "only initial states were explored" if evidence.cut_off else "holds"
         case Violated(_, violations):
@@ -261,7 +261,7 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
         case Holds(evidence):
             return ExitCode.VACUOUS if strict and evidence.is_vacuous else ExitCode.HOLDS
         case Violated(_, violations):
-            return worst(code_of_kind(v.kind) for v in violations)
+            return worst_exit_code(exit_code_of_kind(v.kind) for v in violations)
         case Deadlocked():
             return ExitCode.DEADLOCK
         case AssumptionFalse():
@@ -278,7 +278,7 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
                     return ExitCode.INTERRUPTED
 
 
-def code_of_kind(kind: Kind) -> ExitCode:
+def exit_code_of_kind(kind: Kind) -> ExitCode:
     """Return the exit code for a violated property of this kind."""
     match kind:
         case Kind.INVARIANT | Kind.STEP_INVARIANT | Kind.REACHABLE:
@@ -289,7 +289,7 @@ def code_of_kind(kind: Kind) -> ExitCode:
             return ExitCode.DEADLOCK
 
 
-def word_of(verdict: Verdict) -> str:
+def verdict_word(verdict: Verdict) -> str:
     """Return the verdict's word in JSON output."""
     match verdict:
         case Holds():

@@ -10,8 +10,8 @@ import msgspec
 
 from ...spec.lang.errors import Unsupported
 from ..answers.paint import Paint
+from ..answers.phrases import count
 from ..answers.verdict import ExitCode
-from ..answers.words import count
 from ..frontend.discover import FoundProof, slug_of
 from ..induction.file_names import unique_file_names
 from ..induction.prover import ProverSettings

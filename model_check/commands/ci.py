@@ -26,7 +26,7 @@ from ..answers.reports import (
     format_github_annotations,
     format_markdown,
 )
-from ..answers.verdict import ExitCode, worst
+from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import CacheKeys, verdict_cache
 from ..explore.resources import processors
 from ..files import read_text, write_text
@@ -105,7 +105,7 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
         click.echo(f"but in {many} of them {why}")
     write_reports(list(with_unique_names(entries)), reports)
-    return worst(ExitCode(e.code) for e in entries)
+    return worst_exit_code(ExitCode(e.code) for e in entries)
 
 
 # ------------------------------------------------------------------------------- what is meant

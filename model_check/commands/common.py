@@ -14,8 +14,8 @@ from ...spec.lang.errors import (
     Unsupported,
     UsageError,
 )
+from ..answers.phrases import count
 from ..answers.verdict import ExitCode
-from ..answers.words import count
 from ..explore.search import Limits, Walks
 from ..explore.system import NoEffect
 from .options import Options

@@ -15,7 +15,7 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ...spec.lang.restriction import dropped_properties
-from ..answers.bounds import claims_of_long_run
+from ..answers.bounds import liveness_property_names
 from ..answers.comparison import (
     Comparison,
     Difference,
@@ -40,7 +40,7 @@ from ..induction.worker_pool import run_in_parallel
 from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import describe_error, echo_lines
 from .options import Options
-from .run import instance
+from .run import apply_options
 from .targets import models_of_target
 from .tla import refuse_misplaced_options
 
@@ -125,7 +125,7 @@ def import_comparable(target: str, options: Options) -> FoundModel:
 
 def select_module(target: str, options: Options) -> FoundModule:
     refuse_misplaced_options(options, 1, 0)
-    return instance(FoundModule(target, TlaModel(Path(target))), options)
+    return apply_options(FoundModule(target, TlaModel(Path(target))), options)
 
 
 def plan_module_comparison(options: Options, paint: Paint) -> tuple[Comparison, list[Task]]:
@@ -181,7 +181,7 @@ def variant_instances(target: str, options: Options) -> list[FoundModel]:
         )
     found = [f for f in found if f.model.protocol is mine]
     found = [f for f in found if options.every_model or not f.model.slow] or found
-    first = instance(found[0], options)
+    first = apply_options(found[0], options)
     return found if first.model == found[0].model else [first]
 
 
@@ -211,7 +211,7 @@ def compare_instance(
     pair = ProtocolPair(theirs, ours)
     found = pair.find_differences(options.time_s)
     orbits = pair.symmetric or bool(model.symmetry)
-    orbits &= not claims_of_long_run(ours) and not claims_of_long_run(theirs)
+    orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
     if found.identical:  # by their translations, so that of the variant is validated all the same
         check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)

@@ -14,8 +14,8 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import span_of
 from ..answers.bounds import bounds_of
+from ..answers.phrases import count
 from ..answers.verdict import ExitCode
-from ..answers.words import count
 from ..explore.system import NoEffect
 from ..frontend.discover import SPEC, find_models
 from ..frontend.overrides import Overrides, apply_overrides

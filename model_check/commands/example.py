@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import UsageError
-from ..answers.nearest import hint_for
+from ..answers.suggestions import suggest_name
 from ..files import write_text
 from ..frontend.discover import EXAMPLES, example_modules
 
@@ -29,7 +29,7 @@ def run_example(name: str | None, *, save: bool) -> int:
         return 0
     wanted = name.removeprefix("examples.").removesuffix(".py")
     if wanted not in known:
-        raise UsageError(f"there is no example {name!r}; {hint_for(wanted, known)}")
+        raise UsageError(f"there is no example {name!r}; {suggest_name(wanted, known)}")
     text = (folder / f"{wanted}.py").read_text(encoding="utf-8")
     if not save:
         click.echo(text, nl=False)

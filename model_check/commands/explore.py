@@ -13,13 +13,13 @@ from threading import Lock
 import click
 
 from ...spec.lang.errors import SpecError, UsageError
-from ..answers.drawing import document
+from ..answers.drawing import wrap_in_page
 from ..answers.player import Explorer, ExplorerData, player_element, player_script, player_style
 from ..answers.verdict import ExitCode
 from ..files import write_text
 from ..models import run_on_suitable_stack
 from .options import Options
-from .run import instance, selected_in_any_language
+from .run import apply_options, select_models
 
 __all__ = ["run_explore"]
 
@@ -31,11 +31,11 @@ HERE = "127.0.0.1"
 
 def run_explore(options: Options, html: str | None, port: int) -> int:
     """Write the page, or serve it until interrupted."""
-    found, _ = selected_in_any_language(options)
+    found, _ = select_models(options)
     if len(found) > 1:
         names = ", ".join(one.identity for one in found[:4])
         raise UsageError(f"one model at a time can be explored; name one, such as {names}")
-    model = instance(found[0], options).model
+    model = apply_options(found[0], options).model
     explorer = run_on_suitable_stack(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
@@ -59,7 +59,7 @@ def render_page(world: ExplorerData) -> str:
         player_element(world, without, "step"),
         f"<script>{player_script()}</script>",
     ]
-    return document(world["title"], "\n".join(parts))
+    return wrap_in_page(world["title"], "\n".join(parts))
 
 
 def serve(explorer: Explorer, port: int) -> int:

@@ -21,7 +21,7 @@ from ..frontend.read import read
 from ..models import FoundModule, is_tla, run_on_suitable_stack
 from .common import echo_lines
 from .options import Options
-from .run import instance, selected_in_any_language
+from .run import apply_options, select_models
 from .targets import models_of_target
 from .tla import itf_text
 
@@ -38,7 +38,7 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
     if to not in ("dot", "itf") and (steps is not None or options.max_states):
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
     first, *others = _find_models(options, to)
-    found = instance(first, options)
+    found = apply_options(first, options)
     texts, notes = render_files(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
     try:
@@ -68,7 +68,7 @@ def _find_models(options: Options, to: str) -> Sequence[FoundModel | FoundModule
             f"--to {to} is for specifications in Python; write --to dot or --to itf, or translate "
             f"the module with `ballotproof import {target}`"
         )
-    return selected_in_any_language(options)[0]
+    return select_models(options)[0]
 
 
 def _file_stem(found: FoundModel | FoundModule) -> str:

@@ -12,12 +12,12 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..answers.nearest import hint_for
 from ..answers.paint import Paint, paint_for
-from ..answers.progress import Progress, duration
-from ..answers.summary import columns
-from ..answers.verdict import ExitCode, worst
-from ..answers.words import count
+from ..answers.phrases import count
+from ..answers.progress import Progress, format_duration
+from ..answers.suggestions import suggest_name
+from ..answers.summary import align_columns
+from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof
@@ -106,7 +106,7 @@ def run_mutate(options: MutateOptions) -> int:
                         *_format_result(made, paint, options),
                     ]
                 )
-    code = worst(codes)
+    code = worst_exit_code(codes)
     if options.json:
         answer = MutateAnswer(
             exit_code=int(code),
@@ -160,7 +160,7 @@ def _select_mutants(
         known = [a.name for a in proved.conditions.spec.actions]
         for name in options.actions:
             if name not in known:
-                hint = hint_for(name, known, "it has")
+                hint = suggest_name(name, known, "it has")
                 raise UsageError(f"{proved.conditions.spec.name} has no action {name}; {hint}")
         mutants = [
             m for m in mutants if m.kind.changes_behaviour and m.actions & set(options.actions)
@@ -189,7 +189,7 @@ def _format_result(r: MutationResult, paint: Paint, options: MutateOptions) -> I
             yield ""
     yield ""
     yield from (f"  {line}" for line in _summary_table(r))
-    yield f"  {duration(r.seconds)} of processor time"
+    yield f"  {format_duration(r.seconds)} of processor time"
     if counted[MutantOutcome.UNDECIDED]:
         said = count(counted[MutantOutcome.UNDECIDED], "mutant")
         yield f"  {said} undecided; raise --states or --resources"
@@ -222,7 +222,7 @@ def _summary_table(r: MutationResult) -> list[str]:
             rows.append([kind.value, *(f"{x or ''}" for x in numbers), str(sum(numbers))])
     sums = [sum(cells[k, c] for k in MutationKind) for c in classes]
     rows.append(["all", *map(str, sums), str(sum(sums))])
-    return columns(rows)
+    return align_columns(rows)
 
 
 # ----------------------------------------------------------------------------------------- JSON

@@ -16,7 +16,7 @@ import click
 from ...spec import lang
 from ...spec.lang.errors import UsageError
 from ...spec.lang.protocol import Protocol, methods_of
-from ..answers.nearest import hint_for
+from ..answers.suggestions import suggest_name
 from ..files import write_text
 from ..frontend.discover import find_models
 
@@ -112,7 +112,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         if not name.startswith("_") and not hasattr(method, "__kind__")
     ]
     if change is not None and change not in (rules := [*actions, *helpers]):
-        advice = hint_for(change, rules)
+        advice = suggest_name(change, rules)
         raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}")
     changed = change or next(iter(actions), "init")
     if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:

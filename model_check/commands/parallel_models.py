@@ -16,11 +16,11 @@ from types import FrameType
 import click
 
 from ...spec.lang.classes import dataclass
-from ..answers.progress import Progress, duration
-from ..answers.verdict import ExitCode, unearned, word_of
+from ..answers.progress import Progress, format_duration
+from ..answers.verdict import ExitCode, holds_vacuously, verdict_word
 from ..frontend.discover import FoundModel
 from ..induction.worker_pool import can_fork, submit_tasks
-from .run import Run
+from .run import CommandRun
 
 __all__ = ["ModelSummary", "check_models"]
 
@@ -42,7 +42,7 @@ class ModelSummary:
     """The output on stderr."""
 
 
-def check_models(run: Run, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
+def check_models(run: CommandRun, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
     """Check the models, ``jobs`` at a time, and yield results in order until one is interrupted."""
     jobs = min(jobs, len(found))
     results = (
@@ -57,13 +57,15 @@ def check_models(run: Run, found: Sequence[FoundModel], jobs: int) -> Iterator[M
             break
 
 
-def _check_sequentially(run: Run, found: Sequence[FoundModel]) -> Iterator[ModelSummary]:
+def _check_sequentially(run: CommandRun, found: Sequence[FoundModel]) -> Iterator[ModelSummary]:
     for number, one in enumerate(found, start=1):
         run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
         yield _check_and_capture(run, one)
 
 
-def _check_in_parallel(run: Run, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
+def _check_in_parallel(
+    run: CommandRun, found: Sequence[FoundModel], jobs: int
+) -> Iterator[ModelSummary]:
     start_s = time.monotonic()
     with submit_tasks(
         [partial(_check_in_worker, run, one) for one in found], jobs, patient=True
@@ -73,7 +75,9 @@ def _check_in_parallel(run: Run, found: Sequence[FoundModel], jobs: int) -> Iter
                 run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
                 try:
                     while not _is_done(future):
-                        run.progress.report_text(lambda: duration(time.monotonic() - start_s))
+                        run.progress.report_text(
+                            lambda: format_duration(time.monotonic() - start_s)
+                        )
                     result = future.result()
                 except KeyboardInterrupt:
                     result = interrupted_summary(one)
@@ -87,7 +91,7 @@ def _is_done(one: Future[ModelSummary]) -> bool:
     return one in wait_for([one], timeout=LOOK_S).done
 
 
-def _check_in_worker(run: Run, here: FoundModel) -> ModelSummary:
+def _check_in_worker(run: CommandRun, here: FoundModel) -> ModelSummary:
     """Check one model in a worker process."""
     run.progress = Progress(sys.stderr, quiet=True)
     if _InterruptHandler.met:
@@ -120,20 +124,24 @@ def interrupted_summary(found: FoundModel) -> ModelSummary:
     return ModelSummary(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
 
 
-def _check_and_capture(run: Run, found: FoundModel) -> ModelSummary:
+def _check_and_capture(run: CommandRun, found: FoundModel) -> ModelSummary:
     said, mistakes = io.StringIO(), io.StringIO()
     context = click.get_current_context(silent=True)
     if context is not None:
         context.color = True  # keep the colours, although the output is captured first
     with redirect_stdout(said), redirect_stderr(mistakes):
-        result = run.examine(found)
-        run.tell(result, alone=False)
+        result = run.check_model(found)
+        run.print_result(result, alone=False)
     verdict = None if result.outcome is None else result.outcome.verdict
     evidence = None if verdict is None else verdict.evidence
     return ModelSummary(
         found.module,
         result.code,
-        "error" if verdict is None else "vacuous" if unearned(verdict) else word_of(verdict),
+        "error"
+        if verdict is None
+        else "vacuous"
+        if holds_vacuously(verdict)
+        else verdict_word(verdict),
         0 if evidence is None else evidence.states,
         0.0 if evidence is None else evidence.seconds,
         said.getvalue(),

@@ -12,11 +12,11 @@ import msgspec
 
 from ...spec.lang.errors import UsageError
 from ..answers.paint import Paint, paint_for
-from ..answers.progress import Progress, duration
-from ..answers.summary import columns
+from ..answers.phrases import count
+from ..answers.progress import Progress, format_duration
+from ..answers.summary import align_columns
 from ..answers.terminal import can_write, width
-from ..answers.verdict import ExitCode, worst
-from ..answers.words import count
+from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import processors
 from ..frontend.discover import FoundProof, slug_of
@@ -71,7 +71,7 @@ def run_prove(options: ProveOptions) -> int:
             if certifier is not None:
                 echo_lines(list(certifier.report_lines(attempt.found.identity, paint)))
         attempts.append(attempt)
-    code = worst(a.code for a in attempts)
+    code = worst_exit_code(a.code for a in attempts)
     if graph is not None:
         write_graphs(graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
@@ -238,7 +238,7 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
         if p.results
         else "nothing was checked"
     )
-    said = f"{one.identity} of {of}: {what}; {goals}, {duration(p.seconds)}"
+    said = f"{one.identity} of {of}: {what}; {goals}, {format_duration(p.seconds)}"
     if p.scope is not None and p.scope.left_out:
         apart = ", ".join(f"{name} ({kind})" for name, kind in p.scope.left_out.items())
         said += f"; not proved: {apart}"
@@ -370,7 +370,7 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
     if known:
         said.append(f"{known} from the cache")
     seconds = sum(r.seconds for r in results)
-    said.append(f"{duration(seconds)} of processor time")
+    said.append(f"{format_duration(seconds)} of processor time")
     yield "  " + ", ".join(said)
     if p.validated.states:
         sizes = ", ".join(f"{sort}={size}" for sort, size in p.validated.sizes.items())
@@ -390,7 +390,7 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
         yield f"  quantifiers: {p.fragment.describe()}"
     slow = sorted((r for r in results if r.seconds >= 0.5), key=lambda r: -r.seconds)[:SLOW]
     if slow:
-        shown = ", ".join(f"{r.name} {duration(r.seconds)} ({r.strategy})" for r in slow)
+        shown = ", ".join(f"{r.name} {format_duration(r.seconds)} ({r.strategy})" for r in slow)
         yield f"  slowest: {shown}"
     stable = [r for r in results if r.stable is not None]
     if stable:
@@ -456,7 +456,7 @@ def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[s
         work = f"{r.work:,}" if r.work else ""
         rows.append((r.name, r.status.value, time, work, agreed, r.strategy))
         lemmas.append(", ".join(r.lemmas))
-    for line, used in zip(columns(rows), lemmas, strict=True):
+    for line, used in zip(align_columns(rows), lemmas, strict=True):
         yield f"  {line}"
         if used:
             yield from wrap_list("      from ", used.split(", "))
@@ -484,12 +484,12 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Paint) ->
         if seeded:
             tried = [r.stable for r in results if r.stable is not None]
             row.append(f"{sum(n == of for n, of in tried):,} of {len(tried):,}")
-        row += [duration(a.made.cpu_s), verdict_word(a.code, a.made)]
+        row += [format_duration(a.made.cpu_s), verdict_word(a.code, a.made)]
         rows.append(row)
         fragment = a.made.fragment
         fragments.append("  " + (fragment.describe() if fragment is not None else "unknown"))
     good = sum(a.code is ExitCode.HOLDS for a in attempts)
-    lines = [f"{x}{y}".rstrip() for x, y in zip(columns(rows), fragments, strict=True)]
+    lines = [f"{x}{y}".rstrip() for x, y in zip(align_columns(rows), fragments, strict=True)]
     if good == len(attempts):
         scopes = [a.made.scope for a in attempts if a.made is not None]
         whole = not any(
@@ -498,7 +498,7 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Paint) ->
         how = "for every size" if whole else "within the scope that each states"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
     else:
-        code = worst(a.code for a in attempts)
+        code = worst_exit_code(a.code for a in attempts)
         closing = paint("bad", f"{len(attempts) - good} of {len(attempts)} proofs to look at "
                                f"(exit code {int(code)})")  # fmt: skip
     return [*lines, "", closing]

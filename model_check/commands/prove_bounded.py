@@ -15,7 +15,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
 from ..answers.paint import paint_for
-from ..answers.verdict import ExitCode, Violated, worst
+from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
 from ..check import Mistake, check, versions
 from ..engine import Engine
@@ -91,7 +91,9 @@ def run_bounded(options: Options) -> int:
             errors.append(one.answer)
         if not options.json:
             click.echo(one.text, err=isinstance(one.answer, FailedAnswer))
-    code = worst([*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)])
+    code = worst_exit_code(
+        [*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)]
+    )
     if options.json:
         answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
         tools = {**versions(), options.solver: solver_version(SolverName(options.solver))}
@@ -195,7 +197,7 @@ def _json_answer(
         proof=found.proof.name,
         protocol=found.proof.of.__name__,
         goals=list(conditions.goals),
-        exit_code=int(worst(one.code for one in own)),
+        exit_code=int(worst_exit_code(one.code for one in own)),
         instances=[one.answer for one in own if isinstance(one.answer, InstanceAnswer)],
     )
 

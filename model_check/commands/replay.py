@@ -15,13 +15,13 @@ from ..answers.itf import Codec, Document, model_from_meta, read_document
 from ..answers.itf_foreign import decode_foreign_trace, is_foreign_trace
 from ..answers.paint import paint_for
 from ..answers.replay import Replay, replay
-from ..answers.verdict import ExitCode, code_of_kind, worst
+from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.claims import Kind
 from ..frontend.discover import FoundModel, find_protocol, models_for
 from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import echo_lines
 from .options import Options
-from .run import tell_chart
+from .run import print_chart
 
 __all__ = ["run_replay"]
 
@@ -56,7 +56,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             model, behaviour, taken = _replay_document(document, find_protocol(source))
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
-    code = worst(code_of_kind(b.kind) for b in taken.violations)
+    code = worst_exit_code(exit_code_of_kind(b.kind) for b in taken.violations)
     if not taken.is_valid:
         code = ExitCode.UNEXPECTED
     if options.json:
@@ -89,7 +89,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         )
     echo_lines(taken.text(paint))
     if behaviour is not None:
-        tell_chart(behaviour, options)
+        print_chart(behaviour, options)
     steps = len(taken.states) - 1
     every = "the one step is real" if steps == 1 else f"all {steps} steps are real"
     real = every if taken.is_valid else "not every step is real"

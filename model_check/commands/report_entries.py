@@ -15,15 +15,15 @@ from ..answers.counterexample import Step
 from ..answers.document import violations_of
 from ..answers.paint import PLAIN
 from ..answers.reports import ReportEntry, SourceLocation
-from ..answers.summary import told
+from ..answers.summary import format_full_report
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, headline, unearned
+from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specifications import has_configuration
 from ..models import FoundModule, TlaModel
 from .common import describe_error
 from .options import Options, ProveOptions
-from .run import searching
+from .run import prepare_check
 
 __all__ = ["check_for_report", "make_error_entries"]
 
@@ -66,7 +66,7 @@ def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -
 
 
 def _check_python_model(found: FoundModel, at: SourceLocation, options: Options) -> ReportEntry:
-    result = searching(replace(options, quiet=True)).examine(found)
+    result = prepare_check(replace(options, quiet=True)).check_model(found)
     if result.outcome is None:
         assert result.error is not None
         raise result.error
@@ -75,9 +75,11 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
         name=found.identity,
         code=result.code,
         headline="; ".join([headline(verdict), *result.outcome.differences]),
-        text="\n".join(told(result, PLAIN, width=width(), marks=marks_for(sys.stdout))),
+        text="\n".join(
+            format_full_report(result, PLAIN, width=width(), marks=marks_for(sys.stdout))
+        ),
         at=at,
-        unearned=unearned(verdict),
+        unearned=holds_vacuously(verdict),
     )
     if not result.code or not (broken := violations_of(verdict)):
         return entry
@@ -98,17 +100,19 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
 def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Options) -> ReportEntry:
     if not has_configuration(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
-    result = searching(replace(options, quiet=True)).examine(FoundModule(str(file), TlaModel(file)))
+    result = prepare_check(replace(options, quiet=True)).check_model(
+        FoundModule(str(file), TlaModel(file))
+    )
     if result.outcome is None:
         assert result.error is not None
         raise result.error
     verdict, text = (
         result.outcome.verdict,
-        "\n".join(told(result, PLAIN, width=width(), marks=None)),
+        "\n".join(format_full_report(result, PLAIN, width=width(), marks=None)),
     )
     entry = ReportEntry(name=name, code=result.code, headline=headline(verdict), text=text, at=at)
     if not (broken := violations_of(verdict)):
-        return changed(entry, unearned=unearned(verdict))
+        return changed(entry, unearned=holds_vacuously(verdict))
     run = broken[0].counterexample.behaviour
     steps = tuple(
         (s.call(), _locate_in_project(s.place, at)) for s in (() if run is None else run.steps)

@@ -25,20 +25,20 @@ from ...spec.lang.errors import (
 from ...spec.lang.model import Expectation, Model
 from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour
-from ..answers.expectation import outcome_of, shown_expectation
+from ..answers.expectation import format_expectation, outcome_of
 from ..answers.paint import paint_for
+from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.summary import (
-    Examined,
+    ModelResult,
     format_closing_line,
+    format_full_report,
+    format_result_line,
+    format_result_paragraph,
     format_results_table,
-    line,
-    paragraph,
-    told,
 )
 from ..answers.terminal import marks_for, width
-from ..answers.verdict import ExitCode, Verdict, worst
-from ..answers.words import count
+from ..answers.verdict import ExitCode, Verdict, worst_exit_code
 from ..check import Order, Walks, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
@@ -53,17 +53,17 @@ if TYPE_CHECKING:
     from ..frontend.discover import FoundModel
 
 __all__ = [
-    "Run",
-    "bounding",
+    "CommandRun",
+    "prepare_bound",
+    "prepare_check",
     "run_bound",
     "run_check",
     "run_list",
     "run_resume",
     "run_show",
     "run_simulate",
-    "searching",
-    "selected",
-    "selected_in_any_language",
+    "select_models",
+    "select_python_models",
 ]
 
 M = TypeVar("M", Model, TlaModel)
@@ -73,13 +73,15 @@ EVERY_S = 600.0
 
 
 # ------------------------------------------------------------------------------- the terminal
-def marks(options: Options) -> Marks | None:
+def diagram_characters(options: Options) -> Marks | None:
     """Return the characters for diagrams; None if diagrams are turned off."""
     return marks_for(sys.stdout) if options.diagram else None
 
 
 # ------------------------------------------------------------------------------------- models
-def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[FoundModel], int]:
+def select_python_models(
+    options: Options, *, skips_tla: bool = True
+) -> tuple[list[FoundModel], int]:
     """Return the Python models that the targets name, each once, and the number of skipped slow
     ones.
 
@@ -113,10 +115,10 @@ def selected(options: Options, *, skips_tla: bool = True) -> tuple[list[FoundMod
     return models, len(left_out - chosen.keys())
 
 
-def selected_in_any_language(
+def select_models(
     options: Options, *, in_folders: bool = True
 ) -> tuple[list[FoundModel | FoundModule], int]:
-    """Like :func:`selected`, but the targets may include TLA+ modules, which come last.
+    """Like :func:`select_python_models`, but the targets may include TLA+ modules, which come last.
 
     With ``in_folders``, a folder also stands for its configured modules, unless an option is given
     that only Python has. **Errors** UsageError, SpecError.
@@ -135,16 +137,16 @@ def selected_in_any_language(
     found, left_out = (
         ([], 0)
         if files and not others
-        else selected(replace(options, targets=others), skips_tla=not in_folders)
+        else select_python_models(replace(options, targets=others), skips_tla=not in_folders)
     )
     return [*found, *(FoundModule(str(file), TlaModel(file)) for file in files)], left_out
 
 
 @overload
-def instance(found: FoundModel, options: Options) -> FoundModel: ...
+def apply_options(found: FoundModel, options: Options) -> FoundModel: ...
 @overload
-def instance(found: FoundModule, options: Options) -> FoundModule: ...
-def instance(found: FoundModel | FoundModule, options: Options) -> FoundModel | FoundModule:
+def apply_options(found: FoundModule, options: Options) -> FoundModule: ...
+def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundModel | FoundModule:
     """Apply the options that change the instance, and those that select what is checked."""
     if isinstance(found, FoundModule):
         module = replace(
@@ -171,7 +173,7 @@ def _with_selection(model: M, options: Options) -> M:
     )
 
 
-def resources(options: Options) -> Resources:
+def resources_of(options: Options) -> Resources:
     return Resources(
         threads=options.threads,
         memory_bytes=options.memory_bytes,
@@ -211,14 +213,14 @@ def run_check(options: Options) -> int:
     """``ballotproof check``."""
     if options.checkpoint is not None and options.begun_in is None:
         options = replace(options, begun_in=os.getcwd())
-    return searching(options).run()
+    return prepare_check(options).run()
 
 
-def searching(options: Options) -> Run:
+def prepare_check(options: Options) -> CommandRun:
     """Prepare a ``check`` without running it."""
     order = Order.BREADTH_FIRST if options.search == "bfs" else Order.DEPTH_FIRST
 
-    def verdict(model: AnyModel, progress: Progress) -> Verdict:
+    def check_model(model: AnyModel, progress: Progress) -> Verdict:
         return check(
             model,
             engine=Engine(options.engine),
@@ -226,13 +228,13 @@ def searching(options: Options) -> Run:
             limits=search_limits(options),
             cache=options.cache,
             checked=options.checked,
-            resources=resources(options),
+            resources=resources_of(options),
             keep_going=options.keep_going,
             report=progress.report,
             coverage=run.alone or options.strict,
         )
 
-    run = Run("check", options, verdict, shortest=order is Order.BREADTH_FIRST)
+    run = CommandRun("check", options, check_model, shortest=order is Order.BREADTH_FIRST)
     return run
 
 
@@ -256,7 +258,7 @@ def run_resume(folder: str, given: Options) -> int:
         options,
         checkpoint=folder,
         resume=True,
-        max_states=given.max_states or left_of(options.max_states, sum(header.levels)),
+        max_states=given.max_states or drop_reached_limit(options.max_states, sum(header.levels)),
         time_s=given.time_s or options.time_s,
         threads=given.threads or options.threads,
         memory_bytes=given.memory_bytes or options.memory_bytes,
@@ -268,13 +270,13 @@ def run_resume(folder: str, given: Options) -> int:
     return run_check(options)
 
 
-def located(options: Options) -> Options:
+def locate_resumed_files(options: Options) -> Options:
     """Resolve the files of a resumed search: from here, or else from where it was started.
 
     **Errors** UsageError.
     """
 
-    def place(target: str) -> str:
+    def locate(target: str) -> str:
         is_file = is_tla(target) or target == options.config
         file = target if is_file else "".join(target.rpartition(".py")[:2])
         if Path(file or target).exists() or (not file and is_shipped(target)):
@@ -292,11 +294,11 @@ def located(options: Options) -> Options:
         return options
     from ..frontend.discover import is_shipped  # noqa: PLC0415  # only to resume
 
-    config = options.config and place(options.config)
-    return replace(options, targets=tuple(map(place, options.targets)), config=config)
+    config = options.config and locate(options.config)
+    return replace(options, targets=tuple(map(locate, options.targets)), config=config)
 
 
-def left_of(most: int | None, states: int) -> int | None:
+def drop_reached_limit(most: int | None, states: int) -> int | None:
     """Return the state limit, or None if that many states have been found already."""
     return None if most is None or states >= most else most
 
@@ -307,7 +309,7 @@ def run_simulate(options: Options) -> int:
     if options.sample:
         return run_sample(options, walks)
 
-    def verdict(model: AnyModel, progress: Progress) -> Verdict:
+    def simulate_model(model: AnyModel, progress: Progress) -> Verdict:
         return simulate(
             model,
             walks,
@@ -319,21 +321,21 @@ def run_simulate(options: Options) -> int:
             report=progress.report,
         )
 
-    return Run("simulate", options, verdict, shortest=False).run()
+    return CommandRun("simulate", options, simulate_model, shortest=False).run()
 
 
 def run_bound(options: Options) -> int:
     """``ballotproof bound``."""
-    return bounding(options).run()
+    return prepare_bound(options).run()
 
 
-def bounding(options: Options) -> Run:
+def prepare_bound(options: Options) -> CommandRun:
     """Prepare a ``bound`` without running it."""
     from ..bound import check_bounded, expectation_within_bound  # noqa: PLC0415  # brings Z3
 
     steps = options.steps
 
-    def verdict(model: AnyModel, progress: Progress) -> Verdict:
+    def check_model_bounded(model: AnyModel, progress: Progress) -> Verdict:
         assert isinstance(model, Model), "a TLA+ module has been imported"
         return check_bounded(
             model,
@@ -345,12 +347,12 @@ def bounding(options: Options) -> Run:
             report=progress.report,
         )
 
-    run = Run("bound", options, verdict, shortest=True)
+    run = CommandRun("bound", options, check_model_bounded, shortest=True)
     run.expected = lambda expect, verdict: expectation_within_bound(expect, steps, verdict)
     return run
 
 
-class Run:
+class CommandRun:
     """Runs one command on all the models that its targets name, and prints the results."""
 
     def __init__(
@@ -368,68 +370,70 @@ class Run:
         self.paint = paint_for(sys.stdout)
         self.progress = Progress(sys.stderr, quiet=options.json or options.quiet)
         self.start_s = time.monotonic()
-        self.expected: Callable[[Expectation | None, Verdict], Expectation | None] = _as_it_is
+        self.expected: Callable[[Expectation | None, Verdict], Expectation | None] = (
+            _unchanged_expectation
+        )
         self.answers: list[ModelAnswer] = []
-        self.results: list[Examined] = []
+        self.results: list[ModelResult] = []
         self._said: set[str] = set()  # the errors that have been printed
         self.alone = False  # with a single model, the report is more detailed
 
     def run(self) -> int:
         try:
-            options = located(self.options)
+            options = locate_resumed_files(self.options)
             self.options = replace(self.options, config=options.config)
-            found, left_out = selected_in_any_language(options, in_folders=self.command != "bound")
+            found, left_out = select_models(options, in_folders=self.command != "bound")
             for option in ("itf", "html", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
                     raise UsageError(f"--{option} is for one model, and these are meant: {names}")
-            return self.check_all(found, left_out)
+            return self.check_and_report(found, left_out)
         except BallotproofError as error:
             if not self.options.json:
                 raise
             _, code = describe_error(error)
-            self.document(code, error)
+            self.print_json(code, error)
             return code
 
-    def check_all(self, found: Sequence[FoundModel | FoundModule], left_out: int) -> int:
+    def check_and_report(self, found: Sequence[FoundModel | FoundModule], left_out: int) -> int:
         alone = self.alone = len(found) == 1
-        self.examine_all(found, alone=alone)
-        code = worst(r.code for r in self.results)
+        self.check_each(found, alone=alone)
+        code = worst_exit_code(r.code for r in self.results)
         if self.options.json:
-            self.document(code)
+            self.print_json(code)
         elif not alone:
-            self.tell_all(code, left_out)
+            self.print_summary(code, left_out)
         else:
             note_skipped_slow(left_out, "model")
         return int(code)
 
-    def examine_all(
-        self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False
-    ) -> None:
+    def check_each(self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False) -> None:
         """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
             self.progress.start_phase(
                 one.identity if alone else f"{number}/{len(found)} {one.identity}"
             )
-            result = self.examine(one)
+            result = self.check_model(one)
             self.results.append(result)
             self.progress.clear()
             self.write_files(result)
             if not self.options.json:
-                self.tell(result, alone=alone)
+                self.print_result(result, alone=alone)
             if result.code is ExitCode.INTERRUPTED:
                 break
 
-    def examine(self, found: FoundModel | FoundModule) -> Examined:
+    def check_model(self, found: FoundModel | FoundModule) -> ModelResult:
         """Check one model. An error in its specification is its result, and the others go on."""
         is_module = isinstance(found, FoundModule)
         try:
-            name, found = found.model.name, instance(found, self.options)
+            name, found = found.model.name, apply_options(found, self.options)
             if self.command == "bound" and isinstance(found, FoundModule):
                 from .tla_import import import_model  # noqa: PLC0415  # loads both front ends
 
                 found = import_model(found)
-            known = self.known(found) if found.model.name != name else None  # overrides rename
+            known = (
+                self.find_same_instance(found) if found.model.name != name else None
+            )  # overrides rename
             same_as, verdict = known or (None, self.verdict(found.model, self.progress))
         except BallotproofError as error:
             if not isinstance(error, SpecError | Unsupported) and not is_module:
@@ -438,7 +442,7 @@ class Run:
                 from ..answers.document import failed_answer  # noqa: PLC0415  # slow to load
 
                 self.answers.append(failed_answer(found, error, describe_error(error)[1]))
-            return Examined(found, None, error)
+            return ModelResult(found, None, error)
         outcome = outcome_of(
             verdict,
             self.expected(found.model.expect, verdict),
@@ -449,11 +453,13 @@ class Run:
             from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
 
             self.answers.append(model_answer(found, outcome))
-        result = Examined(found, outcome)
+        result = ModelResult(found, outcome)
         result.same_as = same_as
         return result
 
-    def known(self, found: FoundModel | FoundModule) -> tuple[FoundModel, Verdict] | None:
+    def find_same_instance(
+        self, found: FoundModel | FoundModule
+    ) -> tuple[FoundModel, Verdict] | None:
         """Return an earlier model with the same instance, and its verdict renamed for this one."""
         model = found.model
         for earlier in self.results:
@@ -463,11 +469,11 @@ class Run:
             if earlier.outcome is not None and renamed == model:
                 verdict = earlier.outcome.verdict
                 evidence = replace(verdict.evidence, model=model.name, seconds=0.0)
-                return earlier.found, verdict.resting_on(evidence)
+                return earlier.found, verdict.with_evidence(evidence)
         return None
 
     # ---------------------------------------------------------------------------- output
-    def tell(self, result: Examined, *, alone: bool) -> None:
+    def print_result(self, result: ModelResult, *, alone: bool) -> None:
         if result.error is not None:
             text, _ = describe_error(result.error)
             each = result.error.each if isinstance(result.error, SpecError) else ()
@@ -480,12 +486,12 @@ class Run:
                 return
         if not alone:
             if not self.options.quiet:
-                echo_lines(line(result, self.paint))
+                echo_lines(format_result_line(result, self.paint))
             news = result.outcome is not None and result.same_as is None
-            if not (news and (result.surprising or self.options.coverage)):
+            if not (news and (result.needs_attention or self.options.coverage)):
                 return
-        tell = told if alone else paragraph
-        drawn = None if isinstance(result.found, FoundModule) else marks(self.options)
+        tell = format_full_report if alone else format_result_paragraph
+        drawn = None if isinstance(result.found, FoundModule) else diagram_characters(self.options)
         shown = tell(result, self.paint, width=width(), marks=drawn)
         echo_lines(shown if alone else ["", *shown, ""])
         if not self.options.coverage or result.outcome is None:
@@ -499,7 +505,7 @@ class Run:
 
             echo_lines(["", *format_coverage_table(measure_full_coverage(result.found.model))])
 
-    def tell_all(self, code: ExitCode, left_out: int) -> None:
+    def print_summary(self, code: ExitCode, left_out: int) -> None:
         if self.results:
             echo_lines(["", *format_results_table(self.results, width=width()), ""])
             echo_lines(format_closing_line(self.results, code, self.paint))
@@ -509,14 +515,14 @@ class Run:
             them = "it" if left_out == 1 else "them"
             echo_lines(f"{count(left_out, 'slow model')} left out; --all checks {them} too")
 
-    def document(self, code: ExitCode, error: BaseException | None = None) -> None:
+    def print_json(self, code: ExitCode, error: BaseException | None = None) -> None:
         seconds = time.monotonic() - self.start_s
-        from ..answers.document import answer_of  # noqa: PLC0415  # slow to load
+        from ..answers.document import encode_document  # noqa: PLC0415  # slow to load
 
-        made = answer_of(self.command, code, seconds, versions(), self.answers, error)
+        made = encode_document(self.command, code, seconds, versions(), self.answers, error)
         echo_lines(made.decode())
 
-    def write_files(self, result: Examined) -> None:
+    def write_files(self, result: ModelResult) -> None:
         """Write the files of ``--itf``, ``--replay-module`` and ``--html``."""
         if result.outcome is None:
             return
@@ -535,20 +541,20 @@ class Run:
             Result(found.model, verdict).write_page(Path(self.options.html))
 
 
-def _as_it_is(expect: Expectation | None, _: Verdict) -> Expectation | None:
+def _unchanged_expectation(expect: Expectation | None, _: Verdict) -> Expectation | None:
     return expect
 
 
 def run_sample(options: Options, walks: Walks) -> int:
     """``ballotproof simulate --sample``: print a random behaviour without checking it."""
-    found, _ = selected_in_any_language(options)
+    found, _ = select_models(options)
     if (options.json or options.itf is not None) and len(found) != 1:
         flag = "--json" if options.json else "--itf"
         names = ", ".join(f.identity for f in found)
         raise UsageError(f"--sample {flag} is for one model, and these are meant: {names}")
     paint = paint_for(sys.stdout)
     for one in found:
-        made = instance(one, options)
+        made = apply_options(one, options)
         behaviour = sample(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
@@ -557,7 +563,7 @@ def run_sample(options: Options, walks: Walks) -> int:
         if not options.json:
             echo_lines([heading, *behaviour.text(paint)])
             if not isinstance(made, FoundModule):
-                tell_chart(behaviour, options)
+                print_chart(behaviour, options)
             echo_lines(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.json or options.itf is not None:
             write_sample(made, behaviour, options, walks.seed)
@@ -584,10 +590,10 @@ def write_sample(
         echo_lines(text.rstrip())
 
 
-def tell_chart(behaviour: Behaviour, options: Options) -> None:
+def print_chart(behaviour: Behaviour, options: Options) -> None:
     from ..answers.space_time import space_time  # noqa: PLC0415  # only for a diagram
 
-    drawn = marks(options)
+    drawn = diagram_characters(options)
     chart = [] if drawn is None else space_time(behaviour, width=width(), marks=drawn)
     if behaviour.steps and chart:
         echo_lines(["", *chart, ""])
@@ -604,25 +610,25 @@ def run_list(options: Options) -> int:
         else shipped_models()
     )
     if options.json:
-        from ..answers.document import listed_answer  # noqa: PLC0415  # slow to load
+        from ..answers.document import encode_model_list  # noqa: PLC0415  # slow to load
 
-        echo_lines(listed_answer(found).decode())
+        echo_lines(encode_model_list(found).decode())
         return int(ExitCode.HOLDS)
     paint = paint_for(sys.stdout)
     module = ""
     for one in found:
         if one.module != module:
             module = one.module
-            echo_lines(f"{paint('action', module)}  {title(one)}")
+            echo_lines(f"{paint('action', module)}  {module_title(one)}")
         model = one.model
         sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
-        expected = "" if model.expect is None else shown_expectation(model.expect)
+        expected = "" if model.expect is None else format_expectation(model.expect)
         details = "; ".join(text for text in (sizes, expected, "slow" * model.slow) if text)
         echo_lines(f"  {one.slug}  {paint('dim', details)}")
     return int(ExitCode.HOLDS)
 
 
-def title(found: FoundModel) -> str:
+def module_title(found: FoundModel) -> str:
     """Return the first line of the module's docstring."""
     from ..frontend.discover import SPEC  # noqa: PLC0415  # TLA+ does not need it
 
@@ -648,14 +654,14 @@ def run_show(options: Options) -> int:
     from ..frontend.read import read  # noqa: PLC0415  # likewise
     from ..ir.show import show  # noqa: PLC0415  # likewise
 
-    made = instance(one, options)
+    made = apply_options(one, options)
     click.echo(f"# {made.identity}: {bounds_of(made.model, made.model.universe())}", err=True)
     spec = read(made.model.protocol, made.model)
     if options.form == "native":
-        from ..languages.python_search import by_orbits  # noqa: PLC0415  # only for this form
+        from ..languages.python_search import uses_symmetry  # noqa: PLC0415  # only for this form
         from ..native.standalone_program import render_standalone_program  # noqa: PLC0415  # brings the compiler
 
-        symmetric = by_orbits(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
+        symmetric = uses_symmetry(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
         bounds = str(bounds_of(made.model, made.model.universe()))
         text = render_standalone_program(
             f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric

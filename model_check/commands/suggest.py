@@ -12,9 +12,9 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import sorts_of
 from ...spec.lang.proof import Proof
 from ..answers.paint import Paint, paint_for
+from ..answers.phrases import count
 from ..answers.progress import Progress
-from ..answers.verdict import ExitCode, worst
-from ..answers.words import count
+from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..frontend.discover import FoundProof, find_models, find_proofs
 from ..induction.prover import ProverSettings
@@ -70,7 +70,7 @@ def run_suggest(options: SuggestOptions) -> int:
             echo_lines(
                 [*[""] * bool(number), *format_suggestions(attempt.found, attempt.made, paint)]
             )
-    code = worst(codes)
+    code = worst_exit_code(codes)
     if options.json:
         whole = SuggestAnswer(exit_code=int(code), proofs=answers, versions={"z3": z3_version()})
         echo_json(whole)

@@ -17,10 +17,10 @@ import click
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
 from ..answers.paint import Paint, paint_for
-from ..answers.progress import Progress, duration
-from ..answers.summary import columns
-from ..answers.verdict import ExitCode, worst
-from ..answers.words import count
+from ..answers.phrases import count
+from ..answers.progress import Progress, format_duration
+from ..answers.summary import align_columns
+from ..answers.verdict import ExitCode, worst_exit_code
 from ..bound import unsupported_properties
 from ..explore.resources import processors
 from ..frontend.discover import (
@@ -40,7 +40,7 @@ from .options import Options, ProveOptions
 from .parallel_models import ModelSummary, check_models
 from .proof_runs import ProofAttempt
 from .prove import format_headline, format_proof_report, run_proofs
-from .run import bounding, searching, selected
+from .run import prepare_bound, prepare_check, select_python_models
 
 __all__ = ["run_survey"]
 
@@ -60,7 +60,7 @@ class SurveyRow:
 def run_survey(options: Options) -> int:
     """Run the survey, and return the worst exit code."""
     paint = paint_for(sys.stdout)
-    found, left_out = selected(options)
+    found, left_out = select_python_models(options)
     about = proofs_for_models(found, replace(options, every_model=True))
     proofs = [p for p in about if options.every_model or not p.proof.slow]
     table: dict[str, SurveyRow] = {f.module: SurveyRow() for f in found}
@@ -72,13 +72,13 @@ def run_survey(options: Options) -> int:
         print_time_estimate(len(found), len(proofs), jobs)
     print_heading("every state of the instances", options, paint)
     told_of: set[str] = set()
-    for result in check_models(searching(options), found, jobs):
+    for result in check_models(prepare_check(options), found, jobs):
         table[result.module].explored.append(result)
         print_model_output(result, told_of)
     print_heading(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
     if not is_interrupted(table):
         asked = [f for f in found if not unsupported_properties(f.model)]
-        for result in check_models(bounding(options), asked, jobs):
+        for result in check_models(prepare_bound(options), asked, jobs):
             table[result.module].bounded.append(result)
             print_model_output(result, told_of)
 
@@ -89,7 +89,7 @@ def run_survey(options: Options) -> int:
             print_proof_result(attempt, options, paint)
 
     echo_lines(["", *format_table(table, options.steps), ""])
-    code = worst(c for row in table.values() for c in exit_codes(row))
+    code = worst_exit_code(c for row in table.values() for c in exit_codes(row))
     echo_lines(format_conclusion(table, options.steps, code, paint))
     if left_out:
         them = "it" if left_out == 1 else "them"
@@ -194,13 +194,13 @@ def format_table(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
                 summarise_verdicts(row.explored),
                 summarise_verdicts(row.bounded),
                 "" if several else "".join(map(format_proved_count, row.proofs)) or "-",
-                duration(total_seconds(row)),
+                format_duration(total_seconds(row)),
             )
         )
         rows += [
             (f"  {a.found.identity}", "", "", "", "", format_proved_count(a), "") for a in several
         ]
-    return columns(rows)
+    return align_columns(rows)
 
 
 def is_limited(attempt: ProofAttempt[ProofResult]) -> bool:
@@ -241,7 +241,11 @@ def format_conclusion(
     table: Mapping[str, SurveyRow], steps: int, code: ExitCode, paint: Paint
 ) -> str:
     """Summarise the whole survey in one line."""
-    wrong = [name for name, row in table.items() if worst(exit_codes(row)) is not ExitCode.HOLDS]
+    wrong = [
+        name
+        for name, row in table.items()
+        if worst_exit_code(exit_codes(row)) is not ExitCode.HOLDS
+    ]
     if wrong:
         names = ", ".join(wrong)
         return paint("bad", f"to look at (!): {names} (exit code {int(code)})")

@@ -14,11 +14,11 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.expectation import outcome_of
 from ..answers.paint import paint_for
+from ..answers.phrases import count
 from ..answers.progress import Progress
-from ..answers.summary import Examined, columns, told
+from ..answers.summary import ModelResult, align_columns, format_full_report
 from ..answers.terminal import width
 from ..answers.verdict import ExitCode, Unknown, Verdict, code_of, headline
-from ..answers.words import count
 from ..check import with_options
 from ..explore.search import Why
 from ..frontend.discover import FoundModel
@@ -26,7 +26,7 @@ from ..frontend.overrides import format_network, parse_network
 from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
 from .common import echo_json, echo_lines
 from .options import Options
-from .run import marks
+from .run import diagram_characters
 from .targets import models_of_target
 
 __all__ = ["run_sweep"]
@@ -67,8 +67,12 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
         echo_lines([*format_conclusion(grid, swept, code), *uncovered_bug_warnings(grid, missed)])
         return code
     found = replace(first, model=grid.model_at(swept.broken))
-    result = Examined(found, outcome_of(swept.verdicts[swept.broken], None))
-    echo_lines(told(result, paint_for(sys.stdout), width=width(), marks=marks(options)))
+    result = ModelResult(found, outcome_of(swept.verdicts[swept.broken], None))
+    echo_lines(
+        format_full_report(
+            result, paint_for(sys.stdout), width=width(), marks=diagram_characters(options)
+        )
+    )
     again = [first.identity, *instance_arguments(grid, swept.broken)]
     again += [word for name in options.properties for word in ("--property", name)]
     echo_lines(["", f"again: ballotproof check {shlex.join(again)}"])
@@ -122,7 +126,9 @@ def format_table(grid: Grid, swept: SweepResult) -> Iterator[str]:
             figures = [f"{seen.states:,}", f"{seen.seconds:.1f} s"]
             rows.append([point.network, *map(str, point.values), *figures])
             words.append(format_verdict(swept.verdicts[point]))
-    yield from (f"{row}  {word}".rstrip() for row, word in zip(columns(rows), words, strict=True))
+    yield from (
+        f"{row}  {word}".rstrip() for row, word in zip(align_columns(rows), words, strict=True)
+    )
     if swept.skipped:
         point, reason = next(iter(swept.skipped.items()))
         example = grid.overrides(point).describe()

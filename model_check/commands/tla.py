@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import UsageError
-from ..answers.counterexample import Behaviour, Claim
+from ..answers.counterexample import Behaviour, ViolatedProperty
 from ..answers.verdict import ExitCode, Verdict, violations_of
 from ..models import FoundModule
 from .common import echo_lines
@@ -44,7 +44,9 @@ def refuse_misplaced_options(options: Options, modules: int, others: int) -> Non
         raise UsageError("--config, --itf and --replay-module are for one module")
 
 
-def itf_text(behaviour: Behaviour, found: FoundModule, claim: Claim | None = None) -> str:
+def itf_text(
+    behaviour: Behaviour, found: FoundModule, claim: ViolatedProperty | None = None
+) -> str:
     """Return a behaviour as the text of an ITF file."""
     from ..answers.itf_tla import format_trace  # noqa: PLC0415  # only on request
 

@@ -16,7 +16,7 @@ from ...spec.lang.model import Model
 from .search import Path
 from .system import System, Transition
 
-__all__ = ["Account", "Concern", "Demand", "account_of", "concerns_of", "demands_of"]
+__all__ = ["Concern", "Demand", "FairnessStatus", "concerns_of", "demands_of", "fairness_of_lasso"]
 
 Concern = tuple[int, tuple[Any, ...]]
 """A fairness condition: the index of an assumption, and the values of its ``each`` parameters."""
@@ -53,7 +53,7 @@ def concerns_of(demands: Sequence[Demand], step: Transition) -> Iterator[Concern
 
 
 @dataclass(frozen=True, slots=True)
-class Account:
+class FairnessStatus:
     """How the cycle of a lasso treats one fairness condition.
 
     ``step`` is an example of a step that takes it. ``taken`` is the number of the first step of the
@@ -68,11 +68,13 @@ class Account:
     disabled: int | None
 
     @property
-    def fair(self) -> bool:
+    def is_fair(self) -> bool:
         return self.taken is not None or (self.disabled is not None and not self.demand.strong)
 
 
-def account_of(system: System, demands: Sequence[Demand], path: Path, loop: int) -> list[Account]:
+def fairness_of_lasso(
+    system: System, demands: Sequence[Demand], path: Path, loop: int
+) -> list[FairnessStatus]:
     """Return how a lasso treats each fairness condition that is enabled somewhere in its cycle.
 
     This is simple and slow: it computes the steps of each state again. The lasso is fair if every
@@ -96,7 +98,7 @@ def account_of(system: System, demands: Sequence[Demand], path: Path, loop: int)
                     taken.setdefault(concern, loop + place + 1)
         enabled.append(here)
     return [
-        Account(
+        FairnessStatus(
             concern,
             demands[concern[0]],
             step,

@@ -11,7 +11,7 @@ from .search import Path
 from .system import Form, LongRun, PredicateLiveness, State, System
 from .temporal import Always, Atom, Both, Eventually, Ltl
 
-__all__ = ["PredicateProperties", "breaks", "index_of_violating_state"]
+__all__ = ["PredicateProperties", "index_of_violating_state", "lasso_violates"]
 
 # Atoms are numbered by their position in the result of `PredicateLiveness.judge`.
 PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
@@ -50,7 +50,7 @@ class PredicateProperties:
         return build_state_graph(self.system, states, self._demands, look=lambda _: poll())
 
 
-def breaks(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> bool:
+def lasso_violates(system: PredicateLiveness, claim: LongRun, path: Path, loop: int) -> bool:
     """Whether a lasso violates a liveness property, regardless of fairness.
 
     Its last step leads back to the state with the number ``loop``.

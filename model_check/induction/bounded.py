@@ -18,7 +18,7 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import bounds_of
 from ..answers.paint import PLAIN, Paint
-from ..answers.words import count
+from ..answers.phrases import count
 from ..backends.z3.solver import SolverName
 from .conditions import ProofObligation, VerificationConditions
 from .cti import Cti, replay_cti, shrink_counterexample

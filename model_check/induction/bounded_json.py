@@ -13,13 +13,13 @@ import msgspec
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
 from ..answers.bounds import bounds_of
-from ..answers.counterexample import Behaviour, Claim, Counterexample
+from ..answers.counterexample import Behaviour, Counterexample, ViolatedProperty
 from ..answers.document import (
     BoundsAnswer,
     ErrorAnswer,
     ViolationAnswer,
     bounds_answer,
-    error_of,
+    error_answer,
     violation_answer,
 )
 from ..answers.itf import behaviour_to_document
@@ -84,7 +84,7 @@ class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
     condition: str
     initial: bool
-    claim: Claim | None
+    claim: ViolatedProperty | None
     error: ErrorAnswer | None
     trace: msgspec.Raw
     reach: ReachabilityAnswer | None
@@ -173,7 +173,12 @@ class BoundedAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def encode_trace(
-    source: str, model: Model, behaviour: Behaviour, *, description: str, claim: Claim | None = None
+    source: str,
+    model: Model,
+    behaviour: Behaviour,
+    *,
+    description: str,
+    claim: ViolatedProperty | None = None,
 ) -> msgspec.Raw:
     """Encode a behaviour as an ITF document that allows as many restarts as it contains."""
     restarts = max(model.restarts, sum(step.action == "restart" for step in behaviour.steps))
@@ -192,7 +197,7 @@ def failure_answer(
         proof=one.proof.name,
         model=None if model is None else model.name,
         exit_code=int(code),
-        error=error_of(error),
+        error=error_answer(error),
     )
 
 
@@ -254,7 +259,7 @@ class _InstanceEncoder:
             condition=cti.cell.name,
             initial=initial,
             claim=cti.claim,
-            error=None if cti.mistake is None else error_of(cti.mistake),
+            error=None if cti.mistake is None else error_answer(cti.mistake),
             trace=self.encode_behaviour(cti.behaviour, _cti_title(cti.cell, start), cti.claim),
             reach=None if j.reach is None else self.reachability_answer(j.reach),
             excluded_by=list(j.excluded),
@@ -281,7 +286,7 @@ class _InstanceEncoder:
             steps=seen.steps,
             complete=seen.complete,
             broken=None if seen.broken is None else self.counterexample_answer(seen.broken),
-            error=None if seen.mistake is None else error_of(seen.mistake),
+            error=None if seen.mistake is None else error_answer(seen.mistake),
             error_trace=None if way is None else self.encode_behaviour(way, said),
             candidates=seen.candidates,
         )
@@ -292,7 +297,7 @@ class _InstanceEncoder:
         return violation_answer(found, way)
 
     def encode_behaviour(
-        self, behaviour: Behaviour, said: str, claim: Claim | None = None
+        self, behaviour: Behaviour, said: str, claim: ViolatedProperty | None = None
     ) -> msgspec.Raw:
         return encode_trace(self.source, self.model, behaviour, description=said, claim=claim)
 

@@ -14,7 +14,7 @@ from dataclasses import replace
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import Snapshot
-from ..answers.counterexample import Behaviour, Claim, Step
+from ..answers.counterexample import Behaviour, Step, ViolatedProperty
 from ..answers.difference import differences, initial_lines
 from ..answers.explanation import describe_violated_property
 from ..answers.paint import PLAIN, Paint
@@ -43,7 +43,7 @@ class Cti:
     cell: ProofObligation
     state: State | None
     behaviour: Behaviour
-    claim: Claim | None
+    claim: ViolatedProperty | None
     mistake: SpecError | None = None
 
     def report_lines(self, paint: Paint = PLAIN) -> list[str]:

@@ -14,7 +14,7 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.network import BagNetwork
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span, span_of
-from ..answers.bounds import bounds_of, claims_of_long_run
+from ..answers.bounds import bounds_of, liveness_property_names
 from ..answers.counterexample import Counterexample, behaviour_of
 from ..answers.evidence import DeadAction, Evidence, versions
 from ..answers.explanation import describe_violated_property, docstring_summary
@@ -262,7 +262,7 @@ class LoadedProtocol(SearchableProtocol):
 
 
 def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:
-    liveness = claims_of_long_run(model)
+    liveness = liveness_property_names(model)
     if plan.walks is not None:
         if model.properties and set(model.properties) <= set(liveness):
             names = ", ".join(model.properties)

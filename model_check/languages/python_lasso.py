@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ...spec.lang.errors import InternalError
 from ...spec.lang.model import Model
-from ..answers.counterexample import Claim, behaviour_of
+from ..answers.counterexample import ViolatedProperty, behaviour_of
 from ..answers.rendering import render, render_call
 from ..answers.replay import replay
-from ..explore.fairness import Account, account_of, demands_of
+from ..explore.fairness import FairnessStatus, demands_of, fairness_of_lasso
 from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path
 from ..explore.system import Form, LongRun, PythonSystem
@@ -21,7 +21,9 @@ MOST_CALLS = 4
 """At most this many of the steps that a behaviour need not take are named."""
 
 
-def explain_lasso(model: Model, system: PythonSystem, finding: Finding, claim: Claim) -> Claim:
+def explain_lasso(
+    model: Model, system: PythonSystem, finding: Finding, claim: ViolatedProperty
+) -> ViolatedProperty:
     """Return the property with the reasons why the lasso violates it and is fair."""
     assert finding.path is not None
     assert finding.loop is not None
@@ -31,8 +33,8 @@ def explain_lasso(model: Model, system: PythonSystem, finding: Finding, claim: C
     if chosen:
         reasons.append("for " + ", ".join(f"{n} = {render(v)}" for n, v in chosen.items()))
     reasons += _locate_violation(system, finding.claim, finding.path, finding.loop)
-    accounts = account_of(system, demands_of(model), finding.path, finding.loop)
-    if not all(account.fair for account in accounts):
+    accounts = fairness_of_lasso(system, demands_of(model), finding.path, finding.loop)
+    if not all(account.is_fair for account in accounts):
         raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
     _replay_in_python(model, system, finding)
     reasons += [_explain_fairness(model, system, account) for account in accounts[:MOST_REASONS]]
@@ -78,7 +80,7 @@ def _replay_in_python(model: Model, system: PythonSystem, finding: Finding) -> N
         )
 
 
-def _explain_fairness(model: Model, system: PythonSystem, account: Account) -> str:
+def _explain_fairness(model: Model, system: PythonSystem, account: FairnessStatus) -> str:
     """Say how a behaviour meets one fairness condition."""
     number, _ = account.concern
     assumed = tuple(model.fairness)[number]

@@ -10,7 +10,7 @@ from ...spec.lang.errors import InternalError, Unsupported, UsageError
 from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
-from ..answers.bounds import claims_of_long_run
+from ..answers.bounds import liveness_property_names
 from ..engine import Engine
 from ..explore.breadth_first import breadth_first
 from ..explore.claims import Claims
@@ -24,7 +24,7 @@ from .base import LoadedModel
 if TYPE_CHECKING:
     from ..backends.symmetry import SymmetryGroup
 
-__all__ = ["SearchableProtocol", "by_orbits", "natively"]
+__all__ = ["SearchableProtocol", "search_natively", "uses_symmetry"]
 
 WORTH_SIFTING = 10_000
 """From this many transitions on, native code checks liveness too, if it did the search."""
@@ -50,11 +50,11 @@ class SearchableProtocol(LoadedModel[PythonSystem]):
 def _search_protocol(loaded: SearchableProtocol) -> Exploration:
     """Check the safety properties in every reachable state. **Errors** MistakeFound."""
     model, plan, system = loaded.model, loaded.plan, loaded.system
-    symmetry = symmetry_of(system) if by_orbits(model, plan.engine, plan.order) else None
+    symmetry = symmetry_of(system) if uses_symmetry(model, plan.engine, plan.order) else None
     if symmetry is not None and (model.symmetry or symmetry.order > 1):
         loaded.permutations = symmetry.order
     if plan.engine is Engine.NATIVE:
-        return natively(
+        return search_natively(
             system,
             loaded.claims,
             plan.limits,
@@ -107,7 +107,7 @@ def _restart_natively(
     def search(
         symmetry: SymmetryGroup | None, limits: Limits, report: Report | None
     ) -> Exploration:
-        return natively(
+        return search_natively(
             loaded.system,
             loaded.claims.anew(),
             limits,
@@ -188,12 +188,12 @@ def expects_a_lasso(model: Model) -> bool:
     """
     match model.expect:
         case ExpectViolated(name, steps, cycle):
-            return (steps, cycle) != (None, None) and name in claims_of_long_run(model)
+            return (steps, cycle) != (None, None) and name in liveness_property_names(model)
         case _:
             return False
 
 
-def by_orbits(model: Model, engine: Engine, order: Order) -> bool:
+def uses_symmetry(model: Model, engine: Engine, order: Order) -> bool:
     """Whether the search uses symmetry reduction.
 
     If the model leaves it open, the engine native does, unless the model has liveness properties or
@@ -203,13 +203,13 @@ def by_orbits(model: Model, engine: Engine, order: Order) -> bool:
         return model.symmetry
     if engine is not Engine.NATIVE or order is not Order.BREADTH_FIRST:
         return False
-    if claims_of_long_run(model):
+    if liveness_property_names(model):
         return False
     expect = model.expect
     return not isinstance(expect, ExpectHolds) or expect.states is None or expect.orbits is not None
 
 
-def natively(
+def search_natively(
     system: System,
     claims: Claims,
     limits: Limits,

@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ..answers.counterexample import Claim, Counterexample, behaviour_of
+from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
 from ..answers.evidence import DeadAction, Evidence, Property, Remarks, versions
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
 from ..engine import Engine
@@ -358,7 +358,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         model = self.model
         named = (*model.invariants, *model.properties, model.postcondition)
         place = next((str(c.at) for c in named if c and c.name == finding.name), None)
-        claim = Claim(finding.kind, finding.name, place=place, is_mapping=False)
+        claim = ViolatedProperty(finding.kind, finding.name, place=place, is_mapping=False)
         behaviour = (
             None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
         )

@@ -17,7 +17,7 @@ from _pytest.mark import ParameterSet
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.answers.space_time import UNICODE
-from ballotproof.model_check.answers.summary import Examined, paragraph
+from ballotproof.model_check.answers.summary import ModelResult, format_result_paragraph
 from ballotproof.model_check.answers.verdict import Unknown, Verdict
 from ballotproof.model_check.check import check, with_options
 from ballotproof.model_check.engine import Engine
@@ -81,7 +81,9 @@ def printed(found: FoundModel) -> str:
     """What there is to see of a refutation, which must be as expected."""
     outcome = outcome_of(refutation(found.model), found.model.expect)
     assert outcome.as_expected, outcome.differences
-    lines = paragraph(Examined(found, outcome), PLAIN, width=COLUMNS, marks=UNICODE)
+    lines = format_result_paragraph(
+        ModelResult(found, outcome), PLAIN, width=COLUMNS, marks=UNICODE
+    )
     return "\n".join(lines[2:]).strip("\n").replace(f"{ROOT}/", "") + "\n"
 
 

@@ -237,7 +237,7 @@ def test_resources_reach_machine_code(monkeypatch) -> None:
     def natively(*_, resources, **__):
         raise UsageError(f"{resources.threads} {resources.memory_bytes} {resources.forget_outside}")
 
-    monkeypatch.setattr("ballotproof.model_check.languages.python_search.natively", natively)
+    monkeypatch.setattr("ballotproof.model_check.languages.python_search.search_natively", natively)
     with pytest.raises(UsageError, match=f"3 {1 << 30} True"):
         verify(Repaired, {Client: 2}, threads=3, memory="1GiB", forget_outside=True)
     for wrong in ({"threads": 0}, {"threads": "2"}, {"memory": "much"}, {"memory": 4}):

@@ -1,6 +1,6 @@
 """A bounded check is no answer where no property is stated that it can judge."""
 
-from ballotproof.model_check.answers.summary import warnings
+from ballotproof.model_check.answers.summary import format_warnings
 from ballotproof.model_check.answers.verdict import ExitCode, Unknown, code_of
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.explore.search import Why
@@ -35,10 +35,10 @@ def test_only_claims_about_the_long_run() -> None:
     verdict = check_bounded(Model(name="one light", protocol=Light), 2)
     assert isinstance(verdict, Unknown)
     assert (verdict.why, code_of(verdict)) == (Why.NOTHING, ExitCode.INCONCLUSIVE)
-    assert warnings(verdict) == [NOTE]
+    assert format_warnings(verdict) == [NOTE]
 
 
 def test_the_others_are_judged() -> None:
     verdict = check_bounded(Model(name="one light", protocol=Signal), 2)
     assert verdict
-    assert warnings(verdict) == [NOTE]
+    assert format_warnings(verdict) == [NOTE]

@@ -124,7 +124,7 @@ def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeyp
     def stopped(system, claims, _, report):
         return replace(breadth_first(system, claims, Limits(states=2)), stopped=why)
 
-    monkeypatch.setattr(python_search, "natively", lambda *given, **_: breadth_first(*given))
+    monkeypatch.setattr(python_search, "search_natively", lambda *given, **_: breadth_first(*given))
     monkeypatch.setattr(python_search, "breadth_first", stopped)
     verdict = checking.check(find_models(str(file))[0].model, engine=Engine.NATIVE)
     assert isinstance(verdict, Unknown)

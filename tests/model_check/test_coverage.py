@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check import coverage as machine
-from ballotproof.model_check.answers.summary import warnings
+from ballotproof.model_check.answers.summary import format_warnings
 from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.bound import check_bounded
@@ -177,7 +177,7 @@ def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
         verdict = check(TWO, coverage=True, engine=engine)
         assert verdict.evidence.warnings == ()
         assert verdict.evidence.not_seen == 3
-        assert warnings(verdict)[-1] == (
+        assert format_warnings(verdict)[-1] == (
             "note: 3 blocks not reached from some of the states; --coverage asks all"
         )
 

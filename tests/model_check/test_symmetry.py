@@ -10,7 +10,7 @@ from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
 from ballotproof.model_check.check import Order, check, with_options
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.languages.python_search import by_orbits
+from ballotproof.model_check.languages.python_search import uses_symmetry
 from ballotproof.spec.broken.paxos_own_value import MODELS as BROKEN
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.model import Holds as ExpectHolds
@@ -43,7 +43,7 @@ def test_orbits_are_explored_where_counts_can_be_compared(
     reduced: bool,
 ) -> None:
     model = replace(VOTING, symmetry=said, expect=expect)
-    assert by_orbits(model, engine, order) is reduced
+    assert uses_symmetry(model, engine, order) is reduced
 
 
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])

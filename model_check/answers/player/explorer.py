@@ -22,7 +22,7 @@ from ...explore.system import State
 from ...models import AnyModel
 from ..chart import FAULTS, Chart, Event
 from ..counterexample import Behaviour, behaviour_of, notation_of
-from ..rendering import in_order
+from ..rendering import sort_values
 from .trace_data import (
     ActionSource,
     ProtocolData,
@@ -115,7 +115,7 @@ class Explorer:
                     found |= dict.fromkeys(end for end in ends if end is None)
             seen += 1
         others = [None] if None in found else []
-        return (*others, *in_order(n for n in found if n is not None))
+        return (*others, *sort_values(n for n in found if n is not None))
 
     def chart_step(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
         """Return the nodes of a single step and its event. A message's sender is remembered from

@@ -21,10 +21,10 @@ from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...explore.system import Notation
 from ..chart import NOBODY, Chart, Event, Message
-from ..counterexample import PYTHON_NOTATION, Behaviour, Claim
+from ..counterexample import PYTHON_NOTATION, Behaviour, ViolatedProperty
 from ..rendering import (
     is_record,
-    parts_of,
+    record_fields,
     render,
     render_elements,
     render_key,
@@ -94,7 +94,10 @@ class TraceData(ProtocolData):
 
 
 def build_trace_data(
-    title: str, behaviour: Behaviour, protocol: type[Protocol] | None, claim: Claim | None = None
+    title: str,
+    behaviour: Behaviour,
+    protocol: type[Protocol] | None,
+    claim: ViolatedProperty | None = None,
 ) -> TraceData:
     """Convert a behaviour, and the property that it violates, for the player."""
     chart = Chart.from_behaviour(behaviour)
@@ -112,7 +115,7 @@ def build_trace_data(
         }
         for call, action, event, state in steps
     ]
-    end = [behaviour.for_ever()] if behaviour.loop is not None else []
+    end = [behaviour.describe_loop()] if behaviour.loop is not None else []
     if claim is not None:
         end += [claim.doc] if claim.doc else [f"{claim.name} is false"]
         end += claim.because
@@ -143,7 +146,7 @@ def build_step_data(
             "dest": None if message.dest is None else node_index(message.dest),
             "name": type(record).__name__,
             "text": render(record),
-            "fields": ", ".join(f"{name}={render(x)}" for name, x in parts_of(record)),
+            "fields": ", ".join(f"{name}={render(x)}" for name, x in record_fields(record)),
         }
 
     return {
@@ -218,7 +221,7 @@ def _entries_of_node(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str
 
 def _abbreviate_item(item: Any) -> str:
     """Abbreviate an item of a sequence: ``Entry(t1, v1)`` becomes ``t1 v1``."""
-    return " ".join(render(x) for _, x in parts_of(item)) if is_record(item) else render(item)
+    return " ".join(render(x) for _, x in record_fields(item)) if is_record(item) else render(item)
 
 
 def action_sources(

@@ -17,7 +17,7 @@ import msgspec
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.model import Model
-from ...answers.words import count
+from ...answers.phrases import count
 from ..cache import CachedProofs
 from ..conditions import VerificationConditions
 from ..prover import ObligationResult, ProverSettings

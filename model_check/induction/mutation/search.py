@@ -22,7 +22,7 @@ from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
-from ...answers.counterexample import Claim, Counterexample, behaviour_of
+from ...answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
 from ...answers.explanation import describe_violated_property
 from ...answers.itf import behaviour_to_document
 from ...backends.interpret import Interpreter
@@ -355,7 +355,7 @@ class _InstanceSearch:
             return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
         behaviour = behaviour_of(self.system, path)
         made = self.format_counterexample(
-            Counterexample(Claim(Kind.INVARIANT, ""), behaviour), shortest=True
+            Counterexample(ViolatedProperty(Kind.INVARIANT, ""), behaviour), shortest=True
         )
         text = (*behaviour.text(), "", "the next step reads an undefined value")
         return msgspec.structs.replace(made, steps=made.steps + 1, text=text)

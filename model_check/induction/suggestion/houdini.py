@@ -19,7 +19,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof
-from ...answers.words import count
+from ...answers.phrases import count
 from ...backends.plain_python import make_execution
 from ...backends.z3.circuit import FALSE
 from ...backends.z3.solver import SatAnswer

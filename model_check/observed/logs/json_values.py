@@ -24,7 +24,7 @@ from typing import Any, Union, get_args, get_origin
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
-from ...answers.rendering import is_record, parts_of, render, render_key
+from ...answers.rendering import is_record, record_fields, render, render_key
 
 __all__ = [
     "decode_exact",
@@ -110,7 +110,7 @@ def encode_value(value: Any) -> Any:
         case Set() | frozenset() | Bag() | Network():
             return {"has": sorted((encode_value(x) for x in value), key=repr)}
         case _ if is_record(value):
-            parts = {name: encode_value(x) for name, x in parts_of(value)}
+            parts = {name: encode_value(x) for name, x in record_fields(value)}
             return {"is": type(value).__name__, **parts}
         case tuple():
             return [encode_value(x) for x in value]
@@ -147,7 +147,7 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                 for i, (x, y) in enumerate(zip(said, value, strict=True), 1):
                     yield from mismatches(x, y, f"{place}[{i}]")
         case _ if isinstance(said, dict) and is_record(value):
-            parts = {"is": type(value).__name__, **dict(parts_of(value))}
+            parts = {"is": type(value).__name__, **dict(record_fields(value))}
             for name, x in said.items():
                 if name == "is":
                     if x != parts["is"]:

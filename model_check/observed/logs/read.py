@@ -24,7 +24,7 @@ from typing import Any
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...answers.nearest import instead
+from ...answers.suggestions import suggest_word
 from ...files import refuse_large_trace
 from ..json_objects import JsonObjectReader
 
@@ -124,7 +124,7 @@ def _parse_line(raw: dict[str, Any], place: str) -> LogLine:
 def _check_keys(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
     for key in raw:
         if key not in known:
-            raise UsageError(f"{place}: {of} has no key `{key}`; {instead(key, known)}")
+            raise UsageError(f"{place}: {of} has no key `{key}`; {suggest_word(key, known)}")
 
 
 def _convert_to_struct(kind: type[Any], raw: dict[str, Any], place: str) -> Any:

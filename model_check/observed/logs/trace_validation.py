@@ -25,8 +25,8 @@ from ....spec.lang.execute import Snapshot, node_sort
 from ....spec.lang.mistakes import innermost_span
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import Disabled, methods_of
-from ...answers.nearest import instead
 from ...answers.rendering import render_call
+from ...answers.suggestions import suggest_word
 from .execution import IncrementalExecution, ValuePattern, contains_match, elements_of_collection
 from .json_values import mismatches
 from .read import LogLine
@@ -128,7 +128,7 @@ class TraceValidator:
             yield from value_type_errors(said, self.execution.fields[name][0], name)
         else:
             it, fields = self.model.protocol.__name__, self.execution.fields
-            yield f"{it} has no {name}; {instead(name, fields)}"
+            yield f"{it} has no {name}; {suggest_word(name, fields)}"
 
     def argument_type_errors(self, name: str, said: dict[str, Any]) -> list[str]:
         if name in self.execution.actions:
@@ -139,7 +139,7 @@ class TraceValidator:
             return ['the log allows no restart; its first line may, as in `"restarts": 1`']
         odd = [x for x in said if x != "node"]
         if odd:
-            return [f"restart has no argument {odd[0]}; {instead(odd[0], ['node'])}"]
+            return [f"restart has no argument {odd[0]}; {suggest_word(odd[0], ['node'])}"]
         node = node_sort(self.model.protocol)
         return [x for key, value in said.items() for x in value_type_errors(value, node, key)]
 
@@ -241,7 +241,7 @@ def check_actions(model: Model, names: Iterable[str], place: str) -> None:
     for name in names:
         if name not in known:
             it = model.protocol.__name__
-            raise UsageError(f"{place}{it} has no action {name}; {instead(name, known)}")
+            raise UsageError(f"{place}{it} has no action {name}; {suggest_word(name, known)}")
 
 
 def validate_trace(

@@ -16,7 +16,7 @@ from typing import Any, Union, get_args, get_origin
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort
-from ...answers.nearest import instead
+from ...answers.suggestions import suggest_word
 from .json_values import elements_by_name, type_origin_and_args
 
 __all__ = ["action_argument_errors", "value_type_errors"]
@@ -34,7 +34,7 @@ def action_argument_errors(
         if key in names:
             yield from value_type_errors(x, hints[key], key)
         else:
-            yield f"{method.__name__} has no argument {key}; {instead(key, names)}"
+            yield f"{method.__name__} has no argument {key}; {suggest_word(key, names)}"
 
 
 def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
@@ -97,7 +97,7 @@ def _set_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
         return
     for key, values in said.items():
         if key not in ("has", "lacks"):
-            yield f"{place} is a set, and has no key {key}; {instead(key, _SET_KEYS)}"
+            yield f"{place} is a set, and has no key {key}; {suggest_word(key, _SET_KEYS)}"
         elif not isinstance(values, list):
             yield f"{place}: {key} is a list, not {_describe_json(values)}"
         else:
@@ -129,7 +129,7 @@ def _record_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]
     if "is" in said:
         kinds = [kind for kind in kinds if kind.__name__ == said["is"]]
         if not kinds:
-            yield f"{place} cannot be a {said['is']}; {instead(str(said['is']), names)}"
+            yield f"{place} cannot be a {said['is']}; {suggest_word(str(said['is']), names)}"
             return
     found = [list(_record_field_errors(said, kind, place)) for kind in kinds]
     yield from min(found, key=len)
@@ -141,7 +141,7 @@ def _record_field_errors(said: dict[str, Any], kind: Any, place: str) -> Iterato
         if name in hints:
             yield from value_type_errors(x, hints[name], f"{place}.{name}")
         elif name != "is":
-            yield f"{place}: a {kind.__name__} has no {name}; {instead(name, hints)}"
+            yield f"{place}: a {kind.__name__} has no {name}; {suggest_word(name, hints)}"
 
 
 def _is_record(annotation: Any) -> bool:

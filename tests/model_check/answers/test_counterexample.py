@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
-from ballotproof.model_check.answers.counterexample import Behaviour, Claim, Counterexample
+from ballotproof.model_check.answers.counterexample import (
+    Behaviour,
+    Counterexample,
+    ViolatedProperty,
+)
 from ballotproof.model_check.answers.explanation import describe_violated_property
 from ballotproof.model_check.answers.paint import Paint
 from ballotproof.model_check.explore.claims import Kind
@@ -85,7 +89,7 @@ def test_colours_mark_what_came_and_went() -> None:
 
 
 def head(kind: Kind, behaviour: Behaviour | None) -> str:
-    return Counterexample(Claim(kind, "claim"), behaviour).verdict_lines()[0]
+    return Counterexample(ViolatedProperty(kind, "claim"), behaviour).verdict_lines()[0]
 
 
 def test_each_kind_of_claim_says_what_is_wrong() -> None:
@@ -103,7 +107,7 @@ def test_each_kind_of_claim_says_what_is_wrong() -> None:
 
 
 def test_a_refinement_shows_what_the_mapping_makes_of_the_step() -> None:
-    claim = Claim(Kind.REFINEMENT, "abstractly")
+    claim = ViolatedProperty(Kind.REFINEMENT, "abstractly")
     before = {"chosen": Map({1: None, 2: None})}
     after = {"chosen": Map({1: None, 2: 3})}
     assert claim.with_images(before, after).because == (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.model_check.answers.difference import changes, differences, initial_lines
+from ballotproof.model_check.answers.difference import diff_values, differences, initial_lines
 from ballotproof.spec.lang import Bag, Map, Network, Set, record
 from ballotproof.spec.lang.network import FifoNetwork
 from ballotproof.spec.lang.values import Universe
@@ -53,7 +53,7 @@ def entry(first: int, second: int) -> Entry:
     ],
 )
 def test_changes(old: object, new: object, lines: list[str]) -> None:
-    assert list(changes("f", old, new)) == lines
+    assert list(diff_values("f", old, new)) == lines
 
 
 def test_messages_behind_others_in_a_queue_are_seen() -> None:
@@ -63,7 +63,7 @@ def test_messages_behind_others_in_a_queue_are_seen() -> None:
         before.send(Vote(n1, n2, t0))
         after.send(Vote(n1, n2, t0))
         after.send(Vote(n1, n2, t1))
-    assert list(changes("net", before, after)) == ["net: + Vote(n1, n2, t1)"]
+    assert list(diff_values("net", before, after)) == ["net: + Vote(n1, n2, t1)"]
 
 
 def test_fields_come_in_order_of_declaration() -> None:
@@ -82,4 +82,4 @@ def test_a_map_with_one_value_everywhere_says_so_once() -> None:
 
 def test_the_universe_is_not_needed() -> None:
     assert isinstance(in_universe(), Universe)
-    assert list(changes("f", Map({n1: 1}), Map({n1: 2}))) == ["f[n1]: 1 -> 2"]
+    assert list(diff_values("f", Map({n1: 1}), Map({n1: 2}))) == ["f[n1]: 1 -> 2"]

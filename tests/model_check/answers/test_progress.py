@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 
 from ballotproof.model_check.answers.progress import (
     Progress,
-    duration,
     estimate_remaining_states,
+    format_duration,
     format_progress,
 )
 from ballotproof.model_check.explore.search import Exploration
@@ -135,7 +135,7 @@ def test_any_levels_give_a_range_or_none(levels: list[int], data: st.DataObject)
 
 
 def test_durations() -> None:
-    assert [duration(s) for s in (0, 9.94, 59.4, 60, 3599, 3600, 90_000)] == [
+    assert [format_duration(s) for s in (0, 9.94, 59.4, 60, 3599, 3600, 90_000)] == [
         "0.0 s",
         "9.9 s",
         "59 s",

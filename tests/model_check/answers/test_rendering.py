@@ -7,11 +7,11 @@ from enum import Enum
 import pytest
 
 from ballotproof.model_check.answers.rendering import (
-    in_order,
     render,
     render_call,
     render_key,
     sort_key,
+    sort_values,
 )
 from ballotproof.spec.lang import Bag, Map, Network, QuorumOf, Set, Sort, TotalOrder, record
 from ballotproof.spec.lang.network import BagNetwork, FifoNetwork
@@ -115,5 +115,5 @@ def test_every_value_has_its_place_in_the_order() -> None:
         frozenset(),
         frozenset({n1}),
     ]
-    assert in_order(reversed(values)) == values
+    assert sort_values(reversed(values)) == values
     assert len({sort_key(v) for v in values}) == len(values)

@@ -8,8 +8,13 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.answers.bounds import Bounds, bounds_of
-from ballotproof.model_check.answers.counterexample import Behaviour, Claim, Counterexample, Step
-from ballotproof.model_check.answers.expectation import outcome_of, shown_expectation
+from ballotproof.model_check.answers.counterexample import (
+    Behaviour,
+    Counterexample,
+    Step,
+    ViolatedProperty,
+)
+from ballotproof.model_check.answers.expectation import format_expectation, outcome_of
 from ballotproof.model_check.answers.verdict import (
     SEVERITY,
     AssumptionFalse,
@@ -25,7 +30,7 @@ from ballotproof.model_check.answers.verdict import (
     Violation,
     code_of,
     headline,
-    worst,
+    worst_exit_code,
 )
 from ballotproof.model_check.explore.claims import Kind
 from ballotproof.model_check.explore.search import Why
@@ -57,7 +62,7 @@ def evidence(
 
 def violation(kind: Kind, name: str = "claim", steps: int = 2) -> Violation:
     behaviour = Behaviour({}, tuple(Step("go", {}, {}) for _ in range(steps)))
-    return Violation(kind, name, Counterexample(Claim(kind, name), behaviour))
+    return Violation(kind, name, Counterexample(ViolatedProperty(kind, name), behaviour))
 
 
 def violated(*kinds: Kind) -> Violated:
@@ -93,7 +98,7 @@ def test_strict_minds_what_is_vacuous() -> None:
     assert code_of(Holds(evidence(dead=True)), strict=True) is ExitCode.VACUOUS
     assert code_of(Holds(evidence()), strict=True) is ExitCode.HOLDS
     assert code_of(Holds(evidence(states=0)), strict=True) is ExitCode.VACUOUS
-    assert DEAD.blocking == RequireCount(7, "require(False)", 3, 0)
+    assert DEAD.blocking_guard == RequireCount(7, "require(False)", 3, 0)
 
 
 def test_a_model_that_claims_nothing_does_not_hold_anything() -> None:
@@ -108,8 +113,8 @@ def test_a_model_that_claims_nothing_does_not_hold_anything() -> None:
 def test_the_worst_decides() -> None:
     assert sorted(SEVERITY) == sorted(ExitCode)
     for worse, better in itertools.combinations(SEVERITY, 2):
-        assert worst([better, worse]) is worse
-    assert worst([]) is ExitCode.HOLDS
+        assert worst_exit_code([better, worse]) is worse
+    assert worst_exit_code([]) is ExitCode.HOLDS
 
 
 # -------------------------------------------------------------------------- expectations
@@ -185,7 +190,7 @@ def test_strict_is_not_soothed_by_expectations() -> None:
 
 def test_expectations_in_words() -> None:
     assert [
-        shown_expectation(e)
+        format_expectation(e)
         for e in (
             expected.Holds(),
             expected.Holds(states=1_000),

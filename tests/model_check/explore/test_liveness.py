@@ -17,12 +17,12 @@ import pytest
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims, Kind
-from ballotproof.model_check.explore.fairness import Demand, account_of
+from ballotproof.model_check.explore.fairness import Demand, fairness_of_lasso
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import (
     PredicateProperties,
-    breaks,
     index_of_violating_state,
+    lasso_violates,
 )
 from ballotproof.model_check.explore.search import NO_LIMITS, Exploration, Finding, Limits, Why
 from ballotproof.model_check.explore.system import Form, LongRun, State, Transition
@@ -258,9 +258,9 @@ def check_behaviour(
     for state, step in zip(states, path.steps, strict=False):
         assert step in graph.successors(state)
     assert states[-1] == states[loop]
-    assert all(account.fair for account in account_of(graph, demands, path, loop))
+    assert all(account.is_fair for account in fairness_of_lasso(graph, demands, path, loop))
     assert isinstance(finding.claim, LongRun)
-    assert breaks(graph, finding.claim, path, loop)
+    assert lasso_violates(graph, finding.claim, path, loop)
     told = index_of_violating_state(graph, finding.claim, path, loop)
     of_one_state = finding.claim.form in (Form.LEADS_TO, Form.EVENTUALLY_ALWAYS)
     assert (told is not None) == of_one_state

@@ -7,7 +7,7 @@ from typing import Any
 from ballotproof.model_check.answers.counterexample import Behaviour
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.paint import PLAIN
-from ballotproof.model_check.answers.summary import Examined, told
+from ballotproof.model_check.answers.summary import ModelResult, format_full_report
 from ballotproof.model_check.answers.verdict import Verdict, violations_of
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
@@ -39,4 +39,8 @@ def traces_of(verdict: Verdict) -> dict[str, Behaviour]:
 def report_of(verdict: Verdict) -> str:
     """Return what the command line prints."""
     found = FoundModule("It.tla", TlaModel(Path("It.tla")))
-    return "\n".join(told(Examined(found, outcome_of(verdict, None)), PLAIN, width=200, marks=None))
+    return "\n".join(
+        format_full_report(
+            ModelResult(found, outcome_of(verdict, None)), PLAIN, width=200, marks=None
+        )
+    )

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check import check as checking
-from ballotproof.model_check.answers.bounds import claims_of_long_run
+from ballotproof.model_check.answers.bounds import liveness_property_names
 from ballotproof.model_check.explore import takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.claims import Claims
@@ -166,7 +166,9 @@ def test_random_specifications():
 
 @pytest.mark.slow
 def test_shipped_models_by_machine_code():
-    models = [f.model for f in shipped_models() if claims_of_long_run(f.model) and not f.model.slow]
+    models = [
+        f.model for f in shipped_models() if liveness_property_names(f.model) and not f.model.slow
+    ]
     assert sum(bool(agree(model, CHECKED, 10_000)) for model in models) > 5
 
 

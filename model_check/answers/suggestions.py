@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from difflib import get_close_matches
 
-__all__ = ["hint_for", "instead"]
+__all__ = ["suggest_name", "suggest_word"]
 
 
-def instead(word: str, known: Iterable[str]) -> str:
+def suggest_word(word: str, known: Iterable[str]) -> str:
     """Suggest the nearest known word, or list all of them if none is near.
 
-    >>> instead("sate", ["step", "with", "state"])
+    >>> suggest_word("sate", ["step", "with", "state"])
     'did you mean `state`?'
-    >>> instead("x", ["has", "lacks"])
+    >>> suggest_word("x", ["has", "lacks"])
     'there are has, lacks'
     """
     known = list(known)
@@ -24,7 +24,7 @@ def instead(word: str, known: Iterable[str]) -> str:
     return f"there are {', '.join(known)}" if known else "there are none"
 
 
-def hint_for(word: str, known: Sequence[str], otherwise: str = "there are") -> str:
-    """Like :func:`instead`, for a name on the command line, which is shown without backquotes."""
+def suggest_name(word: str, known: Sequence[str], otherwise: str = "there are") -> str:
+    """Like :func:`suggest_word`, for a name on the command line, shown without backquotes."""
     near = get_close_matches(word, known, n=1)
     return f"did you mean {near[0]}?" if near else f"{otherwise} {', '.join(known)}"
