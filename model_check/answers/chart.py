@@ -82,7 +82,7 @@ class Chart:
         ends = [m.source for e in events for m in (*e.sent, *e.received)]
         if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
             nodes.insert(0, None)
-        return cls(tuple(nodes), tuple(events), behaviour.describe_loop())
+        return cls(tuple(nodes), tuple(events), behaviour.for_ever())
 
 
 def node_sort(behaviour: Behaviour) -> type[Sort] | None:

@@ -81,7 +81,7 @@ class Behaviour:
         """Whether the behaviour stutters for ever after its last step."""
         return self.loop == len(self.steps)
 
-    def describe_loop(self) -> str:
+    def for_ever(self) -> str:
         """Say how a lasso continues after its last step; empty for a finite behaviour."""
         if self.loop is None:
             return ""
@@ -119,7 +119,7 @@ class Behaviour:
             lines += [indent + _colour_diff_line(line, paint) for line in changed]
             before = step.state
         if self.loop is not None:
-            lines.append(indent + paint("action", self.describe_loop()))
+            lines.append(indent + paint("action", self.for_ever()))
         return lines
 
 

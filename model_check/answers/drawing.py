@@ -136,7 +136,7 @@ class _SvgChart:
             )
             before = step.state
         if self.behaviour.loop is not None:
-            y = self.write_step(y + LINE, self.behaviour.describe_loop(), ())
+            y = self.write_step(y + LINE, self.behaviour.for_ever(), ())
         bottom = y + LINE // 2
         lives = [
             f'<line class="life" x1="{x}" y1="{top}" x2="{x}" y2="{bottom}"/>'

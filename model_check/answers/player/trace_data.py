@@ -115,7 +115,7 @@ def build_trace_data(
         }
         for call, action, event, state in steps
     ]
-    end = [behaviour.describe_loop()] if behaviour.loop is not None else []
+    end = [behaviour.for_ever()] if behaviour.loop is not None else []
     if claim is not None:
         end += [claim.doc] if claim.doc else [f"{claim.name} is false"]
         end += claim.because
