@@ -154,7 +154,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
     # ---------------------------------------------------------------------------------- search
     def search(self) -> Exploration:
         system, resources = self.system, self.plan.resources
-        found = self._run_engine(system, self.claims, resources)
+        resumes_second = bool(system.formulas.group) and _saved_without_symmetry(resources)
+        first = replace(resources, checkpoint=None, resume=False) if resumes_second else resources
+        found = self._run_engine(system, self.claims, first)
+        if resumes_second and found.stopped:
+            found.checkpoint = str(resources.checkpoint)
         self._after_search = dict(REGISTERS)
         if not (system.formulas.group and found.complete):
             return found
@@ -163,7 +167,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.asymmetric_line = doubt(system.formulas)
         if self.asymmetric_line and self.settings.symmetry is not True:
             discard_checkpoint(self.plan, found)
-            return self._confirm_without_symmetry(found, replace(resources, resume=False))
+            return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
 
     def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
@@ -230,7 +234,6 @@ class LoadedModule(LoadedModel[TlaSystem]):
             keep_going=self.plan.keep_going,
             report=self.report,
             resources=resources,
-            cache=self.plan.cache,
             liveness=bool(system.liveness) and not system.formulas.group,
         )
         self.engine = Engine.NATIVE.value
@@ -249,14 +252,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.limits,
             keep_going=plan.keep_going,
             report=self.report,
-            cache=plan.cache,
         )
         self.engine = Engine.NATIVE.value
         return found
 
     def _refuse_side_effects(self, system: TlaSystem) -> None:
         what = self.machine.x.impure
-        if system.reevaluates:
+        if system.has_side_effects:
             what = "TLCGet or TLCSet in a constraint or an invariant"
         if what:
             raise Unsupported(f"native code cannot take {what}; the engine interpret can")
@@ -432,6 +434,16 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if self.deadlock:
             checked.append(Property(Kind.DEADLOCK, "no deadlock"))
         return tuple(checked)
+
+
+def _saved_without_symmetry(resources: Resources) -> bool:
+    """Whether the checkpoint to resume is one of the search that confirms a doubtful SYMMETRY. The
+    smaller search before it is then run again."""
+    if resources.checkpoint is None or not resources.resume:
+        return False
+    from ..native.search.checkpoint import read_header  # noqa: PLC0415  # only for `resume`
+
+    return read_header(resources.checkpoint).generator.get("symmetry") is False
 
 
 def _merge_validation(result: Exploration, *searches: Exploration) -> None:

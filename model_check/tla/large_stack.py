@@ -73,9 +73,12 @@ def _wait_for(event: threading.Event) -> None:
 
 
 def forward_interrupt(thread: threading.Thread) -> None:
-    """Raise KeyboardInterrupt in another thread, as Ctrl-C does in the main one."""
+    """Raise KeyboardInterrupt in another thread, as Ctrl-C does in the main one. A native search
+    raises it itself, at a point where it can save a checkpoint."""
     import ctypes  # noqa: PLC0415  # only after Ctrl-C
 
-    if thread.ident is not None:
+    from ..native.search.interruption import defer_interrupt  # noqa: PLC0415  # likewise
+
+    if thread.ident is not None and not defer_interrupt(thread):
         error = ctypes.py_object(KeyboardInterrupt)
         ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident), error)

@@ -106,9 +106,9 @@ class TlaSystem:
             step_claims += [Claim(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
-        self.reevaluates = needs_reevaluation(machine, invariants, step_claims)
+        self.has_side_effects = needs_reevaluation(machine, invariants, step_claims)
         self.formulas = SearchFormulas(machine, invariants, step_claims, symmetry=symmetry)
-        self.reevaluates |= sampling and machine.x.asks_level
+        self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
         self._fast_successors, labels = machine.successors()
         self.actions = tuple(label.name for label in labels)
         self.invariants = tuple(dict.fromkeys(claim.name for claim in invariants))

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
         PARENT,
         RANK,
         ROWS,
+        SELF_LOOPS,
         STATES,
         STEPS,
         TRUTH,
@@ -308,7 +309,7 @@ def tarjan_search(
         w = v
         low = ld32(nodes, 8 * v + LOW)
         if low == ld32(nodes, 8 * v + RANK):
-            if low == top:
+            if low == top and ld(meta, SELF_LOOPS) == 0:
                 sto32(nodes, 8 * v + RANK, -1)
             elif is_fair_component(
                 nodes, first_edge, edges, stack, concerns, ld(meta, WIDE), low - 1, top

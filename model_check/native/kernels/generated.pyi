@@ -13,6 +13,10 @@ NA: int
 WIDTH: int
 STRIDE: int
 HASH: int
+# In a store without a model: the words of a row that are its key, and members of Verdict.
+KEY_WORDS: int
+VERDICT_INSIDE: int
+VERDICT_UNDECIDED: int
 # Other sizes and limits: see ..program.builder, .scratch_layout and .compression.
 APART: int
 BATCH_STEPS: int
@@ -144,6 +148,7 @@ EDGES: int
 LABELS: int
 LOW: int
 PARENT: int
+SELF_LOOPS: int
 STATES: int
 TRUTH: int
 WIDE: int

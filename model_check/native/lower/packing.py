@@ -13,10 +13,13 @@ Bytes are little-endian, like the machines that the native engine runs on.
 from __future__ import annotations
 
 from functools import cached_property
+from typing import TYPE_CHECKING
 
 from ....spec.lang.classes import dataclass
 from ..kernels.intrinsics import gather, scatter
-from .layout import Layout
+
+if TYPE_CHECKING:
+    from .layout import Layout
 
 __all__ = ["Packing"]
 

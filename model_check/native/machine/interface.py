@@ -8,6 +8,7 @@ __all__ = [
     "APART",
     "BUCKET",
     "EXPORTED",
+    "LOOKAHEAD",
     "LOOPS",
     "NEVER",
     "SHARED",
@@ -101,6 +102,8 @@ ROWS = 2
 """Rows of the concern table before those of the labels: the concerns of strong fairness, and those
 of them that the current component neglects."""
 
+LOOKAHEAD = 32
+"""How many hash table buckets are prefetched before the first one is read."""
 BUCKET = 12
 """States in one bucket of the hash table, which takes eight words."""
 SORTED_BITS = 16
@@ -211,3 +214,4 @@ class Tally(IntEnum):
     EDGES = 4
     WIDE = 6
     AT = 7  # the state that could not be evaluated, or where a fair component begins on the stack
+    SELF_LOOPS = 8  # whether an edge may lead from a node to itself

@@ -34,7 +34,7 @@ from ..lower.read_write_sets import (
     components_written,
     is_identity_mapping,
 )
-from ..machine.interface import APART, BUCKET, NEVER, Meta, Status, Walk
+from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, Walk
 from . import property_memo
 from .compression import block_constants
 from .hashing import hashing_text
@@ -48,8 +48,6 @@ __all__ = ["generate_program"]
 MOST_BATCHED = 32
 MOST_SUCCESSORS = 1 << 14
 MOST_ACTIONS = 255
-LOOKAHEAD = 32
-"""How many hash table buckets are prefetched before the first one is read."""
 
 
 @dataclass(frozen=True, eq=False)

@@ -24,10 +24,20 @@ from typing import Any, BinaryIO, Literal
 import msgspec
 
 from ....spec.lang.errors import CheckpointError, UsageError
+from ...explore.resources import Resources
 from ..machine.runtime import Code
 from .store import Shard
 
-__all__ = ["Archive", "Header", "Piece", "discard", "has_checkpoint", "read_header", "read_values"]
+__all__ = [
+    "Archive",
+    "Header",
+    "Piece",
+    "discard",
+    "has_checkpoint",
+    "prepare_directories",
+    "read_header",
+    "read_values",
+]
 
 VERSION = 4
 """Version 2 has no ``home``, and 3 no parity in it. Both are read too."""
@@ -139,6 +149,25 @@ def read_header(folder: Path) -> Header:
             f"version {VERSION}; start the search anew in another directory"
         )
     return header
+
+
+def prepare_directories(resources: Resources) -> float:
+    """Check the directories of a search before it starts, and create that for the disk. Return the
+    seconds that a resumed search has run before. **Errors** UsageError, CheckpointError."""
+    folder = resources.checkpoint
+    if folder is not None and resources.resume:
+        return read_header(folder).seconds
+    if folder is not None and has_checkpoint(folder):
+        raise UsageError(
+            f"{folder} holds the checkpoint of a search already: `ballotproof resume {folder}` "
+            "continues it; or name another directory"
+        )
+    if resources.disk is not None:
+        try:
+            resources.disk.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise UsageError(f"{resources.disk}: {error.strerror}") from None
+    return 0.0
 
 
 def damaged(path: Path) -> CheckpointError:

@@ -8,7 +8,18 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-__all__ = ["interruptions"]
+__all__ = ["defer_interrupt", "interruptions"]
+
+_DEFERRING: dict[threading.Thread, Callable[[], None]] = {}
+"""The threads other than the main one that are within :func:`interruptions`."""
+
+
+def defer_interrupt(thread: threading.Thread) -> bool:
+    """Tell a search in another thread of Ctrl-C, and return whether that thread is running one."""
+    note = _DEFERRING.pop(thread, None)
+    if note is not None:
+        note()
+    return note is not None
 
 
 @contextmanager
@@ -19,8 +30,12 @@ def interruptions(note: Callable[[], None]) -> Iterator[None]:
         signal.signal(signal_number, before)
         note()
 
-    if threading.current_thread() is not threading.main_thread():
-        yield
+    if (thread := threading.current_thread()) is not threading.main_thread():
+        _DEFERRING[thread] = note
+        try:
+            yield
+        finally:
+            _DEFERRING.pop(thread, None)
         return
     before = signal.getsignal(signal.SIGINT)
     if before is not signal.default_int_handler:  # whoever has set another one wants it

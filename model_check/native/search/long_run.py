@@ -8,7 +8,6 @@ claim is false, the interpreter is given a few states in which to find the behav
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
@@ -22,6 +21,7 @@ from ..lower.bounds import Bounds
 from ..machine.interface import ROWS, Node, Tally
 from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
+from .fair_cycles import FairCycleFinder
 from .memory import require_liveness_memory
 from .room import TooNarrow, columns_of
 
@@ -79,7 +79,7 @@ class _Graph:
     ) -> None:
         self.system, self.program, self.code, self.look = system, program, code, look
         self.words = program.layout.words
-        self.meta, self.tmp = code.memory(max(Tally) + 1), code.memory(program.scratch)
+        self.tmp = code.memory(program.scratch)
 
     def call(self, name: str, *given: Any) -> int:
         result = self.code.function(f"graph_{name}")(*given)
@@ -103,13 +103,12 @@ class _Graph:
     def build(self, states: int, steps: int, demands: Sequence[Demand]) -> None:
         if states >> 31:
             raise MemoryError
+        self.finder = finder = FairCycleFinder(self.code, states, steps, self.look)
+        self.meta, self.links, self.order = finder.meta, finder.links, finder.order
         memory, meta, most = self.code.memory, self.meta, self.program.labels
         meta[Tally.STATES + 1], meta[Tally.EDGES + 1], meta[Tally.LABELS + 1] = states, steps, most
         self.states, labels = memory(states * self.words), memory(most * self.words)
         table, index = memory(2 * states, half=True), memory(2 * most, half=True)
-        self.node = memory(len(Node) * states, half=True)
-        self.links = self.node, memory(states + 1), memory(2 * steps + 2, half=True)
-        self.order, self.stack = memory(states, half=True), memory(states, half=True)
         numbering = self.states, table, labels, index, meta
         initial = self.system.initial()
         roots = self.holding(self.program.layout.pack_columns(columns_of(self.system, initial)))
@@ -123,7 +122,7 @@ class _Graph:
         if failed or meta[Tally.STATES] != states:
             raise InternalError("engines disagree: the graph is not that of the search")
         self.demands, self.validated = demands, set[int]()
-        self.concerns = self.concerns_by_label(labels, demands)
+        finder.concerns = self.concerns_by_label(labels, demands)
 
     def concerns_by_label(self, labels: Any, demands: Sequence[Demand]) -> Any:
         bits: dict[Concern, int] = {}
@@ -146,7 +145,14 @@ class _Graph:
         for v in range(0, states, ROUND):
             end = min(states, v + ROUND)
             spoken |= self.call(
-                "evaluate_property", self.states, self.node, self.meta, *which, v, end, self.tmp
+                "evaluate_property",
+                self.states,
+                self.finder.nodes,
+                self.meta,
+                *which,
+                v,
+                end,
+                self.tmp,
             )
             if spoken < 0:  # a mistake, which the interpreter will meet
                 return Suspects(True, self.from_the_start([self.meta[Tally.AT]]))
@@ -155,13 +161,14 @@ class _Graph:
         sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
         listed = self.call("list_reachable", *self.links, self.order, sources, int(anywhere))
         stop = self.call("find_stuttering", *self.links, self.order, listed)
-        ends = self.nearest_component(stop) + ([self.order[stop]] if stop < listed else [])
+        ends = self.finder.find_nearest_component(stop)
+        ends += [self.order[stop]] if stop < listed else []
         ways: set[int] = set()
         for end in ends:
             v = end
             while v not in ways:
                 ways.add(v)
-                v = self.of(v, Node.BEFORE)
+                v = self.finder.field(v, Node.BEFORE)
         return Suspects(bool(spoken), self.from_the_start(ways))
 
     def validate(self, claim: LongRun) -> None:
@@ -172,7 +179,7 @@ class _Graph:
         for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
             state = self.state(v)
             premise, conclusion = system.judge(claim, state)
-            if self.of(v, Node.TRUTH) != premise + 2 * conclusion:
+            if self.finder.field(v, Node.TRUTH) != premise + 2 * conclusion:
                 raise self.disagreement(f"{claim.name} has another value", claim.name, state)
             if v not in self.validated and self.edges(v) != self.expected_edges(state):
                 raise self.disagreement("a state has other steps", claim.name, state)
@@ -200,27 +207,6 @@ class _Graph:
         values = self.program.layout.unpack(self.row(self.states, v))
         return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
 
-    def nearest_component(self, listed: int) -> list[int]:
-        """A fair one among as few of the listed states as have one."""
-
-        def top(horizon: int) -> int:
-            memories = *self.links, self.order, self.stack, self.concerns, self.meta
-            return self.call("find_fair_component", *memories, horizon)
-
-        if not top(listed):
-            return []
-        end = top(bisect_left(range(listed), True, key=lambda horizon: top(horizon) > 0))
-        return [self.stack[i] for i in range(self.meta[Tally.AT], end)]
-
-    def of(self, v: int, what: Node) -> int:
-        return int(self.node[len(Node) * v + what])
-
     def from_the_start(self, ends: Iterable[int]) -> list[State]:
-        """These states, and those on a shortest path to each."""
-        found: set[int] = set()
-        for end in ends:
-            v = end
-            while v not in found:
-                found.add(v)
-                v = self.of(v, Node.PARENT) if v >= self.initial else v
-        return [self.state(v) for v in sorted(found)]
+        """Return these states, and those on a shortest path to each."""
+        return [self.state(v) for v in self.finder.with_ancestors(ends, self.initial)]

@@ -13,7 +13,7 @@ from .memory import Budget
 from .store import Shard
 from .team import Team
 
-__all__ = ["account", "expand", "fits", "pace", "settle", "used"]
+__all__ = ["account", "expand", "fits", "pace", "record_counts", "settle", "used"]
 
 FEW = 500
 """Fewer states are not worth waking other threads for."""
@@ -125,27 +125,33 @@ def fits(shards: Sequence[Shard], team: Team, budget: Budget, other_bytes: int =
 def account(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
     """Update the statistics of a search from the counters of its shards."""
     stored, inside = sum(s.count for s in shards), sum(s.inside for s in shards)
-    result.states = inside
     result.outside = stored - inside
     result.frontier = stored - sum(s.expanded for s in shards)
+    counts, *others = (s.action_counts() for s in shards)
+    for other in others:
+        counts = [*map(add, counts, other)]
+    record_counts(result, inside, inside_before, counts)
+
+
+def record_counts(result: Exploration, inside: int, inside_before: int, counts: list[int]) -> None:
+    """Record the number of states within the constraint, now and when the level began, and the
+    counts of each action in the layout of :meth:`.Shard.action_counts`."""
+    result.states = inside
     new = inside - inside_before
     if new and result.depth == len(result.levels):
         result.levels.append(0)
     if new:
         result.levels[-1] = new
-    number = shards[0].source.actions
-    counts, *others = (s.action_counts() for s in shards)
-    for other in others:
-        counts = [*map(add, counts, other)]
+    number = len(counts) // 3
     for i, count in enumerate(result.actions.values()):
         count.transitions, count.enabled_in, count.discovered = counts[i::number]
-    result.transitions = sum(counts[:number])
+    result.transitions = sum(counts[: len(result.actions)])
 
 
 def settle(shards: Sequence[Shard], team: Team, limit: int | None) -> list[Status]:
     """Judge the candidates of each shard; under a limit in turn, until one stops."""
     if limit is None:
-        statuses = team.each(Shard.settle, shards)
+        statuses = team.each(lambda shard: shard.settle(), shards)
     else:
         statuses = []
         for shard in shards:

@@ -11,7 +11,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ....spec.lang.errors import UsageError
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims, Kind
@@ -30,7 +29,7 @@ from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
 from ..machine.runtime import Code, Compiled
 from ..program.programs import NO_CACHE, ProgramCache, selected_properties
-from .checkpoint import has_checkpoint, read_header
+from .checkpoint import prepare_directories, read_header
 from .levels import Native
 from .memory import peak_bytes
 from .reached import Reached
@@ -78,24 +77,13 @@ def native(
         sample(system, bounds)
         bounds.equalise_related_ints()
         programs.save_sampled_bounds(bounds)
-    folder, earlier_s = resources.checkpoint, 0.0
+    folder, earlier_s = resources.checkpoint, prepare_directories(resources)
     if folder is not None and resources.resume:
         header = read_header(folder)
-        earlier_s = header.seconds
         bounds.restore(header.low, header.high, header.room, header.keys)
         bounds.patterns.restore(header.patterns)
-    elif folder is not None and has_checkpoint(folder):
-        raise UsageError(
-            f"{folder} holds the checkpoint of a search already: `ballotproof resume {folder}` "
-            "takes it up; or name another directory"
-        )
     if folder is None and make is None and resources.disk is None:  # else it is to be a long one
         bounds.capacity(BRIEF)
-    if resources.disk is not None:
-        try:
-            resources.disk.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            raise UsageError(f"{resources.disk}: {error.strerror}") from None
     start_s, peak_before = time.monotonic(), peak_bytes()
     found: list[Finding] = []
     while True:

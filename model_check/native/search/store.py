@@ -15,14 +15,17 @@ import sys
 from array import array
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from ....spec.lang.errors import InternalError
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.runtime import Code
-from ..program.source import Source
 from .freezer import Freezer
+
+if TYPE_CHECKING:
+    from ..lower.packing import Packing
+    from ..program.source import Source
 
 __all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "shards_of", "to_come"]
 
@@ -62,13 +65,35 @@ class Files(Protocol):
     def read_parents(self, shard: int, first: int, view: memoryview) -> None: ...
 
 
+class ShardLayout(Protocol):
+    """The sizes that a shard needs to know of its program: a :class:`..program.source.Source`, or a
+    :class:`..program.batch_store.StoreProgram`."""
+
+    @property
+    def packing(self) -> Packing: ...
+    @property
+    def stride(self) -> int: ...
+    @property
+    def record(self) -> int: ...
+    @property
+    def scratch(self) -> int: ...
+    @property
+    def factors(self) -> int | None: ...
+    @property
+    def actions(self) -> int: ...
+    @property
+    def batch(self) -> int: ...
+    @property
+    def successors(self) -> int: ...
+
+
 class Shard:
     """One shard of ``shards``, with ``box`` records at most waiting for each of the others."""
 
     def __init__(
         self,
         code: Code,
-        source: Source,
+        source: ShardLayout,
         number: int = 0,
         shards: int = 1,
         box: int = 0,
@@ -79,7 +104,7 @@ class Shard:
         self.marks = marks
         self.number = number
         self.shards = shards
-        most = source.batch * source.successors
+        most = self.most_new = source.batch * source.successors  # states that one batch may add
         self.box = max(box, 2 * most) if shards > 1 else 0  # a batch must fit into one
         self.room = STATES
         self.places = 2 * STATES
@@ -114,14 +139,10 @@ class Shard:
         self.boxes = memory(max(1, self.shards * self.box * source.record))
         self.sent = memory(shards)
         self.scratch = memory(source.scratch)
-        self._run = code.function("run")
-        self._collect = code.function("drain_inboxes")
         self._rehash = code.function("rehash")
-        self._recount = code.function("recount_steps")
         if marks is None:
             self._mark = code.function("mark_candidates")
             self._sift = code.function("strike_duplicates")
-            self._settle = code.function("admit_candidates")
             self._summed = code.function("checksum_keys")
         meta = self.meta
         meta[Meta.SHARD] = number
@@ -171,7 +192,7 @@ class Shard:
     @property
     def tight(self) -> bool:
         """Whether it is time to make room."""
-        margin = 2 * self.source.batch * self.source.successors
+        margin = 2 * self.most_new
         return self._stale or self.meta[Meta.ROOM] - self.held < margin or self.overfull
 
     @property
@@ -181,7 +202,7 @@ class Shard:
     @property
     def batch(self) -> int:
         """States that one batch can bring at most, and the boxes of all others besides."""
-        return self.source.batch * self.source.successors + self._waiting
+        return self.most_new + self._waiting
 
     @property
     def _waiting(self) -> int:
@@ -407,21 +428,26 @@ class Shard:
         self.meta[Meta.COUNT] = len(initial)
 
     def words(self, number: int) -> list[int]:
-        """The words of a state."""
-        packing = self.source.packing
+        """Return the unpacked words of a state."""
+        return self.source.packing.unpack(self.full_key(number))
+
+    def full_key(self, number: int) -> bytes:
+        """Return the key of a state, wherever it is. If fingerprints are stored, the state must
+        belong to the frontier or to the level being built."""
+        size = self.source.packing.size
         if self.marks is not None:
             keys, at = self.reached, number - self.first - self.size
             if at < 0:
                 keys, at = self.front, number - self.first
             if at < 0:
-                raise InternalError("a state of which only the fingerprint is kept")
-            with self.code.view(keys, at * packing.size, packing.size) as view:
-                return packing.unpack(bytes(view))
+                raise InternalError("a state of which only the fingerprint is stored")
+            with self.code.view(keys, at * size, size) as view:
+                return bytes(view)
         if number < self.base:
-            key = bytearray(packing.size)
+            key = bytearray(size)
             self._in_files().read_keys(self.number, number, memoryview(key))
-            return packing.unpack(bytes(key))
-        return packing.unpack(self.key(number))
+            return bytes(key)
+        return self.key(number)
 
     def key(self, number: int) -> bytes:
         """What is kept of a state: its key, or its mark."""
@@ -453,8 +479,8 @@ class Shard:
 
     def saved(self) -> list[int]:
         """The state that the program has put aside."""
-        saved = self.source.saved
-        return [self.scratch[saved + i] for i in range(self.source.words)]
+        source = cast("Source", self.source)
+        return [self.scratch[source.saved + i] for i in range(source.words)]
 
     def is_outside(self, number: int) -> bool:
         return self._parent(number) < 0
@@ -556,7 +582,7 @@ class Shard:
             self.freezing()()
         keys, parents = self._to_expand()
         return Status(
-            self._run(
+            self.code.function("run")(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
                 self.counts, self.boxes, self.sent, self.more, self.scratch,
             )
@@ -580,7 +606,7 @@ class Shard:
     def collect(self) -> Status:
         """Keep what is new of what the other shards have found for this one."""
         return Status(
-            self._collect(
+            self.code.function("drain_inboxes")(
                 self.keys, self.parents, self.acts, self.table, self.meta, self.counts, self.boxes,
                 self.sent, self.more, self.scratch,
             )
@@ -614,7 +640,9 @@ class Shard:
         if not self.base:  # it had no state when the others went to disk
             return Status.EDGE
         status = Status(
-            self._settle(self.keys, self.parents, self.acts, self.meta, self.counts, self.scratch)
+            self.code.function("admit_candidates")(
+                self.keys, self.parents, self.acts, self.meta, self.counts, self.scratch
+            )
         )
         if self.meta[Meta.STRUCKS]:
             self.meta[Meta.STRUCKS] = 0
@@ -638,7 +666,9 @@ class Shard:
         """Count the steps out of the states of the batch up to this position, and no others."""
         self.forget_batch()
         keys, parents = (self.keys, self.parents) if self.marks is None else self._front()
-        self._recount(keys, parents, self.meta, self.counts, self.scratch, end)
+        self.code.function("recount_steps")(
+            keys, parents, self.meta, self.counts, self.scratch, end
+        )
         self.meta[Meta.NEXT] = end
 
 
@@ -661,7 +691,7 @@ def to_come(first: int, second: int, third: int, levels: int = 100) -> float:
 
 def shards_of(
     code: Code,
-    source: Source,
+    source: ShardLayout,
     number: int,
     box: int,
     marks: Fingerprinter | None = None,

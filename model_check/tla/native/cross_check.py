@@ -1,18 +1,20 @@
 """Translation validation: the evaluator repeats a sample of what the kernel has computed.
 
-For each sampled state the two must give the same steps. The kernel has stored that state as inside
+For each sampled state the two must give the same steps. The kernel has found that state inside
 the constraints, and has let its invariants and the properties of its steps pass; the evaluator must
-agree. Each successor that the evaluator admits must be in the store, or one that SYMMETRY or VIEW
-takes for it. The same goes for a sample of the initial states.
+agree. After a search, each successor that the evaluator admits must be in the store, or one that
+SYMMETRY or VIEW identifies with it. The same goes for a sample of the initial states.
 
 **Source** A. Pnueli, M. Siegel, E. Singerman, "Translation Validation" (TACAS 1998), for the idea.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from itertools import pairwise
+from typing import NamedTuple
 
 from ....spec.lang.errors import InternalError, Span
 from ..errors import EvaluationError, TlaError
@@ -23,12 +25,15 @@ from ..evaluate.strict import Conflated
 from ..evaluate.symmetry import permuter
 from ..evaluate.values import contains, same, show
 from ..model import Claim
-from ..search import NO_PARENT
 from ..symmetry import doubt
+from ..system import TlaState
+from .fallback import Fallback, Trail
+from .graph import StateGraph
+from .model_kernel import Row
 from .probes import PackedProbe, Probe
-from .sample import choose_sample
+from .sample import Sample
 
-__all__ = ["CrossCheck"]
+__all__ = ["CrossCheck", "SearchCrossCheck"]
 
 RATION, STEPS_FOR_ONE_MORE = 5, 200_000
 """The evaluator's work for one formula, in units of :func:`.haste.rationed`. An invariant or a
@@ -38,244 +43,316 @@ FIRST_RATIONS = 40
 MOST_SUCCESSORS = 32
 """Of the successors of one state, at most this many are checked one by one."""
 MOST_INITIAL = 2000
+
 Steps = Sequence[tuple[int, State]]
+NativeSteps = Sequence[tuple[int, Row]]
 
 
 class CrossCheck:
-    """Compares the two engines on a search that has found no violation. ``checked`` are the numbers
-    of the states that have been compared, ``left_out`` the names of the formulas that the evaluator
-    is too slow for. **Errors** InternalError if the engines disagree."""
+    """Compares the two engines after a run that has found no violation. ``left_out`` names the
+    formulas that the evaluator is too slow for. **Errors** InternalError if they disagree."""
 
-    def __init__(self, probe: Probe) -> None:
-        self.probe, self.search, self.machine = probe, probe.search, probe.search.machine
-        self.found = self.search.found
-        self.checked: list[int] = []
-        self.left_out = self.found.not_cross_checked
-        self.ration, self.spent = RATION + self.found.transitions // STEPS_FOR_ONE_MORE, 0.0
-        self.exchanges = [permuter(exchange) for exchange in self.search.group]
+    checks_every_target = False
+    """Whether the run has checked the invariants of all successors of the states it expanded."""
 
-    def run(self) -> None:
-        sample = choose_sample(self.probe)
+    def __init__(self, fallback: Fallback, transitions: int) -> None:
+        self.fallback, self.kernel = fallback, fallback.kernel
+        self.machine, self.formulas = self.kernel.machine, self.kernel.formulas
+        self.left_out: list[str] = []
+        self._ration, self._spent = RATION + transitions // STEPS_FOR_ONE_MORE, 0.0
+
+    def compare_each(self, comparisons: Iterable[tuple[State, Trail, Callable[[], None]]]) -> None:
+        """Run one comparison for each state, until the evaluator has used up its work budget."""
         with suppress(Outgrown):
-            for i, number in enumerate(sample):
-                if i > 1 and self.spent > 2 * self.ration:
+            for i, (state, trail, compare) in enumerate(comparisons):
+                if i > 1 and self._spent > 2 * self._ration:
                     break
-                state = self.found.states[number]
-                with self.evaluating(state, 1 if i else FIRST_RATIONS, number):
-                    self.state(number, state)
-                    self.checked.append(number)
-                self.spent *= i > 0  # the first state has paid for the constants
-            outside = self.found.outside
-            for number in range(outside - 1, -1, -max(1, 4 * outside // max(len(sample), 4))):
-                state = self.probe.outside(number)
-                with self.evaluating(state):
-                    self.outside(state)
-        with suppress(Outgrown), self.evaluating((), 0):
-            self.initial_states(len(sample))
+                with self.evaluating(state, 1 if i else FIRST_RATIONS, trail):
+                    compare()
+                self._spent *= i > 0  # the first state has paid for the constants
 
     @contextmanager
     def evaluating(
-        self, state: State, rations: int = 1, number: int | None = None
+        self, state: State, rations: int = 1, trail: Trail | None = None
     ) -> Iterator[None]:
         """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
-        value; the evaluator's error then counts, if it reaches the state with this number too."""
+        value; the evaluator's error then counts, if it can follow the ``trail`` to the state."""
         try:
-            with within(None), rationed(rations * self.ration) as used, self.machine.explained():
+            with within(None), rationed(rations * self._ration) as used, self.machine.explained():
                 yield
-                self.spent += used()
+                self._spent += used()
         except Conflated:
             pass  # the evaluator cannot hold TRUE and 1 in one set
         except EvaluationError as error:
             if not isinstance(error.__cause__, RecursionError):
-                if not state or (number is not None and self.reaches(number)):
-                    self.search.place = NO_PARENT if number is None else number, None
+                if not state or (trail is not None and self._can_follow(trail)):
+                    self.fallback.trail = trail or list
                     raise
                 what = f"the evaluator finds an error ({error.message}), native code none"
                 raise self.disagreement(what, state, error.span) from error
 
-    def reaches(self, number: int) -> bool:
-        """Whether the evaluator takes every step of the path to a stored state."""
+    def _can_follow(self, trail: Trail) -> bool:
+        """Whether the evaluator takes every step of a path."""
         successors = self.machine.successors()[0]
         with suppress(EvaluationError), within(None), self.machine.explained():
-            for level, (state, target) in enumerate(pairwise(self.found.path(number)), 1):
-                REGISTERS["level"] = level
-                if not any(same(target, reached) for _, reached in successors(state)):
+            for state, target in pairwise(trail()):
+                REGISTERS["level"] = state.level
+                if not any(same(target.values, x) for _, x in successors(state.values)):
                     return False
             return True
         return False
 
     def disagreement(self, what: str, state: State, at: Span | None) -> TlaError | InternalError:
-        """The error to raise."""
-        if self.search.heap.conflated:
+        """Return the error to raise."""
+        if self.kernel.heap.conflated:
             return Conflated(state)
         where = "" if at is None or at.file.startswith("<") else f" at {at}"
-        shown = f"\nin the state {self.shown(state)}" if state else ""
+        shown = f"\nin the state {self.format_state(state)}" if state else ""
         return InternalError(
             f"native code and the evaluator disagree{where}: {what}{shown}\n"
             "`--engine interpret` checks the model with the evaluator alone"
         )
 
-    def shown(self, state: State) -> str:
+    def format_state(self, state: State) -> str:
         pairs = zip(self.machine.names, state, strict=True)
         return " /\\ ".join(f"{name} = {show(value)}" for name, value in pairs)
 
-    # ------------------------------------------------------------------------------ states
-    def state(self, number: int, state: State) -> None:
-        search, level = self.search, self.search.level_of(number)
-        search.set_levels(level, level + 1)
-        self.all_true(search.invariants, state)
-        self.all_true(self.machine.model.constraints, state)
-        steps = self.machine.successors()[0](state)
-        native = self.probe.steps(number)
-        if native is not None:
-            self.same_steps(state, steps, native)
-        if number >= search.expanded:
-            return
-        if search.deadlock and not steps:
-            raise self.disagreement("only the evaluator finds a deadlock", state, self.next_at)
-        if isinstance(self.probe, PackedProbe):
-            self.packed_successors(self.probe, state, native or [])
-            return
-        if native is None:
-            search.buffer(native := steps)
-        targets = {target: i for i, (_, target) in enumerate(native)}
-        for target, step in [*targets.items()][:: 1 + len(targets) // MOST_SUCCESSORS]:
-            self.successor(number, state, step, target)
-
     @property
-    def next_at(self) -> Span | None:
+    def next_span(self) -> Span | None:
         step = self.machine.model.next
         return step and step[0].at
 
-    def all_true(self, claims: Sequence[Claim], *states: State) -> None:
-        """Native code has taken these formulas for true of a state, or of a step."""
+    def compare_state(
+        self, state: TlaState, native_steps: Callable[[], NativeSteps | None], *, expanded: bool
+    ) -> NativeSteps:
+        """Compare the properties and the steps of a state within the constraints, and return the
+        steps. If it was ``expanded``, it must be no deadlock."""
+        kernel, values = self.kernel, state.values
+        kernel.set_levels(state.level, state.level + 1)
+        self.require_true(kernel.invariants, values)
+        self.require_true(self.machine.model.constraints, values)
+        numbers = kernel.program.action_numbers
+        steps = [(numbers[label], x) for label, x in self.machine.successors()[0](values)]
+        native = native_steps()
+        if native is not None:
+            self._require_same_steps(values, steps, [(a, kernel.decode(x)) for a, x in native])
+        if expanded and self.fallback.claims.deadlock and not steps:
+            raise self.disagreement("only the evaluator finds a deadlock", values, self.next_span)
+        return [(a, kernel.encode(x)) for a, x in steps] if native is None else native
+
+    def require_true(self, claims: Sequence[Claim], *states: State) -> None:
+        """Evaluate formulas that native code has taken to be true of a state, or of a step."""
         steps = len(states) > 1
         claims = [c for c in claims if c.name not in self.left_out]
         if not claims:
             return
         try:
-            with rationed(self.ration) as used:
+            with rationed(self._ration) as used:
                 true = self.machine.claims(claims, steps=steps)(*states) is True
-                self.spent += used()
+                self._spent += used()
         except Outgrown:
             if len(claims) == 1:
                 self.left_out.append(claims[0].name)
                 return
             true = False
         if not true and len(claims) == 1:
-            to = f" of the step to {self.shown(states[1])}" if steps else ""
+            to = f" of the step to {self.format_state(states[1])}" if steps else ""
             what = f"only the evaluator finds {claims[0].name} false{to}"
             raise self.disagreement(what, states[0], claims[0].at)
         for claim in () if true else claims:
-            self.all_true([claim], *states)
+            self.require_true([claim], *states)
 
-    def same_steps(self, state: State, steps: Steps, native: Steps) -> None:
+    def _require_same_steps(self, state: State, steps: Steps, native: Steps) -> None:
         for who, ours, theirs in (("the evaluator", steps, native), ("native code", native, steps)):
             known = set(theirs)
             for step in ours:
                 if not contains(known, step) and not any(same(step, x) for x in theirs):
-                    label = self.found.labels[step[0]]
-                    what = f"only {who} has a step of {label.name} to {self.shown(step[1])}"
-                    at = self.next_at if label.at.file.startswith("<") else label.at
-                    raise self.disagreement(what, state, at)
+                    name = self.kernel.actions[step[0]]
+                    at = next(x.at for x in self.machine.successors()[1] if x.name == name)
+                    what = f"only {who} has a step of {name} to {self.format_state(step[1])}"
+                    at_source = self.next_span if at.file.startswith("<") else at
+                    raise self.disagreement(what, state, at_source)
 
-    def outside(self, state: State) -> None:
+    def compare_steps(self, state: TlaState, steps: NativeSteps) -> Iterator[Row]:
+        """Compare the properties of some steps of an expanded state, and yield the targets that the
+        constraints admit."""
+        formulas, targets = self.formulas, [*dict.fromkeys(row for _, row in steps)]
+        for row in targets[:: 1 + len(targets) // MOST_SUCCESSORS]:
+            target = self.kernel.decode(row)
+            REGISTERS["level"] = state.level
+            if not same(state.values, target):
+                self.require_true(self.kernel.step_claims, state.values, target)
+            allowed = formulas.allowed is None or formulas.allowed(state.values, target) is True
+            REGISTERS["level"] = state.level + 1
+            if allowed and (formulas.within is None or formulas.within(target) is True):
+                yield row
+            elif self.checks_every_target or not allowed:
+                self.require_true(self.kernel.invariants, target)
+
+
+class _Lookup(NamedTuple):
+    """A state that must be in the store, as a ``row`` of the store. It is a successor of the state
+    numbered ``source``, or else initial."""
+
+    row: bytes
+    state: TlaState
+    source: int | None
+
+
+class SearchCrossCheck(CrossCheck):
+    """Also compares the store of a search. ``checked`` are the numbers of the compared states."""
+
+    checks_every_target = True
+
+    def __init__(
+        self, fallback: Fallback, transitions: int, probe: Probe, graph: StateGraph | None
+    ) -> None:
+        super().__init__(fallback, transitions)
+        self.probe, self.stored, self.graph = probe, probe.stored, graph
+        self.checked: list[int] = []
+        self._exchanges = [permuter(exchange) for exchange in self.formulas.group]
+        self._lookups: list[_Lookup] = []
+
+    def run(self, sample: Sample, initial: int | None) -> None:
+        """``initial`` is the number of initial states, if all of them are stored."""
+        stored = self.stored
+        self.compare_each(
+            (
+                stored.state(number).values,
+                partial(stored.path, number),
+                partial(self._compare_stored, number, expanded=number < sample.expanded_end),
+            )
+            for number in sample.inside
+        )
+        outside = [*map(stored.row, sample.outside)]
+        with suppress(Outgrown):
+            for row in (*outside, *self.probe.packed_outside(len(sample.inside) // 4 + 1)):
+                with self.evaluating(state := self.kernel.decode(row)):
+                    self._compare_outside(state)
+        if initial is not None:
+            with suppress(Outgrown), self.evaluating((), 0):
+                self._compare_initial_states(len(sample.inside), initial)
+        self._look_up_all()
+
+    def _compare_stored(self, number: int, *, expanded: bool) -> None:
+        state = self.stored.state(number)
+        steps = self.compare_state(state, partial(self.probe.steps, number), expanded=expanded)
+        if expanded and isinstance(self.probe, PackedProbe):
+            self._compare_packed_successors(self.probe, state.values, steps)
+        elif expanded:
+            for row in self.compare_steps(state, steps):
+                self._expect_stored(row, state.level + 1, number)
+        self.checked.append(number)
+
+    def _compare_outside(self, state: State) -> None:
         if self.machine.x.asks_level:
-            return  # the store does not say at which level it was met
-        self.all_true(self.search.invariants, state)
-        if self.search.within(state) is True:
+            return  # a packed state does not say at which level it was found
+        self.require_true(self.kernel.invariants, state)
+        if self.formulas.within(state) is True:
             claim = self.machine.model.constraints[0]
             raise self.disagreement("only native code finds a constraint false", state, claim.at)
 
-    # -------------------------------------------------------------------------- successors
-    def successor(self, number: int, state: State, step: int, target: State) -> None:
-        """``step`` is the place of the step in the kernel's buffer."""
-        search, level = self.search, self.search.level_of(number)
-        REGISTERS["level"] = level
-        if not same(state, target):
-            self.all_true(search.step_claims, state, target)
-        allowed = search.allowed is None or search.allowed(state, target) is True
-        REGISTERS["level"] = level + 1
-        if not allowed or (search.within is not None and search.within(target) is not True):
-            self.all_true(search.invariants, target)
+    def _compare_packed_successors(
+        self, probe: PackedProbe, state: State, steps: NativeSteps
+    ) -> None:
+        if not (steps and probe.has_steps):
             return
-        to = self.in_store(step, target, state)
-        if to is not None and self.found.edges is not None and to not in self.found.edges[number]:
-            what = f"the graph of native code lacks the step to {self.shown(target)}"
-            raise self.disagreement(what, state, self.next_at)
-
-    def in_store(self, step: int, target: State, before: State) -> int | None:
-        """The number of the stored state that stands for one within the constraints."""
-        to = self.probe.stored(step)
-        if to is None:
-            return None
-        model = self.machine.model
-        if not 0 <= to < len(self.found.states):
-            if self.search.group and model.constraints and doubt(self.search):
-                return None  # the constraints may exclude the state that stands for this one
-            what = f"native code has left out {self.shown(target)}"
-            claims = (*model.action_constraints, *model.constraints)
-            at = claims[0].at if claims else self.next_at if before else model.initial[0][0].at
-            raise self.disagreement(what, before, at)
-        if not self.alike(target, to):
-            what = f"native code takes {self.shown(self.found.states[to])} for the same state"
-            claim = model.view or next(iter(model.symmetry), None)
-            raise self.disagreement(what, target, claim.at if claim else None)
-        return to
-
-    def alike(self, state: State, number: int) -> bool:
-        """Whether VIEW and SYMMETRY take a state for a stored one."""
-        search, stored = self.search, self.found.states[number]
-        if search.view is not None:
-            state = search.view(state)
-            level, REGISTERS["level"] = REGISTERS["level"], search.level_of(number)
-            stored, REGISTERS["level"] = search.view(stored), level
-        if same(state, stored):
-            return True
-        if search.orbits is not None:
-            return search.orbits.first(state) in search.orbits.alike(stored)
-        return any(same(exchange(state), stored) for exchange in self.exchanges)
-
-    def packed_successors(self, probe: PackedProbe, state: State, steps: Steps) -> None:
-        if steps and probe.unseen():
-            raise self.disagreement("native code has left out a successor", state, self.next_at)
-        for step, (_, target) in enumerate(steps[:MOST_SUCCESSORS] if self.exchanges else ()):
-            image = (len(self.checked) + step) % len(self.exchanges)
-            if not same(probe.image(step, image + 1), self.exchanges[image](target)):
-                what = f"native code applies SYMMETRY wrongly to {self.shown(target)}"
+        if probe.count_unseen():
+            raise self.disagreement("native code has left out a successor", state, self.next_span)
+        for step, (_, row) in enumerate(steps[:MOST_SUCCESSORS] if self._exchanges else ()):
+            image, target = (
+                (len(self.checked) + step) % len(self._exchanges),
+                self.kernel.decode(row),
+            )
+            permuted = self.kernel.decode(probe.image(step, image + 1))
+            if not same(permuted, self._exchanges[image](target)):
+                what = f"native code applies SYMMETRY wrongly to {self.format_state(target)}"
                 raise self.disagreement(what, state, self.machine.model.symmetry[0].at)
 
-    def initial_states(self, most: int) -> None:
-        """Some of the initial states that the evaluator lists quickly are in the store."""
-        search, states = self.search, list[State]()
-        if not search.begun:
-            return
+    def _compare_initial_states(self, most: int, stored: int) -> None:
+        """Expect some of the initial states that the evaluator lists quickly in the store."""
+        formulas, states = self.formulas, list[State]()
 
         def add(state: State) -> None:
             states.append(state)
             if len(states) > MOST_INITIAL:
                 raise Outgrown
 
+        self.kernel.set_levels(1, 1)
         with suppress(Outgrown):
             self.machine.starts()(add)
-        search.set_levels(1, 1)
-        merged = search.within or search.view or search.group
-        if merged or len(set(states)) <= self.found.initial:  # else one is missing for sure
+        merged = formulas.within or formulas.view or formulas.group
+        if merged or len(set(states)) <= stored:  # otherwise one is missing for sure
             states = states[:: -1 - len(states) // max(most, 1)]
         for state in states:
-            if search.within is None or search.within(state) is True:
-                search.buffer([(0, state)])
-                self.in_store(0, state, ())
+            if formulas.within is None or formulas.within(state) is True:
+                self._expect_stored(self.kernel.encode(state), 1, None)
             else:
-                self.all_true(search.invariants, state)
+                self.require_true(self.kernel.invariants, state)
 
-    # ---------------------------------------------------------------------------- liveness
-    def marks(self, what: str, at: Span, agrees: Callable[[int, State], bool], among: int) -> None:
+    # ---------------------------------------------------------------------------- the store
+    def _expect_stored(self, row: Row, level: int, source: int | None) -> None:
+        if (stored := self.kernel.stored_row(row)) is not None:
+            self._lookups.append(_Lookup(stored, TlaState(self.kernel.decode(row), level), source))
+
+    def _look_up_all(self) -> None:
+        """Look the expected states up together, which reads the disk only once."""
+        numbers = self.stored.shard.find_rows([lookup.row for lookup in self._lookups])
+        for lookup, number in zip(self._lookups, numbers, strict=True):
+            with suppress(Outgrown), self.evaluating(lookup.state.values):
+                if number < 0 or self.stored.is_outside(number):
+                    self._report_missing(lookup)
+                else:
+                    self._compare_found(lookup, number)
+
+    def _source_values(self, lookup: _Lookup) -> State:
+        return () if lookup.source is None else self.stored.state(lookup.source).values
+
+    def _report_missing(self, lookup: _Lookup) -> None:
+        model = self.machine.model
+        if self.formulas.group and model.constraints and doubt(self.formulas):
+            return  # the constraints may exclude the state that stands for this one
+        claims = (*model.action_constraints, *model.constraints)
+        origin = model.initial[0][0].at if lookup.source is None else self.next_span
+        what = f"native code has left out {self.format_state(lookup.state.values)}"
+        at = claims[0].at if claims else origin
+        raise self.disagreement(what, self._source_values(lookup), at)
+
+    def _compare_found(self, lookup: _Lookup, number: int) -> None:
+        model, target, graph = self.machine.model, lookup.state.values, self.graph
+        if self.stored.has_row(number):
+            found = self.stored.state(number)
+            if not self._are_identified(lookup.state, found):
+                what = f"native code takes {self.format_state(found.values)} for the same state"
+                claim = model.view or next(iter(model.symmetry), None)
+                raise self.disagreement(what, target, claim.at if claim else None)
+        if graph is not None and lookup.source is not None:
+            if number not in map(graph.target, graph.edges(lookup.source)):
+                what = f"the graph of native code lacks the step to {self.format_state(target)}"
+                raise self.disagreement(what, self._source_values(lookup), self.next_span)
+
+    def _are_identified(self, state: TlaState, stored: TlaState) -> bool:
+        """Whether VIEW and SYMMETRY take two states for the same."""
+        formulas, seen = self.formulas, []
+        for each in (state, stored):
+            REGISTERS["level"] = each.level
+            seen.append(each.values if formulas.view is None else formulas.view(each.values))
+        ours, theirs = seen
+        if same(ours, theirs):
+            return True
+        if formulas.orbits is not None:
+            return formulas.orbits.first(ours) in formulas.orbits.alike(theirs)
+        return any(same(exchange(ours), theirs) for exchange in self._exchanges)
+
+    # ------------------------------------------------------------------------------ liveness
+    def compare_marks(
+        self, what: str, at: Span, agrees: Callable[[int, State], bool], among: int
+    ) -> None:
         """Compare what the kernel has noted in the graph for one formula ``among`` several, in a
         share of the checked states."""
         with suppress(Outgrown):
             for number in self.checked[: 2 + len(self.checked) // among]:
-                state = self.found.states[number]
+                state = self.stored.state(number).values
                 with self.evaluating(state):
                     if not agrees(number, state):
                         raise self.disagreement(f"they give {what} different values", state, at)

@@ -3,38 +3,27 @@
 from __future__ import annotations
 
 import gc
-from collections.abc import Callable, Sequence
-from contextlib import suppress
-from typing import Any
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from typing import TypeVar
 
 from ....spec.lang.errors import Unsupported
 from ...explore.claims import Claims
-from ...explore.resources import Resources
-from ...explore.search import (
-    ActionCount,
-    Exploration,
-    Finding,
-    Limits,
-    MistakeFound,
-    Report,
-    Sift,
-    Suspects,
-    Walks,
-)
+from ...explore.resources import NO_RESOURCES, Resources
+from ...explore.search import NO_LIMITS, Exploration, Limits, Report, Sift, Stopped, Suspects, Walks
 from ...explore.temporal import Ltl
+from ...native.search.checkpoint import prepare_directories
 from ...native.search.memory import machine_bytes
-from ..errors import EvaluationError
 from ..evaluate.haste import on_time
 from ..evaluate.machine import Machine
-from ..search import Found
-from ..system import TlaState, TlaSystem
+from ..system import TlaSystem
 from .heap import Unfit
+from .packing import PackingSearch
 from .runner import Runner
-from .search import Column
-from .validated import ValidatedSearch
 
 __all__ = ["confirm_natively", "search_natively", "walk_natively"]
 
+T = TypeVar("T")
 MOST_BYTES = 1 << 38
 LEAST_BYTES = 1 << 26
 
@@ -60,10 +49,15 @@ def walk_natively(
     *,
     keep_going: bool,
     report: Report | None,
-    cache: bool,
 ) -> Exploration:
-    """**Errors** Unsupported."""
-    raise Unsupported("native code cannot take random walks in TLA+; the engine interpret can")
+    """Take random walks, and validate the result. **Errors** Unsupported, MistakeFound."""
+    from .walks import NativeWalks  # noqa: PLC0415  # only for `simulate`
+
+    def create(room: int) -> NativeWalks:
+        return NativeWalks(system, claims, walks, limits, keep_going, report, room)
+
+    with _refusing_unfit():
+        return _with_address_space(create, NO_RESOURCES).run()
 
 
 def search_natively(
@@ -74,88 +68,94 @@ def search_natively(
     keep_going: bool,
     report: Report | None,
     resources: Resources,
-    cache: bool,
     liveness: bool,
 ) -> Exploration:
-    """Search breadth first, and validate the result. **Errors** Unsupported, MistakeFound."""
-    if resources.disk or resources.checkpoint or resources.fingerprint is not None:
-        raise Unsupported("--disk, --checkpoint and --fingerprint are not for TLA+ modules")
-    formulas = system.formulas
-    settings = {
-        "limits": limits,
-        "invariants": [c for c in formulas.invariants if c.name in claims.invariants],
-        "step_claims": [c for c in formulas.step_claims if c.name in claims.step_invariants],
-        "deadlock": claims.deadlock,
-        "keep_going": keep_going,
-        "edges": liveness,
-        "symmetry": bool(formulas.group),
-        "report": None if report is None else lambda found: report(_counts_of(found)),
-    }
-    try:
-        search = _allocate(system.machine, resources, settings)
-        try:
-            found = search.run()
-        except EvaluationError as error:
-            states = search.here()
-            raise MistakeFound(error, system.path_through(states) if states else None) from error
-    except Unfit as reason:
-        raise Unsupported(f"native code cannot take {reason}; the engine interpret can") from None
-    if formulas.group:
-        formulas.order_dependent_lines |= search.arbitrary()
-    result = _counts_of(found)
-    result.findings = [
-        Finding(b.kind, b.claim.name if b.claim else "deadlock", system.path_through(b.path))
-        for b in found.broken
-    ]
-    result.halted = bool(found.broken) and not keep_going
-    result.cross_checked, result.not_cross_checked = found.cross_checked, found.not_cross_checked
-    result.expanded = Column(search.heap, lambda v: TlaState(found.states[v], search.level_of(v)))
-    if result.states:
-        result.last_path = lambda: system.path_through(found.path(len(found.states) - 1))
-    if liveness:
-        result.sifter = lambda *_: _sift(system, search, result.expanded)
+    """Search breadth first, and validate the result. With ``liveness``, the result has a sifter.
+
+    **Errors** Unsupported, MistakeFound; UsageError and CheckpointError for the directories.
+    """
+    earlier_s = prepare_directories(resources)
+    with _refusing_unfit():
+        search = _create_search(system, claims, limits, keep_going, report, resources, liveness)
+        result = search.run()
+    result.earlier_s = earlier_s
+    if liveness and search.graph is not None:
+        result.sifter = lambda *_: _sift_of(search)
+    elif liveness:
+        result.expanded = ()  # which lets the memory of this search go
+        result.sifter = lambda *_: _sift_after_second_search(system, resources)
     return result
 
 
-def _allocate(machine: Machine, resources: Resources, settings: dict[str, Any]) -> ValidatedSearch:
+def _create_search(
+    system: TlaSystem,
+    claims: Claims,
+    limits: Limits,
+    keep_going: bool,
+    report: Report | None,
+    resources: Resources,
+    keeps_graph: bool,
+) -> PackingSearch:
+    def create(room: int) -> PackingSearch:
+        return PackingSearch(
+            system,
+            claims,
+            limits,
+            keep_going=keep_going,
+            report=report,
+            resources=resources,
+            room=room,
+            keeps_graph=keeps_graph,
+        )
+
+    return _with_address_space(create, resources)
+
+
+def _with_address_space(create: Callable[[int], T], resources: Resources) -> T:
+    """Call ``create`` with the memory budget, or with less if the system refuses that much."""
     room = memory_budget(resources)
     while True:
         try:
-            return ValidatedSearch(room, resources.threads, machine, **settings)
-        except MemoryError:  # the system does not grant so much address space
+            return create(room)
+        except MemoryError:
             room //= 4
             if room < LEAST_BYTES:
                 raise Unfit("so little memory") from None
         gc.collect()  # releases what the attempt has got
 
 
-def _counts_of(found: Found) -> Exploration:
-    counts = zip(found.labels, found.taken, found.enabled, found.discovered, strict=True)
-    return Exploration(
-        states=len(found.states),
-        transitions=found.transitions,
-        depth=len(found.levels),
-        initial=found.initial,
-        outside=found.outside,
-        levels=found.levels,
-        actions={label.name: ActionCount(*numbers) for label, *numbers in counts},
-        stopped=found.stopped,
-        seconds=found.seconds,
-        cut=found.cut,
-    )
+@contextmanager
+def _refusing_unfit() -> Iterator[None]:
+    try:
+        yield
+    except Unfit as reason:
+        raise Unsupported(f"native code cannot take {reason}; the engine interpret can") from None
 
 
-def _sift(system: TlaSystem, search: ValidatedSearch, states: Sequence[Any]) -> Sift:
-    from .liveness import Cycles  # noqa: PLC0415  # only for liveness
+def _sift_of(search: PackingSearch) -> Sift:
+    from .liveness import NativeLiveness  # noqa: PLC0415  # only for liveness
 
-    cycles = Cycles(search, system.reader, system.fairness[0])
+    return NativeLiveness(search)
 
-    def sift(formulas: frozenset[Ltl], _: Callable[[], None]) -> Suspects:
-        part = next(cycles.suspects(formulas), None)
-        if part is None:
-            return Suspects(True, ())
-        if part is search.found:
-            return Suspects(True, states, states)
-        return Suspects(True, [TlaState(values) for values in part.states], states)
+
+def _sift_after_second_search(system: TlaSystem, resources: Resources) -> Sift:
+    """A search that was resumed or used the disk has no graph, so search again in memory."""
+    in_memory = Resources(threads=resources.threads, memory_bytes=resources.memory_bytes)
+    made: list[Sift] = []
+
+    def sift(formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
+        if not made:
+            gc.collect()
+            claims = Claims(system, ())
+            with _refusing_unfit():
+                search = _create_search(
+                    system, claims, NO_LIMITS, False, lambda _: poll(), in_memory, True
+                )
+                search.may_use_disk = False
+                found = search.run()
+            if found.stopped is not None:
+                raise Stopped(found.stopped, found.stopped_by)
+            made.append(_sift_of(search))
+        return made[0](formulas, poll)
 
     return sift

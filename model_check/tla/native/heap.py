@@ -39,14 +39,18 @@ class Heap:
         self.draft = self.allocate(at.LONGEST // 2 + at.SLACK)
         self.drafted = self.held[self.draft].view(0, 4 * at.LONGEST + at.ITEMS).cast("i")
         self.words[at.HEAP_USED], self.words[at.HEAP_ROOM] = at.FIRST_VALUE, values
-        for table in (at.VALUES, at.KNOWN):
-            self.words[table] = self.allocate(1 << FIRST_BITS) << 6 | FIRST_BITS
+        self.words[at.VALUES] = self.allocate(1 << FIRST_BITS) << 6 | FIRST_BITS
         self.halves[at.FALSE] = self.halves[at.TRUE] = at.BOOLEAN
         self.atoms: dict[str | ModelValue, int] = {}
         self.models: dict[int, ModelValue] = {}
         self.values: dict[int, Value] = {}
         self.numbers: dict[int, int] = {}  # of those values, by their identity
         self.conflated = False
+
+    @property
+    def used_bytes(self) -> int:
+        """The memory of the values and their hash table."""
+        return 4 * self.words[at.HEAP_USED] + (8 << (self.words[at.VALUES] & 63))
 
     def allocate(self, words: int) -> int:
         """The address of so many words, all 0."""

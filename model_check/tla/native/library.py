@@ -21,22 +21,24 @@ KERNEL = Path(__file__).with_name("kernel")
 FILES = [
     KERNEL / f"{name}.py"
     for name in (
-        "threads", "values", "operators", "columns", "control", "loops", "recall", "states", "wide",
-        "cycles",
+        "threads", "values", "operators", "columns", "control", "loops", "recall", "steps", "batch",
+        "graph", "walks",
     )
 ]  # fmt: skip
 FOR_PACKED = [KERNEL / f"{name}.py" for name in ("codes", "direct", "groups", "seen", "packed")]
 OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
 OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "translation.py"))
 CALLED = {
-    "made": 3, "constant": 2, "acted": 4, "emptied": 3, "expand": 3,
-    "mark_action": 4, "mark_atom": 4, "accepts": 2,
-    "serve": 1, "together": 1, "audit": 4, "begun": 1, "credited": 1,
-    "rush": 2, "survey": 2, "start": 2, "located": 2,
+    "made": 3, "index_values": 2, "evaluate_constant": 2,
+    "generate_steps": 3, "generate_initial_states": 2,
+    "begin_batch": 1, "expand_batch": 5, "expand_rows": 5, "append_buffered": 3, "check_rows": 5,
+    "add_edges": 5, "drop_outside_edges": 2, "mark_action": 6, "mark_state_atom": 5,
+    "mark_step_atom": 5, "build_product": 3,
+    "digest_records": 2, "draw_steps": 3, "take_drawn": 5, "note_first_visits": 3,
 }  # fmt: skip
 """What Python calls or names, with the number of arguments."""
 CALLED_PACKED = {
-    "pack": 3, "restore": 3, "unfold": 3, "parent_of": 2, "meaning": 3, "file_all": 3, "index": 3,
+    "pack_rows": 5, "unpack_steps": 5, "unfold": 3, "parent_of": 2, "meaning": 3, "file_all": 3,
     "unstamp": 1, "touch": 2, "split": 2, "dash": 2, "flips": 6, "probe": 3, "unseen": 1,
 }  # fmt: skip
 

@@ -1,163 +1,210 @@
-"""Claims about the long run that the kernel can show to hold.
+"""Rule out liveness violations in native code, by the automata-theoretic method.
 
-Where it finds a fair cycle, or has too few bits to look for one, :mod:`..liveness` decides; it is
-told where to look first.
+The kernel builds the product of the state graph with an automaton for the violation, and the cycle
+detection that both languages share looks for a fair cycle in it. Where it finds one, or the model
+is beyond its limits, :mod:`...explore.liveness` decides; it is told where to look first.
+
+**Source** M. Y. Vardi and P. Wolper, "An Automata-Theoretic Approach to Automatic Program
+Verification" (LICS 1986).
 """
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import suppress
-from itertools import accumulate, islice
+from functools import cached_property
+from itertools import islice
 from typing import Any
 
 from ....spec.lang.errors import Span
+from ...explore.search import Suspects
 from ...explore.temporal import Ltl, moves
+from ...native.machine.interface import ROWS, Tally
+from ...native.machine.runtime import Code
+from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.machine import State
 from ..evaluate.values import Value, same
-from ..model import Fairness
-from ..search import Found, Search
-from ..temporal import Reader
 from .heap import Unfit
 from .kernel import layout as at
-from .kernel.words import ld, ld32
-from .search import MOST_NUMBERS
+from .kernel.words import ld
+from .model_kernel import MOST_NUMBERS
+from .search import TlaSearch
 from .specialise import ANYTHING
-from .validated import ValidatedSearch
+from .stored_states import LazyStates
 
-__all__ = ["Cycles"]
+__all__ = ["NativeLiveness"]
 
 BITS = 63
+"""The most fair actions, atoms and eventualities; each has a bit of a word."""
 MOST_MOVES = 20_000
-NODE_BYTES = 24
+NODE_BYTES = 64
+"""The memory of a node of the product, without its edges."""
+LEAST_LABELS = 1 << 16
 FEW_STATES = 1000
-"""Among so many, the evaluator looks for a short counterexample without help."""
+"""Among this many states, the evaluator looks for a short counterexample without help."""
 
 
-class Cycles:
-    """The fair cycles among the states of a search that has kept its edges."""
+class NativeLiveness:
+    """A :data:`...explore.search.Sift` for a complete search that has kept its graph."""
 
-    def __init__(self, search: Search, reader: Reader, fairness: Sequence[Fairness]) -> None:
-        assert isinstance(search, ValidatedSearch)
-        self.search, self.reader, self.fairness = search, reader, fairness
-        self.heap = search.heap
-        self.marked: bool | None = None
+    def __init__(self, search: TlaSearch) -> None:
+        assert search.graph is not None
+        self.search, self.graph, self.stored = search, search.graph, search.stored
+        self.kernel, self.system = search.kernel, search.system
+        self.heap, self.words = self.kernel.heap, self.kernel.words
+        self.states = LazyStates(self.stored)
+        self._strong = 0  # the bits of the actions with strong fairness
+        self._has_fairness: bool | None = None
 
-    def suspects(self, formulas: frozenset[Ltl]) -> Iterator[Found]:
-        """Where to look for a fair behaviour that meets all these: nowhere if there is none for
-        sure; else in a small part of the graph, if one is known, then in all of it."""
-        found = self.search.found
+    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
+        """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
+        there is none for sure; else in a small part of the graph, if one is known, then in all."""
+        self.kernel.runner.look = poll
         with suppress(Unfit):
-            if self.marked is None:
-                self.marked = self.mark()
-            if self.marked and self.prepare(formulas):
-                if not self.accepted(len(found.states)):
-                    return
-                if len(found.states) > FEW_STATES:
-                    yield found.part(self.near_the_start())
-        yield found
+            if self._has_fairness is None:
+                self.graph.complete()
+                self._has_fairness = self._mark_fair_actions()
+            if self._has_fairness:
+                numbers = self._find_fair_behaviour(formulas, poll)
+                if not numbers:
+                    return Suspects(True, ())
+                if self.search.result.states > FEW_STATES:
+                    return Suspects(True, [*map(self.stored.state, numbers)], self.states)
+        return Suspects(True, self.states, self.states)
 
-    def near_the_start(self) -> Iterator[int]:
-        """The states of an accepted behaviour that keeps to as few levels as any."""
-        words, ends = self.heap.words, list(accumulate(self.search.found.levels))
-        horizon = ends[bisect_left(ends, True, key=lambda end: self.accepted(end) > 0)]
-        for i in range(self.accepted(horizon)):
-            yield ld32(words[at.OPEN], i) >> words[at.SHIFT]
+    @cached_property
+    def _cycle_kernel(self) -> Code:
+        return compile_cycle_kernel()
 
-    def fresh(self, register: int, words: int) -> None:
-        self.heap.release(self.heap.words[register])
-        self.heap.words[register] = self.heap.allocate(words + 2)
+    def _reallocate(self, register: int, words: int) -> None:
+        self.heap.release(self.words[register])
+        self.words[register] = self.heap.allocate(words + 2)
 
-    def mark(self) -> bool:
-        search, words = self.search, self.heap.words
-        if search.view or search.machine.x.asks_level:
+    def _call_on_rows(self, name: str, *arguments: int) -> int:
+        shard = self.search.shard
+        return self.kernel.runner.call(name, shard.keys.address, shard.parents.address, *arguments)
+
+    def _mark_fair_actions(self) -> bool:
+        """Note where each fair action is enabled and taken; return whether the kernel could."""
+        kernel = self.kernel
+        if kernel.formulas.view or kernel.machine.x.asks_level:
             return False
-        self.fresh(at.ENABLED, words[at.STATES])
-        self.fresh(at.TAKEN, words[at.EDGES_USED])
+        self._reallocate(at.ENABLED, self.words[at.LINKED])
+        self._reallocate(at.TAKEN, self.words[at.EDGES_USED])
         anything, bit = self.heap.number(ANYTHING), 1
-        for fair in self.fairness:
-            action = search.machine.action(fair)
-            enabled = search.runner.call("mark_action", search.action(action), bit, anything)
+        for fair in self.system.fairness[0]:
+            action = kernel.machine.action(fair)
+            node = kernel.program.action(kernel.term(action))
+            enabled = self._call_on_rows("mark_action", node, bit, anything)
             if enabled < 0:
                 return False
-            self.validate_fairness(action, fair.action.at, bit if enabled else 0)
+            self._validate_fairness(action, fair.action.at, bit if enabled else 0)
             if enabled:
-                words[at.STRONG] |= bit * fair.strong
+                self._strong |= bit * fair.strong
                 bit <<= 1
             if bit >> BITS:
-                break  # what is ruled out with less fairness is with more
+                break  # what is ruled out with less fairness is ruled out with more
         return True
 
-    def prepare(self, formulas: frozenset[Ltl]) -> bool:
-        """Give the kernel an automaton; whether it can take that."""
-        search, words = self.search, self.heap.words
-        atoms, first, table = automaton(formulas)
-        words[at.SHIFT] = (len(first) - 2).bit_length()
-        nodes = words[at.STATES] << words[at.SHIFT]
-        if nodes > min(MOST_NUMBERS, self.heap.room // 2 // NODE_BYTES):
-            return False
-        self.fresh(at.TRUTHS, words[at.EDGES_USED])
+    def _mark_atoms(self, atoms: dict[int, int]) -> None:
+        """Note on which edges each atom is true. **Errors** Unfit."""
+        kernel = self.kernel
+        self._reallocate(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
-            formula, of_step = self.reader.atoms[number]
-            holds = search.machine.function(formula, steps=of_step)
-            if not search.runner.call("mark_atom", search.truth(holds), bit, of_step):
-                return False
-            self.validate_atom(holds, formula[0].at, bit, of_step=of_step)
-        words[at.FIRST_MOVE] = search.program.written(first)
-        words[at.MOVES] = search.program.written(table)
-        return not search.machine.x.asks_level
+            formula, of_step = self.system.reader.atoms[number]
+            holds = kernel.machine.function(formula, steps=of_step)
+            node = kernel.program.truth(kernel.term(holds))
+            name = "mark_step_atom" if of_step else "mark_state_atom"
+            if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
+                raise Unfit("this temporal formula")
+            self._validate_atom(holds, formula[0].at, bit, of_step=of_step)
 
-    def edges(self, v: int, register: int, bit: int) -> Iterator[tuple[State, bool]]:
-        """The target of each edge of a state, and whether the edge has a bit in a list."""
-        words, states = self.heap.words, self.search.found.states
-        for e in range(ld(words[at.FIRST_EDGE], v), ld(words[at.FIRST_EDGE], v + 1)):
-            yield states[ld32(words[at.EDGES], e)], bool(ld(words[register], e) & bit)
+    def _find_fair_behaviour(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> list[int]:
+        """Return the states of an accepted fair behaviour near the initial states, if there is one.
+        **Errors** Unfit."""
+        atoms, first_moves, table = build_automaton(formulas)
+        shift = (len(first_moves) - 2).bit_length()
+        nodes = self.words[at.LINKED] << shift
+        if nodes > min(MOST_NUMBERS, self.heap.room // 2 // NODE_BYTES):
+            raise Unfit("so little memory")
+        self._mark_atoms(atoms)
+        arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
+        finder = FairCycleFinder(self._cycle_kernel, nodes, arcs, poll)
+        memory, labels = self._cycle_kernel.memory, max(LEAST_LABELS, 1 << nodes.bit_length())
+        pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
+        label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
+        finder.concerns[0] = self._strong
+        finder.meta[Tally.WIDE], finder.meta[Tally.SELF_LOOPS] = 2, 1
+        product = {
+            at.SHIFT: shift,
+            at.MOVES: self.kernel.program.written(table),
+            at.FIRST_MOVE: self.kernel.program.written(first_moves),
+            at.PAIR_NODES: pair_nodes.address,
+            at.NODE_PAIRS: node_pairs.address,
+            at.NODE_ORDER: finder.order.address,
+            at.NODE_FIELDS: finder.nodes.address,
+            at.FIRST_ARC: finder.first_edge.address,
+            at.ARCS: finder.edges.address,
+            at.ARCS_ROOM: arcs,
+            at.LABEL_INDEX: label_index.address,
+            at.LABEL_ROWS: finder.concerns.address + 16 * ROWS,
+            at.LABEL_MASK: 2 * labels - 1,
+        }
+        address = self.kernel.program.written([product.get(i, 0) for i in range(at.PRODUCT)])
+        roots = self.kernel.runner.call("build_product", address, len(self.stored.level_range(1)))
+        if roots < 0:
+            raise Unfit("so little memory")
+        component = finder.find_nearest_component(ld(address, at.NODE_COUNT))
+        behaviour = {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
+        return sorted({n for number in behaviour for n in self.stored.ancestors(number)})
 
-    def validate_fairness(self, action: Callable[[State], list[State]], to: Span, bit: int) -> None:
+    # ----------------------------------------------------------------- translation validation
+    def _flagged_edges(self, v: int, register: int, bit: int) -> Iterator[tuple[State, bool]]:
+        """Yield the target of each edge of a state, and whether the edge has a bit in a list."""
+        for edge in self.graph.edges(v):
+            target = self.stored.state(self.graph.target(edge)).values
+            yield target, bool(ld(self.words[register], edge) & bit)
+
+    def _validate_fairness(
+        self, action: Callable[[State], list[State]], span: Span, bit: int
+    ) -> None:
         """**Errors** InternalError if the evaluator sees the action enabled or taken otherwise."""
 
         def agrees(v: int, state: State) -> bool:
             steps = action(state)  # None stands for any value
-            return bool(steps) == bool(ld(self.heap.words[at.ENABLED], v) & bit) and all(
-                taken == any(all(map(fits, step, target)) for step in steps)
-                for target, taken in islice(self.edges(v, at.TAKEN, bit), 1, None)
+            return bool(steps) == bool(ld(self.words[at.ENABLED], v) & bit) and all(
+                taken == any(all(map(matches_value, step, target)) for step in steps)
+                for target, taken in islice(self._flagged_edges(v, at.TAKEN, bit), 1, None)
             )
 
-        if self.search.cross_check is not None:
-            self.search.cross_check.marks("a fair action", to, agrees, len(self.fairness))
+        if (check := self.search.cross_check) is not None:
+            check.compare_marks("a fair action", span, agrees, len(self.system.fairness[0]))
 
-    def validate_atom(
-        self, holds: Callable[..., Any], to: Span, bit: int, *, of_step: bool
+    def _validate_atom(
+        self, holds: Callable[..., Any], span: Span, bit: int, *, of_step: bool
     ) -> None:
         """**Errors** InternalError if the evaluator gives a part of a formula another value."""
 
         def agrees(v: int, state: State) -> bool:
-            edges = self.edges(v, at.TRUTHS, bit)
+            edges = self._flagged_edges(v, at.TRUTHS, bit)
             if of_step:
                 return all(true == (holds(state, target) is True) for target, true in edges)
             return {true for _, true in edges} <= {holds(state) is True}
 
-        if self.search.cross_check is not None:
+        if (check := self.search.cross_check) is not None:
             what = "a part of a temporal formula"
-            self.search.cross_check.marks(what, to, agrees, len(self.reader.atoms))
-
-    def accepted(self, horizon: int) -> int:
-        search, words = self.search, self.heap.words
-        words[at.HORIZON], nodes = horizon, horizon << words[at.SHIFT]
-        for register, size in ((at.RANKS, nodes // 2), (at.OPEN, nodes // 2), (at.PATH, 2 * nodes)):
-            self.fresh(register, size)
-        return search.runner.call("accepts", search.found.initial)
+            check.compare_marks(what, span, agrees, len(self.system.reader.atoms))
 
 
-def fits(wanted: Value, value: Value) -> bool:
+def matches_value(wanted: Value, value: Value) -> bool:
     return wanted is None or same(wanted, value)
 
 
-def automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:
-    """The bit of each atom, the first move of each state, and the words of all moves."""
+def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:
+    """Return the tableau of some formulas: the bit of each atom, the first transition of each
+    state, and the words of all transitions. **Errors** Unfit."""
     atoms: dict[int, int] = {}
-    promises: dict[Ltl, int] = {}
+    eventualities: dict[Ltl, int] = {}
     states, numbers = [start], {start: 0}
     first, table = [0], list[int]()
     for obliged in states:  # grows while it is read
@@ -168,9 +215,9 @@ def automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[in
                 sum(atoms.setdefault(a.number, 1 << len(atoms)) for a in move.atoms),
                 sum(atoms[a.number] for a in move.atoms if a.true),
                 numbers[move.after],
-                sum(promises.setdefault(f, 1 << len(promises)) for f in move.postponed),
+                sum(eventualities.setdefault(f, 1 << len(eventualities)) for f in move.postponed),
             ]
         first.append(len(table) // 4)
-        if max(len(atoms), len(promises)) > BITS or first[-1] > MOST_MOVES:
-            raise Unfit("a claim of too many parts")
+        if max(len(atoms), len(eventualities)) > BITS or first[-1] > MOST_MOVES:
+            raise Unfit("a property with too many parts")
     return atoms, first, table

@@ -1,22 +1,25 @@
-"""The states of a search in one packed layout; see :mod:`.kernel.packed`."""
+"""A store of packed states, with its own hash table; see :mod:`.kernel.packed`."""
 
 from __future__ import annotations
 
-from ctypes import memset, string_at
+from array import array
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from ctypes import memmove, memset, string_at
 from random import Random
+from typing import NamedTuple
 
-from ...explore.search import Why
-from ..search import Enough
+from ...native.search.batch import Batch, BatchShard
 from .grouping import Grouping
 from .heap import Unfit
 from .kernel import layout as at
-from .kernel.words import ld, sto32
+from .kernel.words import ld, ld32
 from .library import address, function
+from .model_kernel import BUFFERED, ModelKernel, Row
 from .parts import Parts, Path
-from .search import NativeSearch
 from .terms import Term
 
-__all__ = ["Packed"]
+__all__ = ["Halt", "PackedStore"]
 
 SAMPLE = 1024
 GROWTH = 6
@@ -32,41 +35,73 @@ SLOWER = 64
 """The evaluator gets a batch that has failed if there are so many times its states to unpack."""
 
 
-def some_of(count: int, most: int) -> list[int]:
+MOST_BATCH = at.LANES
+
+
+def draw_indices(count: int, most: int) -> list[int]:
     return Random(0).sample(range(count), min(count, most))
 
 
-class Packed:
-    """A state has ``width`` words. The first so many ``inside`` and ``outside`` of the constraints
-    are in the unpacked store too. **Errors** Unfit, if it cannot or should not be used."""
+class Halt(NamedTuple):
+    """Why a level was not completed. States are given by their indices."""
+
+    stuck: list[int]
+    """States without a step."""
+    suspects: list[tuple[int, Row]]
+    """States that may violate an invariant, each after its parent."""
+    at_limit: bool
+    failed: range
+    """States among which one has an expression without a value, if they are worth evaluating."""
+
+
+class PackedStore:
+    """The states of a shard and all that are found from then on, with ``width`` words each.
+
+    A state within the constraints has an *index* here. Its *number* is that in the shard; new
+    states are numbered as they would be when appended to it. **Errors** Unfit, if packing cannot or
+    should not be used.
+    """
 
     def __init__(
-        self, search: NativeSearch, width: int, whole: set[Path], growing: set[Path]
+        self,
+        kernel: ModelKernel,
+        shard: BatchShard,
+        width: int,
+        whole: set[Path],
+        growing: set[Path],
     ) -> None:
-        self.search = search
-        self.heap, self.words, self.runner = search.heap, search.heap.words, search.runner
-        words, self.width = self.words, width
-        self.inside, self.outside = words[at.STATES], words[at.OUTSIDE]
-        self.span = self.width * (len(search.group) + 1)
-        if self.width > at.MOST_WORDS or self.span > at.MOST_SPAN or search.ordered():
+        self.kernel, self.shard, self.width = kernel, shard, width
+        self.heap, self.words, self.runner = kernel.heap, kernel.words, kernel.runner
+        self.first_new, self.inside = shard.count, shard.inside
+        self.outside = shard.count - shard.inside
+        images = len(kernel.formulas.group) + 1
+        self.span = width * images
+        if width > at.MOST_WORDS or self.span > at.MOST_SPAN or kernel.depends_on_order:
             raise Unfit("such states")
-        if words[at.ACTIONS] > at.TAG // 2 or self.heap.room < LEAST_ROOM:
-            raise Unfit("such a search")
-        rows = (string_at(search.row(v), 4 * search.width) for v in some_of(self.inside, SAMPLE))
-        sample = [memoryview(row).cast("i").tolist() for row in rows]
-        self.parts = Parts(search.program, sample, whole, self.width)
+        if self.heap.room < max(LEAST_ROOM, 4 * shard.used()):
+            raise Unfit("so little memory")
+        drawn = draw_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
+        sample = [kernel.state_in(shard.key(n)) for n in drawn if not shard.is_outside(n)]
+        if not sample:
+            raise Unfit("such states")
+        self.parts = Parts(kernel.program, sample, whole, width)
         twins = max(len(sample) - self.parts.most_values, 1)
-        codes = self.parts.most_values**2 // (2 * twins) * (len(search.group) + 1)  # by birthdays
+        codes = self.parts.most_values**2 // (2 * twins) * images  # by the birthday paradox
         if codes * STATES_PER_CODE > self.inside:
             raise Unfit("such states")
         self.grouping = Grouping(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
         self.held: list[int] = []
-        self.grouped = 0  # the number of states when that was done
+        self.grouped = 0  # the number of states when the groups were formed
         self.unstamped = self.inside
         self.threads = 1  # for which there is memory
         self.most_lines = self.heap.room // 2 // 64
-        self.unfolded = search.program.reserved(search.width + 1) + 4
+        self.expanded = 0  # the states of the levels that are done
+        self._busy = 1  # threads that worked on the last level
+        self._numbers = array("i", [0]) * (self.inside + 1)  # of the states that the shard has
+        self._row = kernel.program.reserved(kernel.width + 1)
+        self._counts = array("q", [0]) * (3 * kernel.action_count)
+        self._before = self.inside, self.outside, self._counts[:]  # the last level
 
     def allocate(self, words: int) -> int:
         try:
@@ -76,18 +111,35 @@ class Packed:
         return self.held[-1]
 
     def fill(self) -> None:
-        search, words = self.search, self.words
+        """Pack the states of the shard, and take over its counts."""
+        kernel, words, shard = self.kernel, self.words, self.shard
         room = words[at.PACKED_ROOM] = self.heap.room // 6 // (8 * self.width)
-        if self.inside + self.outside >= room:
+        if shard.count >= room:
             raise Unfit("so little memory")
         words[at.WORDS], words[at.SPAN], words[at.STAMP] = self.width, self.span, 1
-        words[at.PARTS] = search.program.written([root.address for root in self.parts.roots])
+        words[at.PARTS] = kernel.program.written([root.address for root in self.parts.roots])
         words[at.PACKED], words[at.BIRTHS] = self.allocate(room * self.width), self.allocate(room)
         words[at.CODES] = self.allocate(4 << at.CODE_BITS)
         words[at.MEANINGS] = words[at.CODES] + (16 << at.CODE_BITS)
         words[at.CODED] = words[at.BORN] = words[at.SURPLUS] = words[at.SEEN_ROOM] = 0
+        words[at.STATES] = words[at.OUTSIDE] = 0
         words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
-        search.crew.hire()
+        self._equip_threads()
+        self.runner.widen = self.parts.widen
+        rows = shard.keys.address, shard.parents.address, shard.count
+        self.runner.call("pack_rows", *rows, self._numbers.buffer_info()[0])
+        if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > shard.count:
+            raise Unfit("such states")
+        self.grow()
+        self.runner.call("file_all", -self.outside, 0)
+        self.runner.call("file_all", 0, self.inside)
+        words[at.FLIPPING], words[at.COUNTS] = address("flips"), self._counts.buffer_info()[0]
+        counts, actions, stride = shard.action_counts(), kernel.action_count, shard.source.actions
+        for i in range(3 * actions):
+            self._counts[i] = counts[i // actions * stride + i % actions]
+
+    def _equip_threads(self) -> None:
+        self.kernel.pool.start()
         steps = self.span * at.MOST_STEPS + at.SLACK
         patterns = self.span + self.width << at.RECENT_BITS
         scratch = at.SCRATCH_BYTES // 8 + steps + 2 * patterns
@@ -97,14 +149,7 @@ class Packed:
             own[at.FLIPS] = own[at.SCRATCH] + at.SCRATCH_BYTES
             own[at.PATTERNS] = own[at.FLIPS] + 8 * steps
             own[at.MIRRORS] = own[at.PATTERNS] + 8 * patterns
-            own[at.PACE], own[at.FAILED], own[at.STUCK] = at.LANES, 0, 0
-        self.runner.call("pack", -self.outside, self.inside)
-        if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > self.inside + self.outside:
-            raise Unfit("such states")
-        self.grow()
-        self.runner.call("file_all", -self.outside, 0)
-        self.runner.call("file_all", 0, self.inside)
-        words[at.FLIPPING] = address("flips")
+            own[at.PACE], own[at.FAILED], own[at.STUCK], own[at.DOUBT] = at.LANES, 0, 0, 0
 
     def grow(self) -> None:
         """The table doubles where it is. It keeps room for a batch of each thread."""
@@ -115,28 +160,77 @@ class Packed:
             words[at.LINES] *= 2
             entries = 8 * words[at.LINES] // self.width
             words[at.SEEN_ROOM] = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
-            self.search.crew.run("touch", threads)
+            self.kernel.pool.run_kernel("touch", threads)
             if words[at.FLIPPING]:
-                self.search.crew.run("split", threads)
+                self.kernel.pool.run_kernel("split", threads)
 
-    def place(self, number: int) -> int:
-        return self.words[at.PACKED] + 8 * self.width * number
+    # ------------------------------------------------------------------------------ states
+    @property
+    def end(self) -> int:
+        """The number after that of the last state."""
+        return self.number_of(self.words[at.STATES])
 
-    def row(self, number: int) -> int:
-        """A state as the unpacked store has it, until the next call."""
-        function("unfold")(self.heap.m, self.place(number), self.unfolded)
-        sto32(self.unfolded, -1, function("parent_of")(self.heap.m, number))
-        return self.unfolded
+    def number_of(self, index: int) -> int:
+        return self._numbers[index] if index < self.inside else index + self.outside
+
+    def index_of(self, number: int) -> int:
+        if number >= self.first_new:
+            return number - self.outside
+        return bisect_left(self._numbers, number, hi=self.inside)
+
+    def address_of(self, index: int) -> int:
+        return self.words[at.PACKED] + 8 * self.width * index
+
+    def unpack(self, packed_at: int) -> Row:
+        """Return the packed state at an address."""
+        function("unfold")(self.heap.m, packed_at, self._row)
+        return tuple([ld32(self._row, i) for i in range(self.kernel.width)])
+
+    def row(self, number: int) -> Row:
+        return self.unpack(self.address_of(self.index_of(number)))
+
+    def parent(self, number: int) -> int:
+        """Return the parent of a state that was found while packed."""
+        return self.number_of(function("parent_of")(self.heap.m, self.index_of(number)))
+
+    def action_counts(self) -> list[int]:
+        return self._counts.tolist()
+
+    def list_steps(self, first: int, count: int) -> list[tuple[int, int]] | None:
+        """Compute the steps out of some states, without taking them. Return the action of each and
+        the offset of its state; None if the kernel cannot compute them."""
+        if not self.runner.call("probe", first, count):
+            return None
+        words = self.words
+        flips = array("q", string_at(words[at.FLIPS], 8 * self.span * words[at.STEPS_USED]))
+        origins = array("i", string_at(words[at.SCRATCH] + at.ORIGINS, 4 * words[at.STEPS_USED]))
+        return [(x & at.TAG, lane) for x, lane in zip(flips[:: self.span], origins, strict=True)]
+
+    def find_enabling(self, level: range, actions: Sequence[int]) -> dict[int, int]:
+        """For each of these actions that has been taken by now, find a state that enables it."""
+        wanted, found = {a for a in actions if self._counts[a]}, dict[int, int]()
+        first, size = level.start, 1
+        while wanted and first < level.stop:
+            count = min(size, level.stop - first)
+            steps = self.list_steps(first, count)
+            if steps is None and count > 1:
+                size = count // 2
+                continue
+            found |= {a: first + lane for a, lane in dict(steps or ()).items() if a in wanted}
+            wanted -= found.keys()
+            first, size = first + count, min(4 * size, at.LANES)
+        self.words[at.FAILED] = 0
+        return found
 
     # ------------------------------------------------------------------------------ groups
     def regroup(self, end: int) -> None:
-        search, words, program = self.search, self.words, self.search.program
-        states = (string_at(self.place(v), 8 * self.width) for v in some_of(end, SAMPLE))
+        kernel, words, program = self.kernel, self.words, self.kernel.program
+        states = (string_at(self.address_of(v), 8 * self.width) for v in draw_indices(end, SAMPLE))
         self.grouping.look_at([int.from_bytes(state, "little") for state in states])
         roots = {
-            at.NEXT_GROUPS: search.term(search.machine.successors()[0], labelled=True),
-            at.HOLDS_GROUPS: search.term(search.holds),
-            at.WITHIN_GROUPS: search.term(search.within),
+            at.NEXT_GROUPS: kernel.next_term,
+            at.HOLDS_GROUPS: kernel.term(kernel.holds),
+            at.WITHIN_GROUPS: kernel.term(kernel.formulas.within),
         }
         for key, group in list(self.groups.items()):
             needed = self.parts.mask(self.parts.masks[group]).bit_count()
@@ -160,7 +254,7 @@ class Packed:
 
     def group(self, term: Term, acts: bool, leaves: int, room: int) -> int:
         """Its address. What is found directly may take about ``room`` words."""
-        program, made = self.search.program, [0] * at.GROUP
+        program, made = self.kernel.program, [0] * at.GROUP
         made[at.NODE] = program.action(term) if acts else program.truth(term)
         made[at.KEPT], made[at.DIRECT_BITS] = program.own(8 * at.GROUP_BOOKS), -1
         most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
@@ -180,8 +274,12 @@ class Packed:
                 self.heap.release(ld(own[at.OWN] + ld(group, at.KEPT), register))
 
     # ------------------------------------------------------------------------------ search
-    def searched(self, first: int, end: int) -> bool:
-        search, words, crew = self.search, self.words, self.search.crew
+    def expand_level(self, level: range, most_states: int) -> bool:
+        """Expand the states with these indices. Return whether that was done; if not, see
+        :meth:`describe_halt`."""
+        words, (first, end) = self.words, (level.start, level.stop)
+        self._before = end, words[at.OUTSIDE], self._counts[:]
+        self.expanded = first
         if end >= GROWTH * self.grouped:
             self.regroup(end)
         if words[at.STAMP] + words[at.ACTIONS] > at.TAG:
@@ -191,54 +289,70 @@ class Packed:
                 self.runner.call("file_all", self.unstamped, end)
             words[at.STAMP], self.unstamped = 1, end
             memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
-        threads = min(crew.deal(first, end, alone=search.ordered()), self.threads)
-        words[at.DEALT] = first
+        threads = self._busy = min(self.kernel.count_threads(len(level)), self.threads)
+        words[at.BATCH] = min(-(-len(level) // threads), MOST_BATCH)
+        words[at.DEALT], words[at.END], words[at.HALTED] = first, end, False
+        words[at.MOST_STATES] = most_states
         for own in self.runner.threads:
             own[at.LEFT] = own[at.LEFT_END] = 0
         while True:
-            crew.run("dash", threads)
+            self.kernel.pool.run_kernel("dash", threads)
             if words[at.HALTED]:
-                self.judge()
                 return False
-            if not crew.left():
+            pending = (own[at.LEFT] < own[at.LEFT_END] for own in self.runner.threads)
+            if words[at.DEALT] == end and not any(pending):
                 words[at.STAMP] += words[at.ACTIONS]
+                self.expanded = end
                 return True
             self.grow()
 
-    def judge(self) -> None:
-        """Show the evaluator what has halted the level, which mostly ends the search."""
-        search = self.search
-        for own in search.crew.busy:
-            if own[at.STUCK]:
-                search.answer(at.DEADLOCK, own[at.STUCK] - 1)
-            elif own[at.DOUBT]:
-                self.runner.call("unfold", own[at.DOUBT], self.unfolded)
-                self.words[at.TARGET] = self.unfolded
-                search.answer(at.HOLDS, own[at.LEFT] + (ld(own[at.DOUBT], 0) & at.TAG))
-        amiss = [own for own in search.crew.busy if own[at.STUCK] | own[at.DOUBT] | own[at.FAILED]]
-        if self.words[at.SURPLUS] and not amiss:
-            search.found.stopped = Why.STATES
-            raise Enough
-        failed = [range(own[at.LEFT], own[at.LEFT_END]) for own in amiss if own[at.FAILED]]
-        if failed and SLOWER * len(failed[0]) <= self.words[at.END] and not self.at_fault():
-            self.evaluate(failed[0])
+    def describe_halt(self) -> Halt:
+        busy = self.runner.threads[: self._busy]
+        stuck = [own[at.STUCK] - 1 for own in busy if own[at.STUCK]]
+        suspects = [
+            (own[at.LEFT] + (ld(own[at.DOUBT], 0) & at.TAG), self.unpack(own[at.DOUBT]))
+            for own in busy
+            if own[at.DOUBT] and not own[at.STUCK]
+        ]
+        failed = next((range(x[at.LEFT], x[at.LEFT_END]) for x in busy if x[at.FAILED]), None)
+        at_limit = bool(self.words[at.SURPLUS]) and not (stuck or suspects or failed is not None)
+        if failed is None or SLOWER * len(failed) > self.words[at.END] or self.is_layout_at_fault():
+            failed = range(0)
+        return Halt(stuck, suspects, at_limit, failed)
 
-    def evaluate(self, numbers: range) -> None:
-        """Raise the mistake in a step out of these states or in a constraint, if there is one."""
-        search = self.search
-        for number in numbers:
-            search.look()
-            search.place = number, None
-            for _, target in search.machine.successors()[0](search.found.states[number]):
-                if search.within:
-                    search.place = number, target
-                    search.within(target)
-
-    def at_fault(self) -> bool:
+    def is_layout_at_fault(self) -> bool:
         """Whether another layout would do better."""
         return bool(self.parts.overflown or self.parts.misfits() or self.grouping.outgrown())
 
-    def dissolve(self) -> None:
+    # ---------------------------------------------------------------------------- unpacking
+    def roll_back(self) -> None:
+        """Forget the states and the steps of the last level, which was not completed."""
+        self.words[at.STATES], self.words[at.OUTSIDE], counts = self._before
+        memmove(self._counts.buffer_info()[0], counts.tobytes(), 8 * len(counts))
+
+    def unpack_inside(self, number: int, count: int, parents_start: int) -> Batch | None:
+        """Return some states of one level as a batch. Their parents' level begins at a number."""
+        origins = self._numbers.buffer_info()[0] if parents_start < self.first_new else 0
+        start = parents_start if origins else self.index_of(parents_start)
+        self.runner.call("unpack_steps", self.index_of(number), count, origins, start)
+        return self.kernel.batch_buffered(0, count)
+
+    def unpack_outside(self) -> Iterator[Batch | None]:
+        """Yield the states outside the constraints that were found while packed."""
+        room = self.words[at.PACKED_ROOM]
+        end = room - self.outside
+        for first in range(room - self.words[at.OUTSIDE], end, BUFFERED):
+            count = min(BUFFERED, end - first)
+            self.runner.call("unpack_steps", first, count, 0, -1)
+            yield self.kernel.batch_buffered(0, count)
+
+    def copy_counts_to(self, shard: BatchShard) -> None:
+        actions, stride = self.kernel.action_count, shard.source.actions
+        for i, count in enumerate(self._counts):
+            shard.counts[i // actions * stride + i % actions] = count
+
+    def release_tables(self) -> None:
+        """Give back all that only expansion needs. States can still be read."""
         words = self.words
         if words[at.SEEN]:
             self.held.remove(words[at.SEEN])
@@ -246,7 +360,9 @@ class Packed:
         words[at.SEEN] = words[at.FLIPPING] = 0
         for group in self.groups.values():
             self.forget(group)
-        self.runner.call("restore", self.inside, words[at.STATES])
-        self.runner.call("restore", -words[at.OUTSIDE], -self.outside)
+        for own in self.runner.threads:
+            own[at.STUCK] = own[at.DOUBT] = 0
+
+    def release(self) -> None:
         for place in self.held:
             self.heap.release(place)

@@ -1,21 +1,31 @@
-"""A long search with its states packed into a few words, for as long as nothing is amiss.
+"""A long search packs its states into a few words, for as long as nothing needs the evaluator.
 
-Otherwise the level is taken back and the states are unpacked. If the layout was at fault they are
-packed anew; else :mod:`.search` goes on, and they are when they have become several times as many.
+Otherwise the level is rolled back, and the states go back into the shared store. If the layout was
+at fault they are packed again with a better one. If not, the shared level loop continues, and
+packing is tried again when there are several times as many states. This is the one specialised
+search; decision 0033 has the measurement.
 """
 
 from __future__ import annotations
 
 from contextlib import suppress
-from ctypes import memmove, string_at
 from typing import TYPE_CHECKING, Any
 
+from ...explore.search import Stopped, Why
+from ...native.machine.interface import Meta
+from ...native.program.batch_store import Verdict
+from ...native.search import rounds
+from ...native.search.batch import Batch
+from ...native.search.store import Shard
+from .fallback import disagreement, extend_trail
 from .heap import Unfit
 from .kernel import layout as at
-from .search import WIDE, NativeSearch
+from .model_kernel import BUFFERED, MOST_NUMBERS
+from .probes import PackedProbe, Probe
+from .search import TlaSearch
 
 if TYPE_CHECKING:
-    from .packed import Packed
+    from .packed import PackedStore
     from .parts import Path
 
 __all__ = ["PackingSearch"]
@@ -24,88 +34,177 @@ WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
 """The work up to the end of the level, and the states, from which on packing is tried. If
 levels have ceased to grow, the end may be near: then it takes PAUSE times that work."""
 PAUSE = 4
-MOST_LESSONS, FEWEST_WORDS = 8, 1
+WIDE = 512
+"""Packing begins only at a level with this many states."""
+MOST_LAYOUTS, FEWEST_WORDS = 8, 1
 
 
-class PackingSearch(NativeSearch):
-    """``whole``, ``growing`` and ``packed_width`` are what earlier layouts have taught."""
+class PackingSearch(TlaSearch):
+    """``whole``, ``growing`` and ``packed_width`` are what the ``failed_layouts`` have shown."""
 
     def __init__(self, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
-        self.packed: Packed | None = None
         self.whole: set[Path] = set()
         self.growing: set[Path] = set()
-        self.packed_width, self.lessons, self.again = FEWEST_WORDS, 0, FEWEST_PACKED
-        self.indexed = 0, 0  # how many states are in the unpacked table: inside, and outside
+        self.packed_width, self.failed_layouts = FEWEST_WORDS, 0
+        self._next_attempt = FEWEST_PACKED  # in states
+        self._attempt: PackedStore | None = None  # the packed store, from before it is filled
 
-    def row(self, number: int) -> int:
-        if self.packed and number >= self.packed.inside:
-            return self.packed.row(number)
-        return super().row(number)
+    @property
+    def packed(self) -> PackedStore | None:
+        return self.stored.packed
 
-    def answer(self, what: int, of: int) -> int:
-        if what == at.WIDEN and self.packed:
-            return self.packed.parts.widen(of)
-        return super().answer(what, of)
+    def probe(self) -> Probe:
+        return PackedProbe(self.stored, self.packed) if self.packed else super().probe()
 
-    def level(self, first: int, end: int) -> None:
-        if not ((self.packed or self.worth_packing(first, end)) and self.searched(first, end)):
-            super().level(first, end)
+    # ---------------------------------------------------------------------- the level loop
+    def _begin_level(self) -> None:
+        if self.packed is None:
+            super()._begin_level()
+            return
+        self._inside = self.kernel.words[at.STATES]
+        self.starts.append([self.packed.end])
+        self.result.depth = len(self.result.levels)
 
-    def worth_packing(self, first: int, end: int) -> bool:
-        if self.view or self.allowed or self.steps_hold or self.found.edges is not None:
+    def _expand_level(self) -> bool:
+        while self.packed or self._is_worth_packing():
+            with suppress(Unfit):
+                if self._expand_packed(self.packed or self._pack()):
+                    return self.result.states > self._inside
+            if not self._unpack():
+                self._next_attempt = PAUSE * self._inside
+                break
+        return super()._expand_level()
+
+    def _poll(self) -> None:
+        if self.packed:
+            self._update_statistics()
+        super()._poll()
+
+    def _update_statistics(self) -> None:
+        if self.packed is None:
+            super()._update_statistics()
+            return
+        words, result = self.kernel.words, self.result
+        result.outside = words[at.OUTSIDE]
+        result.frontier = words[at.STATES] - self.packed.expanded
+        rounds.record_counts(result, words[at.STATES], self._inside, self.packed.action_counts())
+
+    def _count_steps_up_to(self, shard: Shard, position: int) -> None:
+        if self.packed is None:
+            super()._count_steps_up_to(shard, position)
+
+    # ------------------------------------------------------------------------------ packing
+    def _is_worth_packing(self) -> bool:
+        kernel, resources, shard = self.kernel, self.resources, self.shard
+        if kernel.formulas.view or kernel.words[at.STEP_HOLDS] or kernel.machine.x.asks_level:
             return False
-        levels = self.found.levels[-2:]
+        if resources.checkpoint or resources.fingerprint is not None or self.graph or shard.base:
+            return False
+        if not self._inside:
+            return False
+        levels, end = self.result.levels[-2:], self._inside
         worth = WORTH_PACKING * (1 if levels[-1] > 1.1 * levels[0] else PAUSE)
         worth *= self.packed_width**2
-        long = self.runner.work * end >= worth * (first or end) and end >= self.again
-        return long and end - first >= WIDE and not self.machine.x.asks_level
+        long = kernel.runner.work * end >= worth * (end - levels[-1] or end)
+        return long and end >= self._next_attempt and levels[-1] >= WIDE
 
-    def searched(self, first: int, end: int) -> bool:
-        """Whether a level is done. If not, all is ready for the unpacked search."""
-        from .packed import Packed  # noqa: PLC0415  # a short search does without
+    def _pack(self) -> PackedStore:
+        """Copy all states into a packed store. **Errors** Unfit."""
+        from .packed import PackedStore  # noqa: PLC0415  # a short search does without
 
-        self.look()
-        self.set_levels(len(self.found.levels), len(self.found.levels) + 1)
-        words = self.heap.words
-        outside = words[at.OUTSIDE]
-        if self.packed is None:
-            self.indexed = end, outside
-        counts = string_at(words[at.COUNTS], 32 * words[at.ACTIONS])
-        while True:
-            with suppress(Unfit):
-                if self.packed is None:
-                    self.packed = Packed(self, self.packed_width, self.whole, self.growing)
-                    self.packed.fill()
-                if self.packed.searched(first, end):
-                    return True
-            if not self.can_unpack(end + outside):
-                raise MemoryError
-            words[at.STATES], words[at.OUTSIDE] = end, outside
-            memmove(words[at.COUNTS], counts, len(counts))
-            if not self.learnt() or not self.worth_packing(first, end):
-                break
-        self.again = PAUSE * end
-        self.runner.call("index", self.indexed[0], end)
-        self.runner.call("index", -outside, -self.indexed[1])
-        return False
+        self._attempt = None
+        packed = PackedStore(self.kernel, self.shard, self.packed_width, self.whole, self.growing)
+        self._attempt = packed
+        packed.fill()
+        self.stored.packed = packed
+        return packed
 
-    def can_unpack(self, states: int) -> bool:
-        """They need room in the store, and a table unless they will be packed anew."""
-        if states + at.SLACK > self.heap.words[at.STORE_ROOM]:
+    def _expand_packed(self, packed: PackedStore) -> bool:
+        """Expand the frontier, and return whether that was done. If not, the level is rolled back,
+        unless the search ends here. **Errors** Unfit."""
+        result, limits = self.result, self.limits
+        self._poll()
+        at_limit = limits.depth is not None and result.depth >= limits.depth
+        most = self._inside if at_limit else min(limits.states or MOST_NUMBERS, MOST_NUMBERS)
+        frontier = range(self._inside - result.levels[result.depth - 1], self._inside)
+        if not packed.expand_level(frontier, most):
+            self._explain_halt(packed, Why.DEPTH if at_limit else Why.STATES)
             return False
-        table = 1 << (2 * states - 1).bit_length()
-        return table <= self.heap.largest_table or bool(self.packed and self.packed.at_fault())
+        for action, index in packed.find_enabling(frontier, self._never_taken).items():
+            self.note_witness(action, packed.number_of(index))
+        self.expanded_end = self.starts[-1][0]
+        self._update_statistics()
+        result.depth = len(result.levels)
+        return True
 
-    def learnt(self) -> bool:
-        """Unpack the states; whether another layout would do better."""
-        if (packed := self.packed) is None:
+    def _explain_halt(self, packed: PackedStore, limit: Why) -> None:
+        """Show the evaluator what has halted the level. That usually ends the search, which saves
+        unpacking all states. **Errors** Stopped if nothing but a limit has."""
+        halt = packed.describe_halt()
+        for index in halt.stuck:
+            self._evaluate_steps(packed.number_of(index), stuck=True)
+        for index, row in halt.suspects:
+            number = packed.number_of(index)
+            state = self.system.state_of(self.kernel.decode(row), self.result.depth + 1)
+            self.fallback.check_state(state, extend_trail(self.trail_to(number), state))
+        if halt.at_limit:
+            raise Stopped(limit)
+        for index in halt.failed:
+            self._poll()
+            self._evaluate_steps(packed.number_of(index), stuck=False)
+
+    def _evaluate_steps(self, number: int, *, stuck: bool) -> None:
+        """Report a deadlock in a state, or raise the error in its steps or their constraint."""
+        fallback, state, trail = self.fallback, self.stored.state(number), self.trail_to(number)
+        steps = fallback.list_steps(state, trail, stuck=stuck)
+        for _, target in steps if self.kernel.formulas.within else ():
+            fallback.is_within(target, extend_trail(trail, target))
+
+    # ---------------------------------------------------------------------------- unpacking
+    def _unpack(self) -> bool:
+        """Return to the shared store, and return whether another layout would do better."""
+        packed, self._attempt = self._attempt, None
+        if packed is None:
             return False
-        at_fault = packed.at_fault()
+        at_fault = packed.is_layout_at_fault()
         self.whole |= packed.parts.misfits()
         self.growing |= packed.grouping.outgrown()
         self.packed_width <<= packed.parts.overflown
-        self.lessons += 1
-        packed.dissolve()
-        self.packed = None
-        return at_fault and self.lessons < MOST_LESSONS
+        self.failed_layouts += 1
+        packed.release_tables()
+        if self.packed:
+            packed.roll_back()
+            del self.result.levels[self.result.depth :]
+            poll = self.kernel.runner.stop_polling()  # neither store could be validated meanwhile
+            self._copy_to_shard(packed)
+            self.kernel.runner.look = poll
+            self.stored.packed = None
+        packed.release()
+        return at_fault and self.failed_layouts < MOST_LAYOUTS
+
+    def _copy_to_shard(self, packed: PackedStore) -> None:
+        """Append the levels that were found while packed. The states outside the constraints join
+        the last of them."""
+        shard, starts = self.shard, [start for (start,) in self.starts]
+        for level in range(starts.index(packed.first_new), len(starts) - 1):
+            parents, first, end = starts[level - 1 : level + 2]
+            for number in range(first, end, BUFFERED):
+                count = min(BUFFERED, end - number)
+                self._append(packed.unpack_inside(number, count, parents), Verdict.INSIDE)
+            if end == starts[-1]:
+                for batch in packed.unpack_outside():
+                    self._append(batch, Verdict.OUTSIDE)
+            shard.level(first)
+        self.starts[-1] = [shard.count]
+        packed.copy_counts_to(shard)
+        if shard.inside != self._inside or shard.meta[Meta.NEXT]:
+            raise disagreement("the number of packed states")
+
+    def _append(self, batch: Batch | None, verdict: Verdict) -> None:
+        if batch is None:
+            raise disagreement("the key of a packed state")
+        self.shard.has_room_for(batch.size)
+        self._make_room()
+        self.shard.insert(batch)
+        self.shard.admit_unchecked(verdict)

@@ -1,97 +1,72 @@
-"""Asks the kernel about single states of a finished search, with the code that it ran."""
+"""Ask the kernel about single states of a finished search, with the code that the search ran."""
 
 from __future__ import annotations
 
 from array import array
-from ctypes import string_at
 from typing import TYPE_CHECKING
 
-from ..evaluate.machine import State
 from .kernel import layout as at
-from .kernel.words import ld, ld32
+from .kernel.words import ld
+from .model_kernel import Row
+from .stored_states import StoredStates
 
 if TYPE_CHECKING:
-    from .packed import Packed
-    from .search import NativeSearch
+    from .packed import PackedStore
 
 __all__ = ["PackedProbe", "Probe"]
 
 
 class Probe:
-    """For a search whose states are in the unpacked store."""
+    """For a search whose states are in the shared store."""
 
-    def __init__(self, search: NativeSearch) -> None:
-        self.search, self.words, self.runner = search, search.heap.words, search.runner
+    def __init__(self, stored: StoredStates) -> None:
+        self.stored, self.kernel = stored, stored.kernel
 
-    def expand(self, first: int, count: int) -> bool:
-        """Compute the steps out of some stored states; whether the kernel could."""
-        return bool(self.runner.call("acted", self.words[at.NEXT], first, count))
+    def steps(self, number: int) -> list[tuple[int, Row]] | None:
+        """Return the steps out of a stored state; None if the kernel leaves them to the
+        evaluator."""
+        return self.kernel.compute_steps(self.stored.row(number))
 
-    def actions(self) -> list[tuple[int, int]]:
-        """For each of those steps, its action and the place of its state among the expanded."""
-        stride = self.words[at.RECORD] + at.STEP_HEAD
-        rows = array("i", string_at(self.words[at.STEPS], 4 * stride * self.words[at.STEPS_USED]))
-        return list(zip(rows[1::stride], rows[::stride], strict=True))
-
-    def steps(self, number: int) -> list[tuple[int, State]] | None:
-        """The steps out of a stored state; None if the kernel leaves them to the evaluator."""
-        if not self.expand(number, 1):
-            return None
-        places = map(self.search.buffered, range(self.words[at.STEPS_USED]))
-        return [(ld32(place, -1), self.search.state_at(place)) for place in places]
-
-    def stored(self, step: int) -> int | None:
-        """The number of the stored state with the key of a step's target; negative if there is
-        none. None if the kernel cannot compute the key."""
-        found = self.runner.call("located", step)
-        return None if found == at.NO_KEY else found
-
-    def outside(self, number: int) -> State:
-        """One of the states outside the constraints."""
-        return self.search.state_at(self.search.row(self.words[at.STORE_ROOM] - 1 - number))
+    def packed_outside(self, most: int) -> list[Row]:
+        """Return some of the states outside the constraints that are not in the shared store."""
+        return []
 
 
 class PackedProbe(Probe):
     """For a search that has ended with its states packed."""
 
-    def __init__(self, search: NativeSearch, packed: Packed) -> None:
-        super().__init__(search)
-        self.packed = packed
+    def __init__(self, stored: StoredStates, packed: PackedStore) -> None:
+        super().__init__(stored)
+        self.packed, self.words = packed, self.kernel.words
+        self.has_steps = False
+        """Whether the kernel computed the last :meth:`steps`."""
 
-    def expand(self, first: int, count: int) -> bool:
-        return bool(self.runner.call("probe", first, count))
-
-    def actions(self) -> list[tuple[int, int]]:
-        words, span = self.words, self.packed.span
-        flips = array("q", string_at(words[at.FLIPS], 8 * span * words[at.STEPS_USED]))
-        origins = array("i", string_at(words[at.SCRATCH] + at.ORIGINS, 4 * words[at.STEPS_USED]))
-        return [(flip & at.TAG, lane) for flip, lane in zip(flips[::span], origins, strict=True)]
-
-    def steps(self, number: int) -> list[tuple[int, State]] | None:
-        if not self.expand(number, 1):
+    def steps(self, number: int) -> list[tuple[int, Row]] | None:
+        index = self.packed.index_of(number)
+        steps = self.packed.list_steps(index, 1)
+        self.has_steps = steps is not None
+        if steps is None:
             return None
-        place = self.packed.place(number)
-        return [(action, self.changed(place, i, 0)) for i, (action, _) in enumerate(self.actions())]
+        address = self.packed.address_of(index)
+        return [(action, self._flipped(address, i, 0)) for i, (action, _) in enumerate(steps)]
 
-    def changed(self, place: int, step: int, image: int) -> State:
-        """The packed state at an address, with the bits flipped that a step flips in one image."""
+    def _flipped(self, address: int, step: int, image: int) -> Row:
+        """Return a packed state with those bits flipped that a step flips in one image."""
         width = self.packed.width
         flips = self.words[at.FLIPS] + 8 * (self.packed.span * step + width * image)
-        state = array("q", [ld(place, j) ^ ld(flips, j) for j in range(width)])
-        return self.unfolded(state.buffer_info()[0])
+        state = array("q", [ld(address, j) ^ ld(flips, j) for j in range(width)])
+        return self.packed.unpack(state.buffer_info()[0])
 
-    def unfolded(self, place: int) -> State:
-        self.runner.call("unfold", place, self.packed.unfolded)
-        return self.search.state_at(self.packed.unfolded)
+    def count_unseen(self) -> int:
+        """Return how many of the last :meth:`steps` lead to a state that is not stored."""
+        return self.kernel.runner.call("unseen")
 
-    def unseen(self) -> int:
-        """How many of the steps lead to a state that the search has not seen."""
-        return self.runner.call("unseen")
+    def image(self, step: int, image: int) -> Row:
+        """After :meth:`count_unseen`, return a step's target under a permutation, from 1 on."""
+        address = self.words[at.SCRATCH] + at.IMAGES + 8 * self.packed.width * image
+        return self._flipped(address, step, image)
 
-    def image(self, step: int, image: int) -> State:
-        """After ``unseen``: what an exchange of SYMMETRY makes of a step's target, from 1 on."""
-        place = self.words[at.SCRATCH] + at.IMAGES + 8 * self.packed.width * image
-        return self.changed(place, step, image)
-
-    def outside(self, number: int) -> State:
-        return self.unfolded(self.packed.place(self.words[at.PACKED_ROOM] - 1 - number))
+    def packed_outside(self, most: int) -> list[Row]:
+        count, end = self.words[at.OUTSIDE], self.words[at.PACKED_ROOM]
+        indices = range(end - count, end, max(1, count // most))
+        return [self.packed.unpack(self.packed.address_of(i)) for i in indices]

@@ -59,6 +59,7 @@ class Program:
         self.nodes: list[tuple[int, str]] = []
         self.python: list[Term] = []
         self.watched: dict[int, int] = {}
+        self.action_numbers = [0]  # for each label; labels with the same name are one action
         self.chunk, self.used = 0, CHUNK
         self.owned = 0
         heap.words[at.EVERY] = self.copied(array("i", range(at.LANES)).tobytes())
@@ -314,9 +315,8 @@ class Program:
             case _ if not term.acts:  # it is false, or a mistake
                 return self.laid("when", [self.truth(term), self.laid("fail", [])])
             case "step":
-                return self.laid(
-                    "step", [*map(self.operand, args)], data[0], self.written(data[1:])
-                )
+                action, changed = self.action_numbers[data[0]], self.written(data[1:])
+                return self.laid("step", [*map(self.operand, args)], action, changed)
             case "and":
                 return self.laid("when", [self.truth(args[0]), self.action(self.t.both(*args[1:]))])
             case "if":

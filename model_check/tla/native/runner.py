@@ -20,17 +20,12 @@ WORTH_OPTIMISING = 3 * at.BETWEEN_LOOKS
 
 
 class Runner:
-    """``look`` is called some thirty times a second, and stops the kernel by raising.
-    ``of_search`` answers the questions of a search."""
+    """``look`` is called some thirty times a second, and stops the kernel by raising. ``widen``
+    gives a leaf of the packed layout another bit."""
 
-    def __init__(
-        self,
-        x: Expressions,
-        room: int,
-        look: Callable[[], None],
-        of_search: Callable[[int, int], int] | None = None,
-    ) -> None:
-        self.look, self.of_search = look, of_search
+    def __init__(self, x: Expressions, room: int, look: Callable[[], None]) -> None:
+        self.look = look
+        self.widen: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
         self.callback = BINARY(self.ask)
         self.heap = heap = Heap(room)
@@ -49,15 +44,19 @@ class Runner:
     def call(self, name: str, *args: int) -> int:
         """A function of the kernel; what was raised while it asked something is raised now."""
         found = function(name)(self.heap.m, *args)
+        self.finish_call()
+        return found
+
+    def finish_call(self) -> None:
+        """Clean up when no thread is in the kernel any more, and raise what has stopped one."""
         while self.retired:
             self.heap.release(self.retired.pop())
         if self.error is not None:
             raise self.error
         if any(words[at.FULL] for words in self.threads):
             raise MemoryError
-        return found
 
-    def resume(self) -> Callable[[], None]:
+    def stop_polling(self) -> Callable[[], None]:
         """Let the kernel be called after a limit has stopped it, and without looking at limits.
         Gives the ``look`` that is replaced."""
         look, self.look, self.error = self.look, lambda: None, None
@@ -68,7 +67,7 @@ class Runner:
     def confirms(self, assumption: Callable[[], object]) -> bool:
         """Whether a constant expression is TRUE for sure. **Errors** Unfit."""
         return (
-            self.call("constant", self.program.operand(self.specialiser.root(assumption)))
+            self.call("evaluate_constant", self.program.operand(self.specialiser.root(assumption)))
             == at.TRUE
         )
 
@@ -102,6 +101,5 @@ class Runner:
                     if self.work > WORTH_OPTIMISING:
                         self.program.optimise()
             case _:
-                assert self.of_search is not None
-                return self.of_search(what, of)
+                return self.widen(of)
         return 1

@@ -1,15 +1,17 @@
-"""Chooses the states of a native search that the evaluator cross-checks."""
+"""Choose the states of a native search that the evaluator cross-checks."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Mapping
 from itertools import chain, islice, zip_longest
 from random import Random
+from typing import NamedTuple
 
-from .kernel import layout as at
-from .probes import Probe
+from ...explore.search import Exploration
+from .model_kernel import ModelKernel
+from .stored_states import StoredStates
 
-__all__ = ["choose_sample"]
+__all__ = ["Sample", "choose_sample", "sample_size"]
 
 FEWEST, MOST = 6, 48
 BUDGET = 1_200_000
@@ -18,56 +20,55 @@ STEP_COST = 4_000
 """The work of comparing one successor, in the unit of the cost of a term."""
 STATES_FOR_ONE_MORE = 250_000
 """The evaluator is up to some thousand times slower than the kernel."""
+MOST_DRAWS = 20
+"""This many times the size of the sample are drawn, since some lie outside the constraints."""
 
 
-def choose_sample(probe: Probe) -> list[int]:
-    """Numbers of stored states, the most telling first: an initial one, a deepest one, one that
-    enables each action, then in turn ancestors of that deepest one, initial, deepest and random
-    ones. How many they are depends only on the model and on the counts of the search."""
-    found = probe.search.found
-    states = len(found.states)
-    if not states:
-        return []
-    last = sum(found.levels[:-1]) if sum(found.levels) >= states else sum(found.levels)
-    draw = Random(states)
-    size = min(states, base_size(probe) + len(probe.search.first_enabled))
+class Sample(NamedTuple):
+    """Numbers of stored states. Those before ``expanded_end`` have all their successors stored."""
 
-    def some(first: int, end: int, count: int) -> list[int]:
-        return draw.sample(range(first, end), min(end - first, count))
-
-    path = [states - 1]
-    while len(path) <= size // 8 and path[-1] >= found.initial:
-        path.append(found.parents[path[-1]])
-    ends = zip_longest(path, some(0, found.initial, size // 8), some(last, states, size // 6))
-    mixed = zip_longest(chain.from_iterable(ends), some(0, states, size))
-    candidates = chain((0, states - 1), witnesses(probe), chain.from_iterable(mixed))
-    return list(islice(dict.fromkeys(v for v in candidates if v is not None), size))
+    inside: list[int]
+    outside: list[int]
+    expanded_end: int
 
 
-def base_size(probe: Probe) -> int:
-    search = probe.search
-    states = len(search.found.states)
-    cost = search.cost + STEP_COST * (1 + search.found.transitions // max(search.expanded, 1))
-    return min(max(BUDGET // cost, FEWEST), MOST) + states // STATES_FOR_ONE_MORE
+def choose_sample(
+    stored: StoredStates, found: Exploration, witnesses: Mapping[int, int], expanded_end: int
+) -> Sample:
+    """Return the most telling states first: an initial one, a deepest one, one that enables each
+    action, then in turn ancestors of that deepest one, initial, deepest and random ones. How many
+    they are depends only on the model and on the counts of the search."""
+    last = stored.last_inside()
+    random = Random(found.states)
+    steps = found.transitions // max(found.states - found.frontier, 1)
+    size = sample_size(stored.kernel, found.states, steps) + len(witnesses)
+    spare = MOST_DRAWS if found.outside else 1
+    anywhere = stored.draw(range(stored.count), spare * size, random)
+    outside = [*islice(filter(stored.is_outside, anywhere), size // 4 + 1)]
+    if last is None:
+        return Sample([], outside, expanded_end)
+
+    def is_usable(number: int | None) -> bool:
+        return number is not None and stored.has_row(number) and not stored.is_outside(number)
+
+    def of_level(level: int, count: int) -> list[int]:
+        return stored.draw(stored.level_range(level), count, random)
+
+    ancestors = islice(stored.ancestors(last), size // 8 + 1)
+    ends = zip_longest(
+        ancestors, of_level(1, size // 8), of_level(stored.level_of(last), size // 6)
+    )
+    mixed = zip_longest(chain.from_iterable(ends), anywhere)
+    first = islice(filter(is_usable, stored.level_range(1)), 1)
+    candidates = chain(first, [last], witnesses.values(), chain.from_iterable(mixed))
+    inside = dict.fromkeys(n for n in candidates if n is not None and is_usable(n))
+    return Sample([*islice(inside, size)], outside, expanded_end)
 
 
-def witnesses(probe: Probe) -> Iterator[int]:
-    """For each action that was taken, a state of the first level that enables it."""
-    search = probe.search
-    for (first, end), level in sorted(
-        {v: search.level_of(v[0]) for v in search.first_enabled.values()}.items()
-    ):
-        wanted = {a for a, where in search.first_enabled.items() if where == (first, end)}
-        search.set_levels(level, level + 1)
-        start, batch = first, 1
-        while wanted and start < end:
-            count = min(batch, end - start)
-            if probe.expand(start, count):
-                enabling = dict(probe.actions())
-                yield from (start + enabling[a] for a in sorted(wanted & enabling.keys()))
-                wanted -= enabling.keys()
-                batch = min(4 * batch, at.LANES)
-            elif count > 1:
-                batch = count // 2
-                continue
-            start += count
+def sample_size(kernel: ModelKernel, states: int, steps_per_state: int) -> int:
+    """Return how many of this many states the evaluator can afford to compare."""
+    formulas = kernel.formulas
+    parts = kernel.holds, formulas.within, formulas.allowed, kernel.steps_hold
+    cost = kernel.next_term.cost + sum(kernel.term(part).cost for part in parts)
+    affordable = int(BUDGET // (cost + STEP_COST * (1 + steps_per_state)))
+    return min(max(affordable, FEWEST), MOST) + states // STATES_FOR_ONE_MORE

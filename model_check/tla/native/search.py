@@ -1,366 +1,323 @@
-"""The search of :mod:`..search`, with the kernel in its inner loop.
+"""Breadth-first search of a TLA+ model: the shared level loop and store, driving the kernel.
 
-The evaluator is asked about each state of which the kernel cannot compute something, and about each
-claim that seems broken. So every error and every counterexample is the evaluator's.
+Memory limits, the disk, checkpoints and fingerprints are those of
+:mod:`...native.search.level_loop`. The states hold numbers of values, and the tables of those
+values stay in memory.
 """
 
 from __future__ import annotations
 
-from array import array
-from bisect import bisect_right
-from collections.abc import Callable, Sequence
 from contextlib import suppress
-from ctypes import memmove
-from dataclasses import replace
-from functools import cached_property
-from itertools import accumulate
-from typing import Any, TypeVar
+from functools import partial
+from typing import Any
 
-from ....spec.lang.errors import InternalError
-from ...explore.claims import Kind
-from ...explore.search import Why
-from ..evaluate.machine import State
-from ..evaluate.registers import REGISTERS
-from ..evaluate.values import function as function_of
-from ..evaluate.values import same
-from ..search import NO_PARENT, Broken, Enough, Found, Search
-from ..symmetry import doubt
-from .crew import Crew
-from .heap import Heap, Unfit
+from ....spec.lang.errors import CheckpointError
+from ...explore.claims import Broken, Claims
+from ...explore.resources import Resources
+from ...explore.search import Limits, Path, Report, Stopped, Why
+from ...native.lower.fingerprints import Fingerprinter
+from ...native.machine.interface import NEVER, Meta, Status
+from ...native.machine.runtime import Compiled
+from ...native.program.batch_store import STORE_FUNCTIONS, build_store_program
+from ...native.search.batch import Batch, BatchShard
+from ...native.search.checkpoint import Header, read_header
+from ...native.search.level_loop import LevelSearch
+from ...native.search.memory import process_bytes
+from ...native.search.store import Shard
+from ..evaluate.haste import Overdue
+from ..system import TlaState, TlaSystem
+from .cross_check import SearchCrossCheck
+from .fallback import Fallback, Trail, confirmed_path, disagreement
+from .graph import StateGraph
 from .kernel import layout as at
-from .kernel.words import ld, ld32, sto32
-from .keys import key_of, parts_of
-from .library import function
-from .runner import Runner
-from .terms import Term
+from .kernel.words import ld
+from .model_kernel import BUFFERED, ModelKernel, Row
+from .probes import Probe
+from .sample import choose_sample
+from .saved_tables import SavedTables
+from .stored_states import LazyStates, StoredStates
 
-__all__ = ["NativeSearch"]
+__all__ = ["TlaSearch"]
 
-T = TypeVar("T")
-MOST_NUMBERS = (1 << 31) - 2
-LONG_WORK = 1 << 32
-LONG_INIT = 1 << 17
-"""The cost of some five choices within each other, as where Init is an inductive invariant."""
-WIDE = 512
-"""A level of so many states is for :mod:`.kernel.wide`; but what a VIEW finds depends on the order
-of steps, so there it stays that of TLC."""
+SHED_BYTES = 16 << 20
+"""Under a memory limit, the compiler gives back its memory when states take this much."""
+NEEDS_MEMORY = "liveness checking needs all states in memory"
+REKEYED = 64
+"""A resumed search computes the keys of this many stored states again."""
 
 
-class Column(Sequence[T]):
-    """Something of each state in the store, read when it is asked for."""
+class TlaSearch(LevelSearch):
+    """``room`` is the kernel's memory in bytes. With ``keeps_graph`` the steps between states are
+    kept for liveness checking, for as long as all states are in memory.
 
-    def __init__(self, heap: Heap, of: Callable[[int], T]) -> None:
-        self.heap, self.of = heap, of
+    It implements :class:`...native.search.batch.Reference`. **Errors** Unfit, also from ``run``;
+    MemoryError; CheckpointError; InternalError from ``run`` if
+    the evaluator disagrees on a sample of states.
+    """
 
-    def __len__(self) -> int:
-        return self.heap.words[at.STATES]
+    system: TlaSystem
+    stored: StoredStates
+    may_use_disk = True
 
-    def __getitem__(self, index: Any) -> Any:
-        chosen = range(len(self))[index]
-        return [*map(self.of, chosen)] if isinstance(chosen, range) else self.of(chosen)
+    def __init__(
+        self,
+        system: TlaSystem,
+        claims: Claims,
+        limits: Limits,
+        *,
+        keep_going: bool,
+        report: Report | None,
+        resources: Resources,
+        room: int,
+        keeps_graph: bool = False,
+    ) -> None:
+        super().__init__(system, claims, limits, keep_going=keep_going, report=report)
+        self.kernel = kernel = ModelKernel(system, room, resources.threads, self._poll)
+        self.fallback = Fallback(kernel, claims, self._report_violation)
+        self._tables = self._open_tables(resources)
+        kernel.lay_out(reduced=True)
+        self.fallback.select_properties()
+        if self._tables is not None:
+            self._tables.note_constants()
+        self.shard = self._create_store(resources)
+        fresh = self.marks is None and not resources.resume
+        self.graph = StateGraph(kernel, self.shard) if keeps_graph and fresh else None
+        self.witnesses: dict[int, int] = {}
+        """For each action that was taken, a state that enables it."""
+        self.expanded_end = 0
+        """The states before this number belong to levels that are completely expanded."""
+        self.cross_check: SearchCrossCheck | None = None
+        self._first: Row = ()  # the first initial state, which decides the layout of keys
+        self._violating_parent: int | None = None
+        self._never_taken = list(range(kernel.action_count))
 
+    def _open_tables(self, resources: Resources) -> SavedTables | None:
+        folder = resources.checkpoint
+        if folder is None:
+            return None
+        tables = SavedTables(self.kernel, self.claims, folder)
+        if resources.resume:
+            tables.load(read_header(folder))
+        return tables
 
-class NativeSearch(Search):
-    """``room`` is its memory in bytes. **Errors** Unfit, also from ``run``."""
+    def _create_store(self, resources: Resources) -> BatchShard:
+        kernel, seed = self.kernel, resources.fingerprint
+        size = 0 if seed is None else resources.fingerprint_bits // 8
+        program = build_store_program(kernel.row_words, kernel.key_words, size)
+        marks = None
+        if seed is not None and program.factors is not None:
+            marks = Fingerprinter(program.key_packing, seed, size)
+        code = Compiled(program.text, exported=STORE_FUNCTIONS)
+        if resources.memory_bytes is not None:
+            code.shed()
+        kernel.connect(program.record)
+        shard = BatchShard(code, program, marks, kernel, self)
+        self._open_store(code, StoredStates(kernel, shard), marks, resources)
+        return shard
 
-    def __init__(self, room: int, threads: int | None, *args: Any, **settings: Any) -> None:
-        super().__init__(*args, **settings)
-        self.asked = 0  # how often the evaluator had to stand in
-        self.begun, self.expanded = False, 0  # all initial states are stored; states with all steps
-        self.first_enabled: dict[int, tuple[int, int]] = {}  # for each action, the level's states
-        self.ends: list[int] = []  # of the levels
-        self.runner = runner = Runner(self.machine.x, room, self.look, self.answer)
-        self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
-        self.width, heap = len(self.machine.names), runner.heap
-        self.lay_out()
-        self.crew = Crew(runner, threads, self.equip)
-        self.found.engine = "native"
-        self.found.states = Column(heap, lambda v: self.state_at(self.row(v)))
-        self.found.parents = Column(heap, lambda v: ld32(self.row(v), -1))
-        if self.found.edges is not None:
-            self.found.edges = Column(heap, self.targets)
+    def _poll(self) -> None:
+        self.beat()
 
-    def term(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
-        if self.machine.x.impure:
-            raise Unfit(self.machine.x.impure)
-        return self.specialiser.root(of, labelled=labelled)
-
-    def truth(self, of: Callable[..., Any] | None) -> int:
-        return self.program.truth(self.term(of))
-
-    def action(self, of: Callable[..., Any], *, labelled: bool = False) -> int:
-        return self.program.action(self.term(of, labelled=labelled))
-
-    def lay_out_terms(self) -> None:
-        words = self.heap.words
-        words[at.NEXT] = self.action(self.machine.successors()[0], labelled=True)
-        words[at.HOLDS] = self.program.invariant(self.term(self.holds))
-        words[at.WITHIN] = self.truth(self.within)
-        if self.allowed or self.steps_hold:
-            words[at.ALLOWED] = self.truth(self.allowed)
-            words[at.STEP_HOLDS] = self.truth(self.steps_hold)
-
-    def lay_out(self) -> None:
-        heap, words = self.heap, self.heap.words
-        self.lay_out_terms()
-        words[at.EXCHANGES] = heap.number(((), *map(function_of, self.group)))
-        words[at.DEADLOCK], words[at.WIDTH] = self.deadlock, self.width
-        words[at.STUTTERS] = bool(self.view) and self.machine.x.asks_level
-        words[at.KEY] = self.width if self.view or self.group else 0
-        words[at.KEY_WIDTH] = len(self.told_by())
-        record = words[at.RECORD] = words[at.KEY] + words[at.KEY_WIDTH]
-        most = MOST_NUMBERS if self.limits.states is None else self.limits.states
-        words[at.MOST_STATES] = min(most, MOST_NUMBERS)
-        words[at.COUNTS] = heap.allocate(4 * len(self.found.labels) + 4)
-        self.share(at.STORE, at.STORE_ROOM, record + 1, 4)
-        words[at.ACTIONS] = len(self.found.labels)
-        words[at.FINDERS] = heap.allocate(words[at.STORE_ROOM] // 2 + at.SLACK)
-        self.equip(words, heap.room)
-        if self.found.edges is not None:
-            self.share(at.EDGES, at.EDGES_ROOM, 1, 16)
-            words[at.FIRST_EDGE] = heap.allocate(
-                min(words[at.STORE_ROOM], words[at.EDGES_ROOM]) + 2
-            )
-
-    def equip(self, words: memoryview, room: int) -> None:
-        """Give a thread its buffer of steps."""
-        heap, halves = self.heap, self.heap.words[at.RECORD] + at.STEP_HEAD
-        steps = words[at.STEPS_ROOM] = min(room // 16 // (4 * halves), MOST_NUMBERS)
-        words[at.STEPS] = heap.allocate(steps * halves // 2 + at.SLACK)
-        for register in (at.ORDER, at.HASHES, at.PLACES):
-            words[register] = heap.allocate(steps // 2 + at.SLACK)
-        words[at.TALLY] = heap.allocate(at.TALLIED * len(self.found.labels) + at.SLACK)
-
-    def share(self, register: int, room: int, halves: int, part: int) -> None:
-        """Set a part of the memory aside for things of so many half words each."""
-        heap = self.heap
-        heap.words[room] = min(heap.room // part // (4 * halves), MOST_NUMBERS)
-        heap.words[register] = heap.allocate(heap.words[room] * halves // 2 + at.SLACK)
-
-    def told_by(self) -> Sequence[Term]:
-        """The parts of a key, before SYMMETRY."""
-        return parts_of(self.term(self.view)) if self.view else self.specialiser.now
-
-    def lay_out_keys(self) -> None:
-        """The first step in the buffer is an initial state."""
-        heap, t, now = self.heap, self.specialiser.t, self.specialiser.now
-        first = dict(zip(now, self.state_at(self.buffered(0)), strict=True))
-        exchanges = heap.value(heap.words[at.EXCHANGES])
-        key = key_of(t, self.told_by(), exchanges, first)
-        if self.view and self.within:
-            # A state outside stands for no other: its key is of a kind that no view has.
-            alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (heap.words[at.KEY_WIDTH] - 1)
-            key = t("if", self.term(self.within), key, t("key", *alone))
-        heap.words[at.KEYS] = self.program.operand(key)
-
-    def row(self, number: int) -> int:
-        """The address of the values of a state; its parent stands before them."""
-        words = self.heap.words
-        return words[at.STORE] + 4 * (number * (words[at.RECORD] + 1) + 1)
-
-    def buffered(self, number: int) -> int:
-        words = self.heap.words
-        return words[at.STEPS] + 4 * (number * (words[at.RECORD] + at.STEP_HEAD) + at.STEP_HEAD)
-
-    def state_at(self, place: int) -> State:
-        return tuple([self.heap.value(ld32(place, i)) for i in range(self.width)])
-
-    def targets(self, v: int) -> list[int]:
-        first, edges = self.heap.words[at.FIRST_EDGE], self.heap.words[at.EDGES]
-        return [ld32(edges, e) for e in range(ld(first, v), ld(first, v + 1))]
-
-    # ------------------------------------------------------------------------------ search
-    def run(self) -> Found:
+    def explore(self) -> None:
         try:
-            found = super().run()
-            self.tally()
-            self.conclude()
-            return found
+            with self.system.machine.explained():
+                super().explore()
         finally:
-            self.crew.dismiss()
-            self.tally()
+            self.kernel.pool.close()
 
-    def conclude(self) -> None:
-        """Called when the search has ended, while the kernel can still be asked about it."""
-
-    def passed(self, first: int, end: int) -> None:
-        self.expanded = end
-        if len(self.first_enabled) < len(self.found.labels):
-            self.tally()
-            for action, taken in enumerate(self.found.taken):
-                if taken:
-                    self.first_enabled.setdefault(action, (first, end))
-
-    def level_of(self, number: int) -> int:
-        """The level of a stored state; initial states have level 1."""
-        if len(self.ends) != len(self.found.levels):
-            self.ends = list(accumulate(self.found.levels))
-        return bisect_right(self.ends, number) + 1
-
-    @property
-    def cost(self) -> int:
-        """An estimate of the work for one state, from the text of the model."""
-        parts = self.holds, self.within, self.allowed, self.steps_hold
-        steps = self.term(self.machine.successors()[0], labelled=True)
-        return steps.cost + sum(self.term(part).cost for part in parts)
-
-    def begin(self) -> None:
-        words = self.heap.words
-        self.set_levels(1, 1)
-        init = self.term(self.machine.starts())
-        words[at.INIT] = self.program.action(init)
-        alone = self.crew.wanted == 1 or self.view or self.group or self.program.python
-        started = not alone and init.cost >= LONG_INIT and self.crew.started()
-        if not started and not self.runner.call("acted", words[at.INIT], 0, 1):
-            self.asked += 1
-            steps: list[tuple[int, State]] = []
-            self.machine.starts()(lambda state: steps.append((0, state)))
-            self.buffer(steps)
-        if words[at.STEPS_USED] and (self.view or self.group):
-            self.lay_out_keys()
+    def _search_levels(self) -> None:
         try:
-            if words[at.STEPS_USED] < WIDE or self.view or not self.runner.call("begun"):
-                self.through("emptied", NO_PARENT, 1)
-            else:
-                amiss = self.crew.doubts("survey", 0, words[at.STATES], alone=False)
-                self.audit(0 if amiss else words[at.STATES], 0)
-        finally:
-            self.found.initial = words[at.STATES]
-        self.found.levels.append(self.found.initial)
-        self.begun = True
+            super()._search_levels()
+        except Overdue:
+            raise Stopped(Why.TIME) from None
 
-    def level(self, first: int, end: int) -> None:
-        self.look()
-        if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
-            with suppress(Unfit):  # the terms so far will do
-                self.lay_out_terms()
-        self.set_levels(len(self.found.levels), len(self.found.levels) + 1)
-        words = self.heap.words
-        words[at.LEVEL_END], outside = end, words[at.OUTSIDE]
-        left = [(first, end)]
-        try:
-            if end - first >= WIDE and not self.view:
-                if self.crew.doubts("rush", first, end, alone=self.ordered()):
-                    self.audit(end, outside)
-                left = self.crew.left()
-            for part in left:
-                self.through("expand", *part)
-        finally:
-            function("credited")(self.heap.m)
+    def here(self) -> Path | None:
+        return self.fallback.here()
 
-    def ordered(self) -> bool:
-        """What an unsound SYMMETRY finds depends on the order, which threads change."""
-        return bool(self.group and (self.arbitrary() or self.suspect))
+    # ------------------------------------------------------------------------------- levels
+    def _store_initial_states(self) -> None:
+        kernel, shard = self.kernel, self.shard
+        self.stored.starts = [[0]]
+        self.checkpointer.start_new_files()
+        self.fallback.calls += not kernel.buffer_initial_states()
+        total = kernel.words[at.STEPS_USED]
+        if total:
+            (self._first,) = kernel.buffered_rows(0, 1)
+            kernel.lay_out_keys(self._first)
+        shard.meta[Meta.DEEPER] = self.limits.depth is None or self.limits.depth > 0
+        self._configure_shards()
+        for first in range(0, total, BUFFERED):
+            self._insert_initial(first, min(BUFFERED, total - first))
+        self._resolve_candidates()
+        shard.counts[2 * shard.source.actions] = 0  # no action has discovered them
+        self._update_statistics()
+        self.result.initial = shard.inside
 
-    @cached_property
-    def suspect(self) -> bool:
-        """Whether a constant or an operator in use may tell the values of SYMMETRY apart."""
-        return bool(doubt(self))
+    def _insert_initial(self, first: int, count: int) -> None:
+        self.shard.has_room_for(count)
+        self._update_statistics()
+        self.beat()
+        self._make_room()
+        batch = self.kernel.batch_buffered(first, count)
+        if batch is None:
+            self.fallback.explain_missing_key([*self.kernel.buffered_rows(first, count)], 1, list)
+        self.shard.insert(batch)
+        if not self.shard.base and (status := self.shard.settle()) is not Status.EDGE:
+            self._stop_at(self.shard, status)
 
-    def audit(self, inside: int, outside: int) -> None:
-        """Judge all states but so many first ones within the constraints, and beyond them."""
-        words, last = self.heap.words, self.heap.words[at.STORE_ROOM]
-        self.runner.call("audit", inside, words[at.STATES], True)
-        self.runner.call("audit", last - words[at.OUTSIDE], last - outside, True)
+    def _configure_shards(self) -> None:
+        limit = self.limits.states
+        self.shard.meta[Meta.LIMIT] = NEVER if limit is None else limit
 
-    def set_levels(self, of_parents: int, of_steps: int) -> None:
-        """What ``TLCGet("level")`` says."""
-        REGISTERS["level"] = of_parents
-        for i, level in enumerate((of_parents, of_steps) if self.machine.x.asks_level else ()):
-            column = array("i", [self.heap.number(level)]).tobytes() * at.LANES
-            memmove(self.heap.words[at.LEVELS] + i * at.COLUMN, column, len(column))
+    def _expand_level(self) -> bool:
+        self.kernel.unroll_if_long()
+        self.kernel.set_levels(self.result.depth, self.result.depth + 1)
+        self._configure_shards()
+        return super()._expand_level()
 
-    def through(self, name: str, *args: int) -> None:
-        why = self.runner.call(name, *args)
-        if why == at.NO_ROOM:
-            raise MemoryError
-        if why == at.TOO_MANY:
-            self.found.stopped = Why.STATES
-            raise Enough
+    def _expand_round(self) -> tuple[Shard, Status] | None:
+        with self.disk.refusals():
+            status = self.shard.expand()
+        return None if status is Status.EDGE else (self.shard, status)
 
-    def look(self) -> None:
-        self.tally()
-        super().look()
+    def _after_level(self) -> None:
+        self.expanded_end = self.starts[-1][0]
+        self.stored.keep_sample_of_frontier()
 
-    def arbitrary(self) -> set[int]:
-        noted = {line for line, word in self.program.watched.items() if ld(word, 0)}
-        return super().arbitrary() | noted
+    def _report_failure(self, shard: Shard, status: Status) -> None:
+        raise disagreement(f"why the search stops ({status.name.lower()})")
 
-    def tally(self) -> None:
-        found, words = self.found, self.heap.words
-        counts = self.heap.held[words[at.COUNTS]].view(0, 32 * len(found.labels)).cast("q").tolist()
-        found.taken, found.enabled, found.discovered = counts[::4], counts[1::4], counts[2::4]
-        found.cut = bool(words[at.CUT])
-        found.transitions, found.outside = sum(found.taken), words[at.OUTSIDE]
+    # -------------------------------------------------------------- what the shard asks for
+    def expand_state(self, number: int) -> Batch:
+        position = number - self.shard.first
+        self.kernel.runner.call("begin_batch")
+        self.fallback.append_steps(self.stored.state(number), position, self.trail_to(number))
+        return self.kernel.batch(position + 1)
 
-    # --------------------------------------------------------------- what the kernel asks
-    def answer(self, what: int, of: int) -> int:
-        heap = self.heap
-        REGISTERS["level"] = len(self.found.levels) + (what in (at.WITHIN, at.KEYS, at.HOLDS))
-        match what:
-            case at.NEXT | at.DEADLOCK:
-                self.place = of, None
-                steps = self.machine.successors()[0](self.found.states[of])
-                if what == at.NEXT:
-                    self.asked += 1
-                    self.buffer(steps)
-                elif steps:
-                    raise disagreement("whether a state has a successor")
-                if not steps and heap.words[at.DEADLOCK]:
-                    heap.words[at.DEADLOCK] = False
-                    self.stuck(of)
-            case _:
-                return self.of_step(what, of, self.state_at(heap.words[at.TARGET]))
-        return 1
+    def is_within(self, number: int) -> bool:
+        return self.fallback.is_within(self.stored.state(number), self.trail_to(number))
 
-    def of_step(self, what: int, parent: int, target: State) -> int:
-        heap = self.heap
-        self.asked += 1
-        self.place = parent, target
-        match what:
-            case at.WITHIN:
-                return heap.number(self.within(target) is True)
-            case at.ALLOWED:
-                return heap.number(self.allowed(self.found.states[parent], target) is True)
-            case at.KEYS:
-                self.seen(target)  # if that is a mistake, it is raised
-                raise Unfit("this VIEW")
-            case at.HOLDS:
-                self.judge(target, parent)
-            case _:
-                self.judge_step(parent, self.found.states[parent], target)
-        return 1
+    def check_state(self, number: int) -> bool:
+        self._violating_parent = self.shard.parent(number) if len(self.starts) > 1 else None
+        violated = self.fallback.check_state(self.stored.state(number), self.trail_to(number))
+        self._violating_parent = None
+        return violated
 
-    def buffer(self, steps: Sequence[tuple[int, State]]) -> None:
-        heap = self.heap
-        if len(steps) > heap.words[at.STEPS_ROOM]:
-            raise MemoryError
-        for i, (label, state) in enumerate(steps):
-            place = self.buffered(i)
-            sto32(place, -2, 0)
-            sto32(place, -1, label)
-            for j, value in enumerate(state):
-                sto32(place, j, heap.number(value))
-        heap.words[at.STEPS_USED] = len(steps)
+    def on_inserted(self, batch: Batch) -> None:
+        for action in [a for a in self._never_taken if ld(batch.counts, 3 * a)]:
+            self.note_witness(action, self.shard.first + ld(batch.counts, 3 * action + 2))
+        if self.graph is not None:
+            self.graph.add_edges(batch)
 
-    def breaks(self, broken: Broken) -> None:
-        """The evaluator takes the steps again; the kernel goes on with the other claims."""
-        path = [broken.path[0]]
-        level = REGISTERS["level"]
-        for wanted in broken.path[1:]:
-            REGISTERS["level"] = len(path)
-            steps = self.machine.successors()[0](path[-1])
-            found = [target for _, target in steps if same(target, wanted)]
-            if not found:
-                raise disagreement("a step of a counterexample")
-            path.append(found[0])
-        REGISTERS["level"] = level
-        super().breaks(replace(broken, path=tuple(path)))
-        if broken.kind is Kind.INVARIANT:
-            self.heap.words[at.HOLDS] = self.truth(self.holds)
-        elif broken.kind is Kind.STEP_INVARIANT:
-            self.heap.words[at.STEP_HOLDS] = self.truth(self.steps_hold)
+    def note_witness(self, action: int, number: int) -> None:
+        self.witnesses[action] = number
+        self._never_taken.remove(action)
+        self.stored.keep(number)
 
+    def trail_to(self, number: int) -> Trail:
+        return partial(self.stored.path, number)
 
-def disagreement(about: str) -> InternalError:
-    return InternalError(f"the engines disagree on {about}; `--engine interpret` uses only one")
+    def _report_violation(self, broken: list[Broken], trail: Trail) -> None:
+        self.found(broken, lambda: confirmed_path(self.system, trail()))
+        self.fallback.drop_properties(broken)
+
+    # ---------------------------------------------------------------------- memory and disk
+    def _bytes_outside_store(self) -> int:
+        """Under a memory limit the process is measured, since the kernel's tables grow unseen."""
+        kernel_bytes = self.kernel.heap.used_bytes
+        if self.resources.memory_bytes is None:
+            return kernel_bytes
+        used = self.shard.used()
+        if used > SHED_BYTES:
+            self.code.shed()
+        return max(kernel_bytes, process_bytes() - self.budget.base - used)
+
+    def _move_to_disk(self) -> None:
+        if not self.may_use_disk:
+            raise Stopped(Why.MEMORY, NEEDS_MEMORY)
+        if self.graph is not None:
+            self.graph.discard()
+            self.graph = None
+        super()._move_to_disk()
+
+    def _describe_for_checkpoint(self) -> dict[str, Any]:
+        assert self._tables is not None
+        assert self.archive is not None
+        return self._tables.save(self.archive, self._first, self.witnesses)
+
+    def _load_checkpoint(self, header: Header) -> None:
+        assert self._tables is not None
+        self._tables.check_constants(header)
+        if header.stride != self.key_bytes or len(header.shards) != 1:
+            raise self._tables.other_search("its states have another size")
+        self._first = tuple(header.generator["first"])
+        self.kernel.lay_out_keys(self._first)
+        self.checkpointer.load(header, self.budget)
+        self.shard.fill()
+        self.expanded_end = header.starts[-2][0]
+        for action, number in header.generator["witnesses"]:
+            self.note_witness(action, number)
+        if not self._has_same_keys():
+            raise self._tables.other_search("its states have other keys")
+
+    def _has_same_keys(self) -> bool:
+        """Whether some loaded states get the keys that they were stored with."""
+        kernel, stored = self.kernel, self.stored
+        for number in range(0, stored.count, stored.count // REKEYED + 1):
+            level = stored.level_of(number)
+            kernel.set_levels(max(1, level - 1), level)
+            if kernel.stored_row(stored.row(number)) != self.shard.full_key(number):
+                return False
+        return True
+
+    # ------------------------------------------------------------------------------ the end
+    def _conclude(self, stop: BaseException | None) -> None:
+        """Complete the statistics and, unless the search failed, validate it."""
+        result, kernel = self.result, self.kernel
+        kernel.runner.stop_polling()
+        kernel.pool.close()
+        if self._violating_parent is not None and result.findings:
+            self._count_steps_up_to(self.shard, self._violating_parent)
+        if len(self.starts) == 1:
+            self.shard.counts[2 * self.shard.source.actions] = 0
+            result.initial = self.shard.inside
+        self._update_statistics()
+        result.cut = bool(kernel.words[at.CUT])
+        kernel.note_order_dependence()
+        if stop is None or (isinstance(stop, Stopped) and stop.why not in (Why.MEMORY, Why.DISK)):
+            with self.disk.refusals():
+                self._keep_last_path()
+                if not result.findings:
+                    self._validate()
+
+    def _close_store(self) -> None:
+        if self.shard.base:  # `here` may be called after the files are closed
+            states: list[TlaState] = []
+            with suppress(OSError, CheckpointError):
+                states = self.fallback.trail()
+            self.fallback.trail = lambda: states
+        super()._close_store()
+
+    def _keep_last_path(self) -> None:
+        last = self.stored.last_inside()
+        if last is None or self.system.machine.model.postcondition is None:
+            return
+        values = [state.values for state in self.stored.path(last)]
+        self.result.last_path = partial(self.system.path_through, values)
+
+    def probe(self) -> Probe:
+        return Probe(self.stored)
+
+    def _validate(self) -> None:
+        result, stored = self.result, self.stored
+        check = SearchCrossCheck(self.fallback, result.transitions, self.probe(), self.graph)
+        sample = choose_sample(stored, result, self.witnesses, self.expanded_end)
+        check.run(sample, result.initial if len(self.starts) > 1 else None)
+        self.cross_check = check
+        result.cross_checked, result.not_cross_checked = len(check.checked), check.left_out
+        result.expanded = [stored.state(n) for n in sample.inside if n < self.expanded_end]
+
+    def finish(self) -> None:
+        super().finish()
+        if self.marks is None and not self.shard.base:
+            self.result.expanded = LazyStates(self.stored)

@@ -13,11 +13,11 @@ from .kernel import layout
 __all__ = ["assembly"]
 
 APART = (
-    "grow", "settle", "sort", "sort_many", "drafted_set", "numbers", "united", "derived",
+    "grow_values", "settle", "sort", "sort_many", "drafted_set", "numbers", "united", "derived",
     "compared", "exchanged", "computed", "into", "operands", "having", "bodies", "collect", "sweep",
-    "learn", "enlarge", "seat", "screened", "asked", "look_up", "linked", "taken", "is_fair",
-    "descend", "shape_for", "acquire", "by_parents", "moving_steps", "keyed", "entered", "added",
-    "booked", "lacking", "coded", "encode", "encode_images", "decode", "unpack", "imaged",
+    "learn", "enlarge", "bind_inputs", "load_parents", "append_records", "open_nodes",
+    "shape_for", "acquire", "order_by_parent", "list_changing_steps", "compute_keys",
+    "lacking", "coded", "encode", "encode_images", "decode", "unpack", "imaged",
     "rebuild", "unknown_lanes", "verdicts", "listed", "replay", "sighted", "file_away", "moves",
     "worked_out", "admit", "unconfirmed", "unlisted", "kept_once",
 )  # fmt: skip

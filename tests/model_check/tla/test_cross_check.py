@@ -12,8 +12,8 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import Holds, Unknown
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.native import operators, search
-from ballotproof.model_check.tla.native.cross_check import CrossCheck
+from ballotproof.model_check.tla.native import model_kernel, operators
+from ballotproof.model_check.tla.native.cross_check import SearchCrossCheck
 from ballotproof.model_check.tla.native.probes import PackedProbe
 from ballotproof.spec.lang.errors import InternalError
 
@@ -59,7 +59,7 @@ def test_a_wrong_subtraction_is_found(configuration, op, says, tmp_path):
     module = GRID if "Many" not in configuration else GRID.replace("Right \\/ Up", "FALSE")
     path = put(tmp_path, module, configuration)
     with fault(operator.sub, op):
-        with patch.object(CrossCheck, "run"):
+        with patch.object(SearchCrossCheck, "run"):
             assert isinstance(checked(path, "native")[0], Holds)
         with pytest.raises(InternalError, match=says):
             checked(path, "native")
@@ -68,9 +68,9 @@ def test_a_wrong_subtraction_is_found(configuration, op, says, tmp_path):
 @pytest.mark.parametrize("mode", [nullcontext, eager, packing_at_once])
 def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
     path = put(tmp_path, GRID, STEPS)
-    with mode(), patch.object(search, "WIDE", 512 if mode is nullcontext else 2):
+    with mode():
         answer, done = checked(path, "native", threads=2)
-        assert (answer.evidence.states, done.found.cross_checked) == (1681, 50)
+        assert (answer.evidence.states, done.result.cross_checked) == (1681, 50)
         assert isinstance(done.probe(), PackedProbe) == (mode is packing_at_once)
         with fault(operator.lt, "at_most"), pytest.raises(InternalError, match="only native code"):
             checked(path, "native", threads=2)
@@ -80,12 +80,15 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
 def test_a_key_that_merges_too_much_is_found(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
     assert checked(path, "native")[0].evidence.cross_checked > 5
-    key_of = search.key_of
+    key_of = model_kernel.key_of
 
     def forgetful(t, parts, *args):
         return key_of(t, [t.true, *parts[1:]], *args)
 
-    with patch.object(search, "key_of", forgetful), pytest.raises(InternalError, match="same st"):
+    with (
+        patch.object(model_kernel, "key_of", forgetful),
+        pytest.raises(InternalError, match="same st"),
+    ):
         checked(path, "native")
 
 

@@ -17,9 +17,8 @@ from ballotproof.model_check.explore.breadth_first import BreadthFirst
 from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import Limits, Stopped, Why
 from ballotproof.model_check.languages.tla import LoadedModule
-from ballotproof.model_check.tla.native import library, liveness, runner, specialise
-from ballotproof.model_check.tla.native.search import NativeSearch
-from ballotproof.model_check.tla.search import Search
+from ballotproof.model_check.tla.native import library, liveness, model_kernel, runner, specialise
+from ballotproof.model_check.tla.native.packing import PackingSearch
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 from .checking import check_module, report_of, traces_of
@@ -32,9 +31,9 @@ def put(folder, module, configuration):
     return folder / "It.tla"
 
 
-def checked(path, engine, memory=1 << 28, threads=None, **settings):
+def checked(path, engine, memory=None, threads=None, **settings):
     """The verdict, and the last native search; None if there was none."""
-    with patch.object(Search, "run", autospec=True, side_effect=Search.run) as run:
+    with patch.object(PackingSearch, "run", autospec=True, side_effect=PackingSearch.run) as run:
         verdict = check_module(path, engine, memory, threads, **settings)
     return verdict, run.call_args and run.call_args.args[0]
 
@@ -54,8 +53,14 @@ def outcome(path, engine, *, states=True, **settings):
             raise Stopped(Why.DEPTH)
         expand(bfs, number)
 
+    def expand_levels_above_the_last(native, expand_level=PackingSearch._expand_level):
+        if native.result.depth == native.limits.depth:
+            raise Stopped(Why.DEPTH)
+        return expand_level(native)
+
     try:
         with (
+            patch.object(PackingSearch, "_expand_level", expand_levels_above_the_last),
             patch.object(LoadedModule, "search", recorded),
             patch.object(BreadthFirst, "_expand", expand_above_the_last_level),
         ):
@@ -181,7 +186,7 @@ View == <<knows, last>>"""
 def test_symmetry_and_views(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
     assert outcome(path, "native", states=False) == outcome(path, "interpret", states=False)
-    assert checked(path, "native")[1].asked == 0
+    assert checked(path, "native")[1].fallback.calls == 0
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
@@ -294,14 +299,14 @@ def test_a_large_model_reaches_machine_code_and_its_tables_grow(tmp_path):
     with (
         patch.object(runner, "WORTH_OPTIMISING", 0),
         patch.object(specialise, "FEW_TERMS", 0),
-        patch(f"{NativeSearch.__module__}.LONG_WORK", 1 << 20),
+        patch.object(model_kernel, "LONG_WORK", 1 << 20),
     ):
         answer, search = checked(path, "auto", threads=1)
-    assert not search.specialiser.rolled
-    assert not search.program.nodes
+    assert not search.kernel.specialiser.rolled
+    assert not search.kernel.program.nodes
     evidence = answer.evidence
     assert (evidence.engine, evidence.states, evidence.depth) == ("native", 1 << 16, 17)
-    assert search.asked == 0
+    assert search.fallback.calls == 0
 
 
 def test_a_large_constant_is_left_to_machine_code(tmp_path):
@@ -310,7 +315,11 @@ def test_a_large_constant_is_left_to_machine_code(tmp_path):
     answer, search = checked(
         counter(tmp_path, step.replace("300", "294 + Len(x)"), rising, r"x \in S"), "auto"
     )
-    assert (answer.evidence.states, search.found.transitions, search.asked) == (924, 924, 0)
+    assert (answer.evidence.states, search.result.transitions, search.fallback.calls) == (
+        924,
+        924,
+        0,
+    )
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
@@ -378,18 +387,18 @@ Direct == ENABLED (u' = 0 /\\ v' = 1)
 I == INSTANCE Two WITH u <- x, v <- x
 J == INSTANCE Two WITH u <- x, v <- x + 1"""
     path = counter(tmp_path, r"I!Direct /\ J!Apart /\ x' = 1", inner)
-    assert len(checked(path, "native")[1].found.states) == 2
+    assert checked(path, "native")[1].result.states == 2
 
 
 def test_a_random_constant_is_drawn_once(tmp_path):
     path = counter(tmp_path, "x' = Drawn", "Drawn == RandomElement(1..999)", "x = Drawn")
-    assert len(checked(path, "native")[1].found.states) == 1
+    assert checked(path, "native")[1].result.states == 1
 
 
 def test_deep_recursion_is_the_evaluators(tmp_path):
     down = "RECURSIVE Down(_)\nDown(i) == IF i = 0 THEN 0 ELSE 1 + Down(i - 1)"
     _, search = checked(counter(tmp_path, r"x < 9000 /\ x' = Down(x + 3000)", down), "native")
-    assert list(search.found.states) == [(0,), (3000,), (6000,), (9000,)]
+    assert [state.values for state in search.result.expanded] == [(0,), (3000,), (6000,), (9000,)]
 
 
 @pytest.mark.parametrize(("step", "why"), [
@@ -413,7 +422,7 @@ def test_what_machine_code_cannot_take(step, why, tmp_path):
 ])  # fmt: skip
 def test_limits(step, settings, why, tmp_path):
     _, search = checked(counter(tmp_path, f"x' = {step}", start="x = <<0>>"), "native", **settings)
-    assert search.found.stopped is why
+    assert search.result.stopped is why
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])

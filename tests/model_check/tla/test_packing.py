@@ -15,7 +15,9 @@ import pytest
 
 from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.tla.native import grouping, library, packed, packing
+from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
+from ballotproof.model_check.tla.native.heap import Unfit
+from ballotproof.model_check.tla.native.packed import PackedStore
 
 from .drawn import of_processes, of_values
 from .test_native import checked, counter, outcome, put
@@ -33,10 +35,18 @@ def packing_at_once(varied=0.0, batch=50, words=1, **settings):
         patch.multiple(packed, STATES_PER_CODE=0, GROWTH=2, **settings),
         patch.multiple(grouping, VARIED=varied, FEW_BITS=16 * varied),
         patch.object(
-            packed.Packed, "searched", autospec=True, side_effect=packed.Packed.searched
+            PackedStore, "expand_level", autospec=True, side_effect=PackedStore.expand_level
         ) as levels,
     ):
         yield levels
+
+
+def discovered(result):
+    return [count.discovered for count in result.actions.values()]
+
+
+def path_to(search, number):
+    return [state.values[0] for state in search.stored.path(number)]
 
 
 def agree(seed, folder, depth=3, reference="interpret"):
@@ -93,20 +103,20 @@ Inv == q[1] = 0"""
     path = put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv")
     with packing_at_once(batch=2):
         _, done = checked(path, "native", threads=3)
-    assert (done.found.levels, done.whole, done.asked) == ([300] * 3, {(1,)}, 0)
+    assert (done.result.levels, done.whole, done.fallback.calls) == ([300] * 3, {(1,)}, 0)
 
 
 GRID = r"\E i \in DOMAIN x : x[i] < {} /\ x' = [x EXCEPT ![i] = @ + 1]"
 
 
-@pytest.mark.parametrize("words", [1, 2])
-def test_threads_add_each_state_once_while_the_table_grows(words, tmp_path):
+@pytest.mark.parametrize(("words", "threads"), [(1, 1), (1, 2), (2, 2)])
+def test_threads_add_each_state_once_while_the_table_grows(words, threads, tmp_path):
     path = counter(tmp_path, GRID.format(19), start="x = <<0, 0, 0, 0>>")
     with packing_at_once(words=words, batch=1024):
-        _, done = checked(path, "native", threads=2)
-    assert done.found.discovered == [20**4 - 1]
-    assert (done.found.transitions, done.lessons) == (4 * 19 * 20**3, 0)
-    assert [sum(x) for (x,) in done.found.path(20**4 - 1)] == [*range(77)]
+        _, done = checked(path, "native", threads=threads)
+    assert discovered(done.result) == [20**4 - 1]
+    assert (done.result.transitions, done.failed_layouts) == (4 * 19 * 20**3, 0)
+    assert [sum(x) for x in path_to(done, 20**4 - 1)] == [*range(77)]
 
 
 def test_a_state_outgrows_its_word(tmp_path):
@@ -114,7 +124,7 @@ def test_a_state_outgrows_its_word(tmp_path):
     with packing_at_once(varied=1):
         _, done = checked(counter(tmp_path, step, start=r"x = [i \in 1..60 |-> FALSE]"), "native")
     assert done.packed.width == 2
-    assert [sum(x) for (x,) in done.found.path(60)] == [*range(61)]
+    assert [sum(x) for x in path_to(done, 60)] == [*range(61)]
 
 
 @pytest.mark.parametrize("width", [1, 200])
@@ -124,7 +134,7 @@ def test_stamps_are_used_again(width, tmp_path):
     lines.append("Next == " + r" \/ ".join(f"A{i}" for i in range(8)))
     with packing_at_once(batch=1024):
         _, done = checked(put(tmp_path, "\n".join(lines), "INIT Init NEXT Next"), "native")
-    assert done.found.discovered == [0, 150 * width, 149 * width, 0, 0, 0, 0, 0]
+    assert discovered(done.result) == [0, 150 * width, 149 * width, 0, 0, 0, 0, 0]
 
 
 @pytest.mark.parametrize(("limits", "why"), [
@@ -133,21 +143,21 @@ def test_stamps_are_used_again(width, tmp_path):
 def test_limits(limits, why, tmp_path):
     path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
     with packing_at_once():
-        found = checked(path, "native", threads=2, limits=limits)[1].found
+        found = checked(path, "native", threads=2, limits=limits)[1].result
     assert found.stopped is why
-    assert why is not Why.STATES or len(found.states) == 5000
+    assert why is not Why.STATES or found.states == 5000
 
 
 def without_room_to_unpack():
-    return patch.object(packing.PackingSearch, "can_unpack", return_value=False)
+    return patch.object(packing.PackingSearch, "_copy_to_shard", side_effect=MemoryError)
 
 
 @pytest.mark.parametrize(("most", "why"), [(500, Why.STATES), (999, Why.STATES), (1000, None)])
 def test_the_state_limit_needs_no_room_to_unpack(most, why, tmp_path):
     path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
     with packing_at_once(batch=7), without_room_to_unpack():
-        found = checked(path, "native", threads=3, limits=Limits(states=most))[1].found
-    assert (found.stopped, len(set(found.states)), found.discovered) == (why, most, [most - 1])
+        found = checked(path, "native", threads=3, limits=Limits(states=most))[1].result
+    assert (found.stopped, len(set(found.expanded)), discovered(found)) == (why, most, [most - 1])
 
 
 @pytest.mark.parametrize("given", ["NEXT Risky", "NEXT Next CONSTRAINT Fine"])
@@ -162,13 +172,40 @@ Risky == Fine /\ Next"""
     assert [state["x"] for state in error.value.behaviour.states()] == [77, 177, 277]
 
 
-def test_little_memory_is_not_spent_on_threads_or_on_unpacking_in_vain(tmp_path):
+def test_little_memory_is_not_spent_on_threads(tmp_path):
     path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
-    with packing_at_once(batch=2):
-        _, done = checked(path, "native", memory=1 << 27, threads=8)
-    assert (done.packed.threads, len(done.found.states)) == (2, 1000)
-    assert done.can_unpack(1 << 20)
-    assert not done.can_unpack((1 << 20) + 1)
+    with packing_at_once(batch=2), patch.object(entry, "memory_budget", return_value=1 << 27):
+        _, done = checked(path, "native", threads=8)
+    assert (done.packed.threads, done.result.states) == (2, 1000)
+
+
+def test_packed_states_that_outgrow_their_memory_return_to_the_shared_store(tmp_path):
+    module = rf"""EXTENDS Naturals VARIABLE x
+Init == x = <<0, 0, 0>>
+Next == {GRID.format(99)}
+Within == x[1] + x[2] < 20 /\ x[3] < 20
+Inv == x # <<9, 10, 19>>"""
+    path = put(tmp_path, module, "INIT Init NEXT Next CONSTRAINT Within INVARIANT Inv")
+    expand_level = PackedStore.expand_level
+
+    def runs_out(store, level, most):
+        done = expand_level(store, level, most)
+        if level.stop > 1000:
+            raise Unfit("so little memory")
+        return done
+
+    with packing_at_once(), patch.object(PackedStore, "expand_level", runs_out):
+        found = outcome(path, "native", threads=2)
+    assert found[0] == {"Inv": 38}
+    assert found == outcome(path, "interpret")
+
+
+@pytest.mark.parametrize(("depth", "why"), [(27, Why.DEPTH), (28, None)])
+def test_the_depth_limit_stops_only_if_there_is_a_deeper_state(depth, why, tmp_path):
+    path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
+    with packing_at_once(), without_room_to_unpack():
+        found = checked(path, "native", limits=Limits(depth=depth))[1].result
+    assert (found.stopped, found.depth, found.states) == (why, depth, 972 + depth)
 
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):

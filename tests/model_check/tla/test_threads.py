@@ -1,12 +1,13 @@
-"""Wide levels and threads find what one thread finds step by step.
+"""Threads and small batches find what one thread finds with large batches.
 
-Method: thresholds are lowered until a level of two states is wide and a batch has three.
+Method: thresholds are lowered until two states are worth threads, and a batch has three.
 ``python -m tests.model_check.tla.test_threads FROM TO`` runs more seeds.
 """
 
 import sys
 import tempfile
 import threading
+from contextlib import contextmanager
 from pathlib import Path
 from unittest.mock import patch
 
@@ -14,20 +15,26 @@ import pytest
 
 from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.explore.search import Limits, Why
-from ballotproof.model_check.tla.native import crew, library, search
+from ballotproof.model_check.native.search import batch
+from ballotproof.model_check.tla.native import library, model_kernel, packed, thread_pool
 
 from .drawn import of_behaviours, of_values
 from .test_native import GOSSIP, checked, counter, outcome, put
 
 
+@contextmanager
 def eager(most=3):
-    return patch.multiple(crew, WORTH_THREADS=0, PYTHON_WORK=0, FEWEST=1, MOST=most, SPINS=0)
+    with (
+        patch.multiple(thread_pool, WORTH_THREADS=0, PYTHON_WORK=0, FEWEST=1, SPINS=0),
+        patch.multiple(batch, LEAST_BATCH=most, MOST_BATCH=2 * most, BATCH_RECORDS=0),
+        patch.object(packed, "MOST_BATCH", most),
+    ):
+        yield
 
 
 def both(path, threads=3, most=3, **settings):
-    with patch.object(search, "WIDE", sys.maxsize):
-        plain = outcome(path, "native", **settings)
-    with eager(most), patch.multiple(search, WIDE=2, LONG_INIT=0):
+    plain = outcome(path, "native", threads=1, **settings)
+    with eager(most), patch.multiple(model_kernel, LONG_INIT=0, DIVIDED_LOOP=1):
         return plain, outcome(path, "native", threads=threads, **settings)
 
 
@@ -76,7 +83,7 @@ def test_initial_states_are_divided(most, tmp_path):
     start = rf"x = 0 \/ \E a \in 1..100 : \E b \in a..100 : b < {most} /\ x = 100 * a + b % 3"
     plain, wide = both(counter(tmp_path, "x' = x", start=start))
     assert plain == wide
-    assert wide[1] == [3 * min(most - 1, 100) - 2]
+    assert wide[1] == (3 * min(most - 1, 100) - 2,)
 
 
 def test_symmetry(tmp_path):
@@ -97,10 +104,10 @@ All == Permutations(P)"""
 def test_one_thread_searches_if_a_constant_breaks_the_symmetry(leader, threads, tmp_path):
     """Which state stands for the others would else be a matter of timing, and so the counts."""
     given = f"CONSTANTS P = {{a, b, c}} L = {leader} INIT Init NEXT Next SYMMETRY All"
-    with eager(), patch.object(search, "WIDE", 2):
+    with eager():
         _, done = checked(put(tmp_path, LOPSIDED, given), "native", threads=2)
-    assert done.group
-    assert len(done.runner.threads) == threads
+    assert done.system.formulas.group
+    assert len(done.kernel.runner.threads) == threads
 
 
 GROWING = r"\E i \in 1..{} : x' = x \cup {{<<i, -i>>}}"
@@ -112,7 +119,11 @@ def test_threads_make_each_value_once_while_tables_grow(tmp_path):
         _, done = checked(
             counter(tmp_path, GROWING.format(14), start="x = {}"), "native", threads=4
         )
-    assert (len(done.found.states), len(done.runner.threads), done.asked) == (1 << 14, 4, 0)
+    assert (done.result.states, len(done.kernel.runner.threads), done.fallback.calls) == (
+        1 << 14,
+        4,
+        0,
+    )
     assert threading.active_count() == before
 
 
@@ -124,9 +135,9 @@ def test_threads_make_each_value_once_while_tables_grow(tmp_path):
 def test_limits(settings, why, tmp_path):
     path = counter(tmp_path, GROWING.format(40), start="x = {}")
     with eager(16):
-        found = checked(path, "native", threads=2, **settings)[1].found
+        found = checked(path, "native", threads=2, **settings)[1].result
     assert found.stopped is why
-    assert why is not Why.STATES or len(found.states) == 5000
+    assert why is not Why.STATES or found.states == 5000
 
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):

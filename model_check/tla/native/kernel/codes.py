@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import BAD, ITEMS, PRESENT, TAG
-from .states import framed, stored
+from .steps import begin_frame, step_at
 from .threads import acquire, chief, release
 from .values import ask, derived, drafted, fill, item, made, mixed, shape, size
 from .words import gather, ld, ld32, lshr, popcount, publish, published, scatter, sto, sto32
@@ -143,12 +143,19 @@ def pattern(m: int, variable: int, v: int, free: int) -> int:
     return entry + 8
 
 
-def pack(m: int, first: int, end: int) -> None:
-    """Copy some states of the STORE."""
-    for number in range(first, end):
-        # Those outside of the constraints have negative numbers here.
-        row = stored(m, number + (number < 0) * ld(m, at.STORE_ROOM))
-        to = packed_at(m, number + (number < 0) * ld(m, at.PACKED_ROOM))
+def pack_rows(m: int, rows: int, parents: int, count: int, origins: int) -> None:
+    """Pack the rows of the store. STATES within the constraints fill PACKED from its start, and
+    ``origins`` gets the row of each. The OUTSIDE ones fill it from its end."""
+    for number in range(count):
+        row = rows + ld(m, at.ROW_BYTES) * number + ld(m, at.STATE_OFFSET)
+        place = ld(m, at.STATES)
+        if ld32(parents, number) >= 0:
+            sto32(origins, place, number)
+            sto(m, at.STATES, place + 1)
+        else:
+            sto(m, at.OUTSIDE, ld(m, at.OUTSIDE) + 1)
+            place = ld(m, at.PACKED_ROOM) - ld(m, at.OUTSIDE)
+        to = packed_at(m, place)
         sto(to, 0, PRESENT)
         for j in range(ld(m, at.WIDTH)):
             flip(to, pattern(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS))
@@ -202,7 +209,7 @@ def unpack(m: int, lanes: int, count: int) -> None:
             lane = ld32(lanes, i)
             sto32(column, lane, decoded(m, part, states + 8 * w * lane, ld(m, at.STACK), w))
     sto(m, at.VARIABLES, ld(m, at.SLOTS))
-    framed(m, lanes, count)
+    begin_frame(m, lanes, count)
 
 
 def images_of(m: int, w: int, span: int) -> None:
@@ -253,10 +260,18 @@ def parent_of(m: int, number: int) -> int:
     return (ld(births, 0) & 0xFFFFFFFF) + (ld(packed_at(m, number), 0) & TAG)
 
 
-def restore(m: int, first: int, end: int) -> None:
-    """The reverse of ``pack``. The parents of states outside are not needed any more."""
-    for number in range(first, end):
-        row = stored(m, number + (number < 0) * ld(m, at.STORE_ROOM))
-        unfold(m, packed_at(m, number + (number < 0) * ld(m, at.PACKED_ROOM)), row)
-        if number >= 0:
-            sto32(row, -1, parent_of(m, number))
+def unpack_steps(m: int, first: int, count: int, origins: int, level_start: int) -> None:
+    """Fill the buffer of steps with packed states, each with the position of its parent: the
+    parent's number, mapped by ``origins`` if there are any, less ``level_start``. A negative
+    ``level_start`` is for states outside the constraints, whose parents are not known."""
+    for i in range(count):
+        row = step_at(m, i)
+        unfold(m, packed_at(m, first + i), row)
+        position = 0
+        if level_start >= 0:
+            position = parent_of(m, first + i)
+            if origins:
+                position = ld32(origins, position)
+            position -= level_start
+        sto32(row, -2, position)
+        sto32(row, -1, 0)

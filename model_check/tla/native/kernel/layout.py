@@ -34,33 +34,32 @@ LANES = 1024
 SLACK = 64  # bytes after a list that instructions for several items may touch
 COLUMN = 4 * LANES + SLACK
 
-# Hash tables: two registers each, a line of the cache apart. The first has the address above six
-# bits for the size, so that a thread reads both at once. An entry is half a hash, and a number.
-USED = 8
-VALUES, KNOWN = 0, 16
+# The hash table of values. This register has its address above six bits for its size, so that a
+# thread reads both at once. An entry is half a hash, and a number.
+VALUES = 0
 
-# Registers that only the first thread has.
-HEAP_USED = VALUES + USED + 1
-STATES, OUTSIDE, CUT, EDGES_USED, LINKED, DEALT, HALTED = range(25, 32)
-ENABLED, TAKEN, TRUTHS, STRONG, MOVES, FIRST_MOVE, SHIFT, RANKS, PATH, OPEN, HORIZON = range(32, 43)
-STUTTERS = 46  # a step that changes no variable may change what the VIEW sees
+# Registers that only the first thread has. STATES and OUTSIDE count packed states.
+VALUES_USED, HEAP_USED = 8, 9  # a cache line away from VALUES
+STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
+EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)
 
-# Registers that the others copy from it before each task.
-COPIED = range(48, 84)
+# Registers that the others copy from it before each task. With STUTTERS, a step that changes no
+# variable is a successor like any other. TURN and MAKING are locks.
+COPIED = range(48, 80)
 (
-    ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY, KEY_WIDTH, RECORD, STORE, STORE_ROOM, MOST_STATES,
-    ACTIONS, COUNTS, FINDERS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS, DEADLOCK,
-    EDGES, EDGES_ROOM, FIRST_EDGE, LEVELS, LEVEL_END, INIT,
-    THREADS, TASK, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, SPINS,
+    ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY_WIDTH, STEP_BYTES, STATE_OFFSET, ROW_BYTES,
+    RECORD_BYTES, MOST_STATES, ACTIONS, COUNTS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS,
+    DEADLOCK, STUTTERS, LEVELS, INIT, THREADS, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, TURN,
+    SPINS,
 ) = COPIED  # fmt: skip
 
-# Registers of each thread. START, TURN and FINISH are locks, as MAKING is.
-START, TURN, FINISH, OWN = range(88, 92)
+# Registers of each thread. TALLY and TOTALS have three words for each action.
 (
-    STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
-    FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET,
-    HASHES, PLACES, TALLY, DOUBT, LEFT, LEFT_END, UNDIVIDED,
-) = range(96, 123)  # fmt: skip
+    OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
+    FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS, WEIGHTS,
+    STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
+    TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED,
+) = range(88, 121)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)
@@ -85,26 +84,29 @@ HEAP = MOST_THREADS * THREAD
 # Bytes of the stack: beyond which nothing recurs, no node begins, and no node writes.
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
-# What Python is asked, besides the registers NEXT to DEADLOCK for what they compute.
+# What Python is asked.
 COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN = range(6)
 BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
-# How a part of the search ends.
-STOPPED, NO_ROOM, TOO_MANY = -1, -2, -3
-NO_KEY = -2  # the answer for a state whose key cannot be computed
-
-# A step in the buffer: the lane of its parent, its action, then the state and the key.
-# A state in the store: its parent, then the same.
+# The half words before the state of a step in the buffer: the lane of its parent, and its action.
 STEP_HEAD = 2
 
-# The columns of a batch of steps. FINAL has the numbers of its new states, by those that they had.
-(
-    MOVING, PARENT, REACHED, PLACE, FINAL, IS_SOUND, IS_ALLOWED, HAS_KEY, IS_WITHIN, IS_SAFE,
-    BATCH_END,
-) = range(0, 11 * COLUMN, COLUMN)  # fmt: skip
+# The members of native.program.batch_store.Verdict.
+IS_INSIDE, IS_OUTSIDE, IS_UNDECIDED = range(3)
 
-# Words of the TALLY of an action in a batch: its steps, and a bit for each lane that enables it.
-TALLIED = 1 + LANES // 64
+# The words that describe the PRODUCT of the state graph with an automaton, whose edges are ARCS;
+# and the layout of a node, which is that of native.machine.interface.Node.
+(
+    SHIFT, MOVES, FIRST_MOVE, PAIR_NODES, NODE_PAIRS, NODE_ORDER, NODE_FIELDS, NODE_COUNT,
+    FIRST_ARC, ARCS, ARCS_ROOM, LABEL_INDEX, LABEL_ROWS, LABEL_MASK, LABEL_COUNT, PRODUCT,
+) = range(16)  # fmt: skip
+FIELDS, PARENT_FIELD, RANK_FIELD = 8, 0, 4
+
+# The words that describe random WALKS.
+(
+    DIGESTS, DIGESTED, SEEDS, FLOORS, WAITING, DRAWN, DRAWN_VERDICTS, REJECTED, STEP_COUNTS,
+    EXPANDED, WALKS,
+) = range(11)  # fmt: skip
 
 # What a loop makes of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
@@ -135,9 +137,6 @@ SOUGHT = ENABLERS + PRESENT * LANES
 FRESH = SOUGHT + 8 * MOST_WORDS * MOST_STEPS
 DECODED = FRESH + 8 * MOST_WORDS * MOST_STEPS
 SCRATCH_BYTES = DECODED + (8 * (MOST_WORDS + 1) << RECENT_BITS)
-
-# The rank of a node whose component is known.
-CLOSED, AGAIN = -1, -2
 
 MIX = 0x2545F4914F6CDD1D
 DEEPEST = 2_000

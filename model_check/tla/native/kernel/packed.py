@@ -6,17 +6,16 @@ Whatever is amiss sets HALTED; the level is then taken back, and searched unpack
 from __future__ import annotations
 
 from . import layout as at
+from .batch import count_batches
 from .codes import imaged, packed_at, present, scratch
 from .columns import having, lacking
 from .control import spend
 from .groups import stepped, verdicts
 from .layout import LANES, TAG, TRUE
 from .seen import copy_key, file_away, line_of, sighted, write_key
-from .states import buffered, stored
 from .threads import await_turn, chief, pass_turn
-from .values import copy, fill, grow
-from .wide import batches, keyed
-from .words import div, ld, ld8, ld32, popcount, prefetch, st8, sto, sto32
+from .values import fill
+from .words import div, ld, ld8, ld32, popcount, st8, sto, sto32
 
 
 def moves_of(m: int, images: int, w: int, span: int) -> int:
@@ -166,7 +165,7 @@ def advance(m: int) -> None:
     sto(m, at.STUCK, 0 if stuck < 0 else first + stuck + 1)
     new = 0 if is_amiss(m) else sighted(m, moving)
     write_fresh(m, new)
-    for part in range(batches(new)):
+    for part in range(count_batches(new)):
         states = scratch(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
         admit(m, first, states, min(new - LANES * part, LANES))
     if not is_amiss(m):
@@ -190,13 +189,14 @@ def dash(m: int, _: int) -> None:
     c = chief(m)
     takings = scratch(m, at.TAKINGS)
     found = scratch(m, at.CREDITS) + 8 * ld(m, at.STAMP)
+    actions = ld(m, at.ACTIONS)
     while True:
         await_turn(m)
-        for action in range(ld(m, at.ACTIONS)):
-            counts = ld(m, at.COUNTS) + 32 * action
+        for action in range(actions):
+            counts = ld(m, at.COUNTS) + 8 * action
             sto(counts, 0, ld(counts, 0) + (ld(takings, action) & 0xFFFFFFFF))
-            sto(counts, 1, ld(counts, 1) + (ld(takings, action) >> 32))
-            sto(counts, 2, ld(counts, 2) + ld(found, action))
+            sto(counts, actions, ld(counts, actions) + (ld(takings, action) >> 32))
+            sto(counts, 2 * actions, ld(counts, 2 * actions) + ld(found, action))
             sto(takings, action, 0)
             sto(found, action, 0)
         if is_amiss(m):
@@ -214,38 +214,9 @@ def dash(m: int, _: int) -> None:
 
 
 def file_all(m: int, first: int, end: int) -> None:
-    """Let some states be seen, and count for no action. They are numbered as for ``pack``."""
+    """Let some states be seen, and count for no action. Those outside have negative numbers."""
     while first < end:
         states = packed_at(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
         present(m, states, min(end - first, LANES))
         file_away(m)
         first += LANES
-
-
-def index(m: int, first: int, end: int) -> None:
-    """Let states that are restored be KNOWN."""
-    grow(m, at.KNOWN, end - first)
-    table = ld(m, at.KNOWN) >> 6
-    shift = 31 - (ld(m, at.KNOWN) & 63)
-    hashes = ld(m, at.HASHES)
-    most = min(LANES, ld(m, at.STEPS_ROOM))
-    sto(m, at.KNOWN + at.USED, ld(m, at.KNOWN + at.USED) + end - first)
-    while first < end and not ld(m, at.FULL):
-        count = min(end - first, most)
-        number = first + (first < 0) * ld(m, at.STORE_ROOM)
-        for i in range(count):
-            copy(buffered(m, i), stored(m, number + i), ld(m, at.WIDTH))
-            sto32(ld(m, at.ORDER), i, i)
-        if not keyed(m, count):
-            sto(m, at.FULL, 1)
-            return
-        for i in range(count):
-            prefetch(table, ld32(hashes, i + 16) >> shift)
-            for j in range(ld(m, at.WIDTH), ld(m, at.RECORD)):
-                sto32(stored(m, number + i), j, ld32(buffered(m, i), j))
-            place = ld32(hashes, i) >> shift
-            while ld(table, place):
-                place = (place + 1) & (0x7FFFFFFF >> shift)
-            sto(table, place, ld32(hashes, i) << 32 | number + i + 1)
-        spend(m, 20 * count)
-        first += count

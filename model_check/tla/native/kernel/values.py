@@ -107,12 +107,12 @@ def hashed(p: int, count: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ making
-def grow(m: int, table: int, more: int) -> None:
-    """See to it that a table is at most half full with so many more entries. Other threads may go
-    on reading the old one of VALUES."""
-    old = ld(chief(m), table) >> 6
-    bits = ld(chief(m), table) & 63
-    needed = 2 * (ld(chief(m), table + at.USED) + more)
+def grow_values(m: int, more: int) -> None:
+    """Make the table of values at most half full with ``more`` further entries. Other threads may
+    go on reading the old table."""
+    old = ld(chief(m), at.VALUES) >> 6
+    bits = ld(chief(m), at.VALUES) & 63
+    needed = 2 * (ld(chief(m), at.VALUES_USED) + more)
     if needed <= 1 << bits or ld(m, at.FULL):
         return
     wider = bits + (2 if bits < 20 else 1)
@@ -135,8 +135,8 @@ def grow(m: int, table: int, more: int) -> None:
                 to = (to + 1) & ((1 << wider) - 1)
             sto(new, to, entry)
             used &= used - 1
-    publish(chief(m), table, new << 6 | wider)
-    ask(m, at.RETIRE if table == at.VALUES else at.RELEASE, old)
+    publish(chief(m), at.VALUES, new << 6 | wider)
+    ask(m, at.RETIRE, old)
 
 
 def drafted(to: int, of: int, count: int) -> int:
@@ -180,7 +180,7 @@ def interned(m: int, draft: int, h: int) -> int:
     copy(items(m, v) - ITEMS, draft, count + 2)
     sto(c, at.HEAP_USED, (v + count + 3) & -2)
     publish(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
-    sto(c, at.VALUES + at.USED, ld(c, at.VALUES + at.USED) + 1)
+    sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
 
 
@@ -193,10 +193,21 @@ def made(m: int, v: int, draft: int) -> int:
     v = sought(m, published(chief(m), at.VALUES), draft, h)
     if v < 0:
         acquire(m, ld(m, at.MAKING))
-        grow(m, at.VALUES, 1)
+        grow_values(m, 1)
         v = interned(m, draft, h)
         release(m, ld(m, at.MAKING))
     return v
+
+
+def index_values(m: int, end: int) -> int:
+    """Enter the values of a heap that was loaded from a checkpoint into the empty table. Return
+    whether each has got its old number."""
+    v = at.FIRST_VALUE
+    while v < end:
+        if made(m, DRAFT, items(m, v) - ITEMS) != v:
+            return 0
+        v = ld(m, at.HEAP_USED)
+    return v == end
 
 
 def settle(m: int, queue: int, count: int, out: int) -> None:
@@ -228,7 +239,7 @@ def settle(m: int, queue: int, count: int, out: int) -> None:
             new += 1
     if new:
         acquire(m, ld(m, at.MAKING))
-        grow(m, at.VALUES, new)
+        grow_values(m, new)
         for i in range(new):
             lane = ld32(lanes, i)
             sto32(out, lane, interned(m, queue + ld32(queue, i), ld32(out, lane)))

@@ -1,0 +1,363 @@
+"""The batch interface between the state store and a successor generator that is a separate program.
+
+A program generated from the IR has its successor generator compiled into it. The TLA+ kernel is
+compiled once for all models, so it meets the store through batches:
+
+1. ``expand`` turns some rows of the frontier into records of (row, parent, action).
+2. The store inserts the records. Those that are new become *candidates*.
+3. ``check`` evaluates the constraint and the invariants of all candidates.
+4. The store counts the candidates in order, up to a limit or one that is undecided.
+
+Steps 1 and 3 run on several threads. Batches are inserted in the order of the frontier, so states
+get the numbers that one thread would give them. Whatever native code cannot show to be fine, a
+state with an error or a deadlock for example, goes to the :class:`Reference` one state at a time.
+"""
+
+from __future__ import annotations
+
+import time
+from array import array
+from collections.abc import Callable, Iterator, Sequence
+from ctypes import memmove, memset
+from threading import Condition
+from typing import NamedTuple, Protocol
+
+from ..lower.fingerprints import Fingerprinter
+from ..machine.interface import NEVER, Meta, Status
+from ..machine.runtime import Code
+from ..program.batch_store import StoreProgram, Verdict
+from .store import STATES, Files, Shard
+
+__all__ = ["Batch", "BatchShard", "Reference", "SuccessorGenerator"]
+
+ROUND_S = 0.05
+"""A round ends after this time, so that limits, progress reports and checkpoints stay timely."""
+ROUND_CANDIDATES = 1 << 17
+"""It also ends after this many new states, which are then still in the processor's cache."""
+BATCH_RECORDS = 1 << 14
+"""A batch should have about this many records."""
+LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
+"""The states of a batch, unless the generator has just failed on one of them."""
+
+
+class Batch(NamedTuple):
+    """The successors of the states before position ``end``, valid until the thread's next call.
+
+    ``records`` is the address of ``size`` records without their hashes. ``counts`` is the address
+    of three words for each action: its steps, the states that enable it, and the position of one.
+    """
+
+    records: int
+    size: int
+    counts: int
+    end: int
+
+
+class SuccessorGenerator(Protocol):
+    """Native code that computes steps and properties. Memory is passed by address."""
+
+    action_count: int
+
+    def count_threads(self, states: int) -> int:
+        """Return how many threads should work on this many states."""
+        ...
+
+    def run_on_threads(self, task: Callable[[int], None], threads: int) -> None:
+        """Call ``task`` with the number of each thread, in parallel, and wait for all."""
+        ...
+
+    def expand(self, thread: int, rows: int, parents: int, first: int, end: int) -> Batch:
+        """Expand the rows from position ``first`` to ``end``, except those with a negative parent.
+        The batch ends early where something needs the reference implementation."""
+        ...
+
+    def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
+        """Write a :class:`Verdict` of one byte for each of some rows."""
+        ...
+
+
+class Reference(Protocol):
+    """The search that owns the shard, with the reference implementation of the model. Its methods
+    may end the search by raising."""
+
+    def expand_state(self, number: int) -> Batch:
+        """Check the steps out of one state of the frontier, and return its successors."""
+        ...
+
+    def is_within(self, number: int) -> bool:
+        """Return whether a candidate satisfies the constraint."""
+        ...
+
+    def check_state(self, number: int) -> bool:
+        """Check the invariants of a new state, and return whether it violates one."""
+        ...
+
+    def on_inserted(self, batch: Batch) -> None:
+        """Called after each batch of the frontier is inserted, in order."""
+        ...
+
+
+class BatchShard(Shard):
+    """The only shard of a search whose successors come from a :class:`SuccessorGenerator`."""
+
+    source: StoreProgram
+
+    def __init__(
+        self,
+        code: Code,
+        program: StoreProgram,
+        marks: Fingerprinter | None,
+        generator: SuccessorGenerator,
+        reference: Reference,
+    ) -> None:
+        super().__init__(code, program, marks=marks)
+        self.generator, self._reference = generator, reference
+        self.hash_records = code.function("hash_records")
+        self._insert_batch = code.function("insert_batch")
+        self._add_step_counts = code.function("add_step_counts")
+        self._admit_checked = code.function("admit_checked")
+        self._verdicts = code.memory(ROUND_CANDIDATES // 8 + 1)
+        self.batch_states = LEAST_BATCH
+        self.blocked = False  # whether the next state needs the reference implementation
+        self._round_start = 0  # the position at which the last round began
+        self._counts_before = code.memory(2 * program.actions)  # the step counts at that time
+        self.meta[Meta.SETTLED] = 0
+
+    def _place_level(self) -> None:
+        super()._place_level()
+        self.meta[Meta.SETTLED] = self.held
+
+    def forget(self, files: Files) -> None:
+        self.places = 2 * STATES  # the generator's own tables may need the memory
+        super().forget(files)
+
+    # ---------------------------------------------------------------------------- insertion
+    def has_room_for(self, records: int) -> bool:
+        """Return whether this many records fit. If not, the shard asks to be :meth:`grown`."""
+        self.most_new = max(self.most_new, records)
+        return bool(self.held + records <= self.meta[Meta.ROOM])
+
+    def insert(self, batch: Batch, *, hashed: bool = False) -> None:
+        """Store the new states of a batch as candidates. There must be room for all records."""
+        if not hashed:
+            self.hash_records(batch.records, batch.size, self.scratch)
+        self._insert_batch(
+            self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
+            batch.size, self.more, self.scratch,
+        )  # fmt: skip
+
+    def admit_unchecked(self, verdict: Verdict) -> None:
+        """Count all candidates, which are known to be new and to have this verdict."""
+        self.meta[Meta.LIMIT], self.meta[Meta.DEEPER] = NEVER, 1
+        while count := min(self.candidates, ROUND_CANDIDATES):
+            memset(self._verdicts.address, verdict, count)
+            self._admit(0, count)
+
+    def locate(self, batch: Batch, *, hashed: bool = False) -> None:
+        """Replace the hash of each record by the number of its state in memory, or by -1."""
+        if not hashed:
+            self.hash_records(batch.records, batch.size, self.scratch)
+        self.code.function("locate_records")(
+            self.keys, self.parents, self.table, self.meta, batch.records, batch.size, self.more
+        )
+
+    def find_rows(self, rows: Sequence[bytes]) -> list[int]:
+        """Return the number of the state that has the key of each row, or -1. All that is on disk
+        is read once. **Errors** OSError; CheckpointError for damage."""
+        source, memory = self.source, self.code.memory
+        records = memory(source.record * len(rows) + 1)
+        batch = Batch(records.address, len(rows), 0, 0)
+        for i, row in enumerate(rows):
+            memmove(records.address + 8 * source.record * i, row, len(row))
+
+        def numbers_in(shard: BatchShard) -> list[int]:
+            shard.locate(batch)
+            return [records[source.record * i + source.packing.words] for i in range(len(rows))]
+
+        found = [n + self.base if 0 <= n < self.count - self.base else -1 for n in numbers_in(self)]
+        if not self.base:
+            return found
+        wanted = BatchShard(self.code, source, None, self.generator, self._reference)
+        wanted.reserve(len(rows))
+        wanted.insert(batch)
+        on_disk = array("q", [-1]) * wanted.held
+        for first, (keys, _, _, count) in self._windows():
+            self.code.function("match_rows")(
+                keys, count, first, on_disk.buffer_info()[0], wanted.keys, wanted.parents,
+                wanted.table, wanted.meta, wanted.more, wanted.scratch,
+            )  # fmt: skip
+        return [max(n, on_disk[i]) for n, i in zip(found, numbers_in(wanted), strict=True)]
+
+    def _windows(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
+        return zip(range(0, self.base, self.window), self.parts(0, self.base), strict=True)
+
+    # ---------------------------------------------------------------------------- expansion
+    def expand(self, *, freezing: bool = True) -> Status:
+        """Run one round: expand some states of the frontier, and check the new states unless they
+        have to be compared with the disk first."""
+        if self.blocked:
+            self._expand_with_reference()
+        elif self.left:
+            self._round_start = self.meta[Meta.NEXT]
+            memmove(self._counts_before.address, self.counts.address, 16 * self.source.actions)
+            _Round(self, *self._frontier()).run()
+        return Status.EDGE if self.base else self.settle()
+
+    def _frontier(self) -> tuple[int, int]:
+        """Return the addresses that the row and the parent at position 0 would have."""
+        keys, parents = self._to_expand()
+        offset = self.meta[Meta.FROM]
+        return keys.address + offset * self.source.packing.size, parents.address + 4 * offset
+
+    def _expand_with_reference(self) -> None:
+        batch = self._reference.expand_state(self.expanded)
+        if self.has_room_for(batch.size):
+            self.hash_records(batch.records, batch.size, self.scratch)
+            self.commit(batch)
+            self.blocked, self._round_start = False, batch.end
+
+    def commit(self, batch: Batch) -> None:
+        """Insert the next batch of the frontier, whose records are hashed, and count its steps."""
+        self.insert(batch, hashed=True)
+        self._add_step_counts(self.counts, batch.counts, self.generator.action_count)
+        self._reference.on_inserted(batch)
+        self.meta[Meta.NEXT] = batch.end
+
+    def recount(self, end: int) -> None:
+        """Count the steps of the last round only up to this position."""
+        if not self._round_start < end < self.meta[Meta.NEXT]:
+            return
+        rows, parents = self._frontier()
+        counts, first = self.code.memory(2 * self.source.actions), self._round_start
+        memmove(counts.address, self._counts_before.address, 16 * self.source.actions)
+        while first < end:
+            stop = min(end, first + LEAST_BATCH)
+            batch = self.generator.expand(0, rows, parents, first, stop)
+            if batch.end == first:
+                return  # the generator needed smaller batches here: keep the count of the round
+            self._add_step_counts(counts, batch.counts, self.generator.action_count)
+            first = batch.end
+        memmove(self.counts.address, counts.address, 16 * self.source.actions)
+        self.meta[Meta.NEXT] = end
+
+    # ----------------------------------------------------------------------------- checking
+    def settle(self) -> Status:
+        """Check and count the candidates that have not been struck out."""
+        self._bits = None
+        if self.meta[Meta.STRUCKS]:
+            self.code.function("drop_duplicates")(self.keys, self.parents, self.acts, self.meta)
+            self.meta[Meta.STRUCKS] = 0
+            self.fill()
+        status = Status.EDGE
+        while status is Status.EDGE and (count := min(self.candidates, ROUND_CANDIDATES)):
+            self._compute_verdicts(count)
+            status = self._admit_with_reference(count)
+        return status
+
+    def _compute_verdicts(self, count: int) -> None:
+        generator, size, verdicts = self.generator, self.source.packing.size, self._verdicts.address
+        first = self.meta[Meta.SETTLED]
+        rows = self.keys.address + first * size
+        if self.marks is not None:
+            rows = self.reached.address + (first - self.meta[Meta.FRESH]) * size
+        threads = generator.count_threads(count)
+        share = count if threads == 1 else min(-(-count // threads), MOST_BATCH // 2)
+        starts = iter(range(0, count, share))
+
+        def check(thread: int) -> None:
+            for i in starts:
+                generator.check(thread, rows + i * size, min(share, count - i), verdicts + i)
+
+        generator.run_on_threads(check, threads)
+
+    def _admit_with_reference(self, count: int) -> Status:
+        """Count candidates that have verdicts. Return early after a violation, because a search
+        that keeps going no longer checks that invariant."""
+        first = self.count
+        while True:
+            done = self.count - first
+            status = self._admit(done, count - done)
+            if status is not Status.FAILED:
+                return status
+            number = self.count
+            verdict = Verdict.INSIDE if self._reference.is_within(number) else Verdict.OUTSIDE
+            memset(self._verdicts.address + number - first, verdict, 1)
+            status = self._admit(number - first, 1)
+            if status is not Status.EDGE or self._reference.check_state(number):
+                return status
+
+    def _admit(self, offset: int, count: int) -> Status:
+        verdicts = self._verdicts.address + offset
+        return Status(
+            self._admit_checked(self.parents, self.acts, self.meta, self.counts, verdicts, count)
+        )
+
+
+class _Round:
+    """Threads expand consecutive batches of the frontier, and take turns to insert them in order.
+
+    The round stops at the first batch that ends early or does not fit. Later batches are discarded,
+    and the next round computes them again.
+    """
+
+    def __init__(self, shard: BatchShard, rows: int, parents: int) -> None:
+        self.shard, self.rows, self.parents = shard, rows, parents
+        self.assigned, self.end = shard.meta[Meta.NEXT], shard.meta[Meta.END]
+        states = self.end - self.assigned
+        narrowed = shard.batch_states < LEAST_BATCH
+        self.threads = 1 if narrowed else shard.generator.count_threads(states)
+        self.most_states = -(-states // self.threads)
+        self.most_held = shard.held + ROUND_CANDIDATES
+        self.deadline_s = time.monotonic() + ROUND_S
+        self.stopped = False
+        self.turn = Condition()
+
+    def run(self) -> None:
+        self.shard.generator.run_on_threads(self._work, self.threads)
+
+    def _work(self, thread: int) -> None:
+        shard, turn = self.shard, self.turn
+        try:
+            with turn:
+                first, end = self._assign()
+            while first < end:
+                batch = shard.generator.expand(thread, self.rows, self.parents, first, end)
+                shard.hash_records(batch.records, batch.size, shard.scratch)
+                with turn:
+                    while shard.meta[Meta.NEXT] != first and not self.stopped:
+                        turn.wait()
+                    self.stopped = self.stopped or not self._insert(batch, first, end)
+                    first, end = self._assign() if self._goes_on() else (end, end)
+                    turn.notify_all()
+        except BaseException:
+            with turn:
+                self.stopped = True
+                turn.notify_all()
+            raise
+
+    def _assign(self) -> tuple[int, int]:
+        """Return the range of the next batch, which is empty if nothing is left."""
+        first = self.assigned
+        self.assigned = min(self.end, first + min(self.shard.batch_states, self.most_states))
+        return first, self.assigned
+
+    def _goes_on(self) -> bool:
+        shard = self.shard
+        if self.stopped or self.assigned == self.end or time.monotonic() > self.deadline_s:
+            return False
+        return bool(shard.held <= min(self.most_held, shard.meta[Meta.ROOM] - shard.most_new))
+
+    def _insert(self, batch: Batch, first: int, end: int) -> bool:
+        """Insert a batch and choose the size of the next. Return whether all of it was done."""
+        shard = self.shard
+        if not shard.has_room_for(batch.size):
+            return False
+        shard.most_new = max(shard.most_new, self.threads * batch.size)
+        shard.commit(batch)
+        if batch.end < end:  # narrow down the state at which the generator fails
+            shard.blocked = end - batch.end == 1
+            shard.batch_states = max(1, min(end - batch.end, LEAST_BATCH) >> 3)
+            return False
+        fitting = BATCH_RECORDS * (end - first) // (batch.size + 1) // LEAST_BATCH * LEAST_BATCH
+        shard.batch_states = min(2 * shard.batch_states, max(LEAST_BATCH, fitting), MOST_BATCH)
+        return True

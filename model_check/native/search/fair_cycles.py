@@ -1,0 +1,80 @@
+"""Find a fair cycle in a labelled graph in native code; the kernel is :mod:`..kernels.cycles`.
+
+Both languages check liveness with it. A generated program fills in its state graph
+(:mod:`.long_run`), and the TLA+ kernel the product of its state graph with an automaton.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from ..kernels import kernel_functions
+from ..machine.interface import ROWS, Node, Tally
+from ..machine.runtime import Code, Compiled
+
+__all__ = ["FairCycleFinder", "compile_cycle_kernel"]
+
+FIND = "graph_find_fair_component"
+
+
+def compile_cycle_kernel() -> Code:
+    """Return the cycle detection alone, for a graph that another program builds."""
+    constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *Tally)}}
+    functions = kernel_functions("cycles")
+    lines = [f"{name} = {value}" for name, value in constants.items()]
+    lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
+    return Compiled("\n".join(lines) + "\n", exported=(FIND,))
+
+
+class FairCycleFinder:
+    """The memories of a graph, which the caller fills in, and the search for a fair component.
+
+    Memory is reserved for the given numbers of nodes and edges, and costs nothing until it is
+    written. ``order`` lists the nodes to search, nearest first. ``poll`` is called between the
+    steps of a search, and may raise.
+    """
+
+    def __init__(self, code: Code, nodes: int, edges: int, poll: Callable[[], None]) -> None:
+        memory = code.memory
+        self._code, self._poll = code, poll
+        self.meta = memory(max(Tally) + 1)
+        self.nodes = memory(len(Node) * nodes, half=True)
+        self.first_edge, self.edges = memory(nodes + 1), memory(2 * edges + 2, half=True)
+        self.order, self._stack = memory(nodes, half=True), memory(nodes, half=True)
+        self.concerns: Any = None
+
+    @property
+    def links(self) -> tuple[Any, Any, Any]:
+        """The three memories that the kernel's functions take first."""
+        return self.nodes, self.first_edge, self.edges
+
+    def field(self, node: int, field: Node) -> int:
+        return int(self.nodes[len(Node) * node + field])
+
+    def find_nearest_component(self, listed: int) -> list[int]:
+        """Return a fair component within the shortest prefix of ``order`` that has one, or an empty
+        list if the first ``listed`` nodes have none."""
+
+        def search(horizon: int) -> int:
+            memories = *self.links, self.order, self._stack, self.concerns, self.meta
+            height = self._code.function(FIND)(*memories, horizon)
+            self._poll()
+            return height
+
+        if not search(listed):
+            return []
+        height = search(bisect_left(range(listed), True, key=lambda horizon: search(horizon) > 0))
+        return [self._stack[i] for i in range(self.meta[Tally.AT], height)]
+
+    def with_ancestors(self, nodes: Iterable[int], roots: int) -> list[int]:
+        """Return these nodes and those on a shortest path to each, in ascending order. The first
+        ``roots`` nodes have no parent."""
+        found: set[int] = set()
+        for node in nodes:
+            v = node
+            while v not in found:
+                found.add(v)
+                v = self.field(v, Node.PARENT) if v >= roots else v
+        return sorted(found)

@@ -1,0 +1,142 @@
+"""The evaluator takes over single states that the kernel cannot compute, or finds suspicious.
+
+So every error and every counterexample of a native run is the evaluator's.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import NoReturn
+
+from ....spec.lang.errors import InternalError
+from ...explore.claims import Broken, Claims, Kind
+from ...explore.search import Path
+from ..system import MERGED_STEP, TlaState, TlaSystem, unwrap
+from .heap import Unfit
+from .kernel import layout as at
+from .kernel.words import ld, sto
+from .model_kernel import ModelKernel, Row
+
+__all__ = ["Fallback", "Trail", "confirmed_path", "disagreement", "extend_trail"]
+
+Trail = Callable[[], list[TlaState]]
+"""Returns the states of a path from an initial state. That can be slow, so it is done on demand."""
+
+
+def extend_trail(trail: Trail, state: TlaState) -> Trail:
+    return lambda: [*trail(), state]
+
+
+def disagreement(about: str) -> InternalError:
+    return InternalError(f"the engines disagree on {about}; `--engine interpret` uses only one")
+
+
+def confirmed_path(system: TlaSystem, states: Sequence[TlaState]) -> Path:
+    """Return the path through some states. **Errors** InternalError if one step is none."""
+    path = system.path_through([state.values for state in states])
+    if any(step.action == MERGED_STEP for step in path.steps):
+        raise disagreement("a step of a counterexample")
+    return path
+
+
+class Fallback:
+    """``report`` gets each violation with the trail to it, and raises unless the run keeps going.
+    ``calls`` counts the states that the evaluator had to look at."""
+
+    def __init__(
+        self, kernel: ModelKernel, claims: Claims, report: Callable[[list[Broken], Trail], None]
+    ) -> None:
+        self.kernel, self.system, self.claims, self._report = kernel, kernel.system, claims, report
+        self.trail: Trail = list  # to the state that is being evaluated
+        self.calls = 0
+        self._violated: set[Broken] = set()
+
+    def select_properties(self) -> None:
+        """Let the kernel check the selected properties, except those that have been violated."""
+        claims, formulas = self.claims, self.system.formulas
+
+        def remaining(kind: Kind, names: Sequence[str]) -> set[str]:
+            return {name for name in names if Broken(kind, name) not in self._violated}
+
+        invariants = remaining(Kind.INVARIANT, claims.invariants)
+        steps = remaining(Kind.STEP_INVARIANT, claims.step_invariants)
+        self.kernel.select_properties(
+            [claim for claim in formulas.invariants if claim.name in invariants],
+            [claim for claim in formulas.step_claims if claim.name in steps],
+            deadlock=claims.deadlock and not any(b.kind is Kind.DEADLOCK for b in self._violated),
+        )
+
+    def drop_properties(self, broken: Sequence[Broken]) -> None:
+        """Stop checking properties whose violation has been reported."""
+        if not self._violated.issuperset(broken):
+            self._violated.update(broken)
+            self.select_properties()
+
+    def here(self) -> Path | None:
+        """Return the path to the state that was evaluated last."""
+        states = self.trail()
+        return self.system.path_through([state.values for state in states]) if states else None
+
+    def is_within(self, state: TlaState, trail: Trail) -> bool:
+        self.calls, self.trail = self.calls + 1, trail
+        return self.system.within(state)
+
+    def check_state(self, state: TlaState, trail: Trail) -> bool:
+        """Check the invariants of a state, and return whether it violates one."""
+        self.trail = trail
+        if broken := self.claims.state(state):
+            self._report(broken, trail)
+        return bool(broken)
+
+    def list_steps(
+        self, state: TlaState, trail: Trail, *, stuck: bool
+    ) -> list[tuple[str, TlaState]]:
+        """Return the steps out of a state, and report a deadlock. The kernel may have found it
+        ``stuck`` already."""
+        self.calls, self.trail = self.calls + 1, trail
+        steps = [(name, unwrap(target)) for name, _, target in self.system.triples(state)]
+        if steps and stuck:
+            raise disagreement("whether a state has a successor")
+        if broken := self.claims.stuck(state, len(steps)):
+            self._report(broken, trail)
+        return steps
+
+    def append_steps(self, state: TlaState, position: int, trail: Trail, weight: int = 1) -> None:
+        """Do for one state what the kernel does for a batch: check it for a deadlock, check its
+        steps, count them, and append those that are allowed to the first thread's batch."""
+        kernel = self.kernel
+        steps = self.list_steps(state, trail, stuck=kernel.words[at.STUCK] == position + 1)
+        allowed: list[tuple[int, Row]] = []
+        for name, target in steps:
+            if (target != state or kernel.words[at.STUTTERS]) and self._allows(
+                state, target, trail
+            ):
+                allowed.append((kernel.actions.index(name), kernel.encode(target.values)))
+        if not kernel.append_steps(allowed, position):
+            self.explain_missing_key([row for _, row in allowed], state.level + 1, trail)
+        names = [name for name, _ in steps]
+        for name in set(names):
+            totals = kernel.words[at.TOTALS] + 24 * kernel.actions.index(name)
+            sto(totals, 0, ld(totals, 0) + names.count(name))
+            sto(totals, 1, ld(totals, 1) + weight)
+            sto(totals, 2, position)
+
+    def _allows(self, state: TlaState, target: TlaState, trail: Trail) -> bool:
+        """Check one step, and return whether the search takes it."""
+        self.trail = extended = extend_trail(trail, target)
+        if broken := self.claims.step(state, target):
+            self._report(self.claims.state(target) + broken, extended)
+        if self.system.allows(state, target):
+            return True
+        self.kernel.words[at.CUT] |= target != state
+        self.check_state(target, extended)
+        return False
+
+    def explain_missing_key(self, rows: Sequence[Row], level: int, trail: Trail) -> NoReturn:
+        """Raise the error in the VIEW of one of these states, or else Unfit."""
+        assert self.system.key is not None
+        for row in rows:
+            state = TlaState(self.kernel.decode(row), level)
+            self.trail = extend_trail(trail, state)
+            self.system.key(state)
+        raise Unfit("this VIEW")

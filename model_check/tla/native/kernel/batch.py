@@ -1,0 +1,217 @@
+"""The kernel's side of the batch interface of :mod:`....native.search.batch`.
+
+A stored *row* is the key, if there is one, and then the state; each is padded with zero to whole
+words. The kernel handles only what is plainly fine. It stops before a state with a deadlock, a step
+that may violate a property, or an expression that it cannot compute, and leaves that state to the
+evaluator.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .columns import having
+from .control import computed, into
+from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
+from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
+from .threads import chief
+from .values import alike, copy, fill
+from .words import div, ld, ld8, ld32, st8, sto, sto32
+
+
+def count_batches(count: int) -> int:
+    """Return how many times all lanes are needed for this many items."""
+    return div(count + LANES - 1, LANES)
+
+
+def holds_in_all(m: int, register: int, lanes: int, count: int, free: int) -> int:
+    """Test whether the formula in a register is true in all these lanes."""
+    found = computed(m, ld(m, register), lanes, count, free, free + COLUMN)
+    return having(found, TRUE, lanes, count, free + COLUMN) == count
+
+
+def list_changing_steps(m: int, count: int) -> int:
+    """Count the steps out of the PARENTS in TALLY, and list those that change the state in ORDER,
+    by parent. Return how many are listed, or -1 for a deadlock. If there are WEIGHTS, a parent
+    counts as enabling an action only if the byte at its position is 1."""
+    tally = ld(m, at.TALLY)
+    order = ld(m, at.ORDER)
+    rows = step_at(m, 0)
+    stride = ld(m, STEP_BYTES)
+    width = ld(m, WIDTH)
+    keeps_all = ld(m, at.STUTTERS)
+    ends = ld(m, at.STACK)
+    fill(tally, 0, 6 * ld(m, at.ACTIONS))
+    order_by_parent(m, count, ends)
+    changing = 0
+    done = 0
+    for lane in range(count):
+        if ld32(ends, lane) == done and ld(m, at.DEADLOCK):
+            sto(m, at.STUCK, ld32(ld(m, at.POSITIONS), lane) + 1)
+            return -1
+        weight = 1
+        if ld(m, at.WEIGHTS):
+            weight = ld8(ld(m, at.WEIGHTS), ld32(ld(m, at.POSITIONS), lane))
+        parent = ld(m, at.PARENTS) + 4 * width * lane
+        for i in range(done, ld32(ends, lane)):
+            step = ld32(order, i)
+            row = rows + stride * step
+            own = tally + 24 * ld32(row, -1)
+            sto(own, 0, ld(own, 0) + 1)
+            sto(own, 1, ld(own, 1) + (weight & (ld(own, 2) != lane + 1)))
+            sto(own, 2, lane + 1)
+            sto32(order, changing, step)
+            changing += keeps_all | 1 - alike(row, parent, width)
+        done = ld32(ends, lane)
+    return changing
+
+
+def filter_allowed_steps(m: int, listed: int) -> int:
+    """Check the properties of the steps in ORDER, and keep those that ACTION_CONSTRAINT allows.
+    Return how many are kept, or -1 if a property is in doubt."""
+    every = ld(m, at.EVERY)
+    lanes = ld(m, at.STACK)
+    free = lanes + COLUMN
+    kept = 0
+    for part in range(count_batches(listed)):
+        steps = ld(m, at.ORDER) + 4 * LANES * part
+        count = min(listed - LANES * part, LANES)
+        for i in range(count):
+            sto32(lanes, i, ld32(step_at(m, ld32(steps, i)), -2))
+        set_level(m, 0)
+        bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), lanes, every, count)
+        bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
+        if not holds_in_all(m, at.STEP_HOLDS, every, count, free):
+            return -1
+        allowed = computed(m, ld(m, at.ALLOWED), every, count, free, free + COLUMN)
+        yes = having(allowed, TRUE, every, count, lanes)
+        if yes < count:
+            cut = free + COLUMN
+            no = having(allowed, FALSE, every, count, cut)
+            set_level(m, 1)
+            bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, cut, no)
+            if yes + no < count or not holds_in_all(m, at.HOLDS, cut, no, cut + COLUMN):
+                return -1
+            sto(chief(m), at.CUT, 1)
+        for i in range(yes):
+            sto32(ld(m, at.ORDER), kept + i, ld32(steps, ld32(lanes, i)))
+        kept += yes
+    return kept
+
+
+def compute_keys(m: int, listed: int) -> int:
+    """Give the steps in ORDER their keys, and return whether all have one."""
+    every = ld(m, at.EVERY)
+    set_level(m, 1)
+    for part in range(count_batches(listed) if ld(m, at.KEYS) else 0):
+        count = min(listed - LANES * part, LANES)
+        sto(m, at.TARGET, ld(m, at.ORDER) + 4 * LANES * part)
+        bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), ld(m, at.TARGET), every, count)
+        if not holds_in_all(m, at.KEYS, every, count, ld(m, at.STACK)):
+            return 0
+    return 1
+
+
+def append_records(m: int, listed: int, positions: int) -> None:
+    """Append a record to RECORDS for each step in ORDER. ``positions`` maps the lane of a parent to
+    its position in the level; if it is 0, the steps have positions instead of lanes."""
+    order = ld(m, at.ORDER)
+    rows = step_at(m, 0)
+    stride = ld(m, STEP_BYTES)
+    width = ld(m, WIDTH)
+    key_width = ld(m, at.KEY_WIDTH)
+    offset = ld(m, at.STATE_OFFSET)
+    tail = ld(m, at.ROW_BYTES) + 8
+    size = ld(m, at.RECORD_BYTES)
+    record = ld(m, at.RECORDS) + size * ld(m, at.RECORDS_USED)
+    for i in range(listed):
+        row = rows + stride * ld32(order, i)
+        if offset:
+            sto32(copy(record, row + 4 * width, key_width), 0, 0)
+        sto32(copy(record + offset, row, width), 0, 0)
+        parent = ld32(row, -2)
+        if positions:
+            parent = ld32(positions, parent)
+        sto(record + tail, 0, parent | ld32(row, -1) << 32)
+        record += size
+    sto(m, at.RECORDS_USED, ld(m, at.RECORDS_USED) + listed)
+
+
+def expand_parents(m: int) -> int:
+    """Append the records of the PARENTS, and add their steps to TOTALS. Return whether that could
+    be done; if not, nothing is appended."""
+    count = ld(m, at.PARENT_COUNT)
+    if not generate_steps(m, ld(m, at.NEXT), count):
+        return 0
+    if ld(m, at.RECORDS_USED) + ld(m, at.STEPS_USED) > ld(m, at.RECORDS_ROOM):
+        return 0
+    sto(m, at.WORK, ld(m, at.WORK) + 20 * ld(m, at.STEPS_USED))
+    listed = list_changing_steps(m, count)
+    if listed > 0 and ld(m, at.STEP_HOLDS):
+        listed = filter_allowed_steps(m, listed)
+    if listed < 0 or not compute_keys(m, listed):
+        return 0
+    append_records(m, listed, ld(m, at.POSITIONS))
+    for action in range(ld(m, at.ACTIONS)):
+        own = ld(m, at.TALLY) + 24 * action
+        totals = ld(m, at.TOTALS) + 24 * action
+        if ld(own, 0):
+            sto(totals, 0, ld(totals, 0) + ld(own, 0))
+            sto(totals, 1, ld(totals, 1) + ld(own, 1))
+            sto(totals, 2, ld32(ld(m, at.POSITIONS), ld(own, 2) - 1))
+    return 1
+
+
+def begin_batch(m: int) -> None:
+    """Empty RECORDS and TOTALS."""
+    sto(m, at.RECORDS_USED, 0)
+    fill(ld(m, at.TOTALS), 0, 6 * ld(m, at.ACTIONS))
+
+
+def expand_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
+    """Append the records of the stored rows from position ``first`` to ``end``. Return the position
+    before which that is done."""
+    sto(m, at.STUCK, 0)
+    while first < end:
+        stop = load_parents(m, rows, parents, first, end)
+        if not expand_parents(m):
+            break
+        first = stop
+    return first
+
+
+def expand_batch(m: int, rows: int, parents: int, first: int, end: int) -> int:
+    """Do the same for a new batch."""
+    begin_batch(m)
+    return expand_rows(m, rows, parents, first, end)
+
+
+def append_buffered(m: int, first: int, count: int) -> int:
+    """Append the records of some steps in the buffer, which have positions as their parents. Return
+    whether all have a key."""
+    sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
+    for i in range(count):
+        sto32(ld(m, at.ORDER), i, first + i)
+    if not compute_keys(m, count):
+        return 0
+    append_records(m, count, 0)
+    return 1
+
+
+def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> None:
+    """Evaluate the constraint and the invariants of some rows, and write a verdict for each."""
+    every = ld(m, at.EVERY)
+    within = ld(m, at.STACK)
+    free = within + COLUMN
+    set_level(m, 1)
+    for part in range(count_batches(total)):
+        first = LANES * part
+        count = min(total - first, LANES)
+        bind_inputs(
+            m, 0, rows + stride * first + ld(m, at.STATE_OFFSET), stride, every, every, count
+        )
+        into(m, ld(m, at.WITHIN), every, count, within, free)
+        holds = computed(m, ld(m, at.HOLDS), every, count, free, free + COLUMN)
+        for i in range(count):
+            verdict = at.IS_INSIDE if ld32(within, i) == TRUE else at.IS_OUTSIDE
+            undecided = (ld32(holds, i) != TRUE) | (ld32(within, i) == at.BAD)
+            st8(verdicts, first + i, at.IS_UNDECIDED if undecided else verdict)

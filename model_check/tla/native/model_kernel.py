@@ -1,0 +1,291 @@
+"""The kernel, set up for one model: the successor generator of a TLA+ search or of random walks."""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from ctypes import memmove, string_at
+from functools import cached_property
+from typing import Any
+
+from ...native.program.batch_store import ACTIONS
+from ...native.search.batch import Batch
+from ..evaluate.machine import State
+from ..evaluate.registers import REGISTERS
+from ..evaluate.values import function as function_of
+from ..model import Claim
+from ..symmetry import doubt
+from ..system import TlaSystem
+from .heap import Unfit
+from .kernel import layout as at
+from .kernel.words import ld
+from .keys import key_of, parts_of
+from .library import function
+from .runner import Runner
+from .terms import Term
+from .thread_pool import ThreadPool
+
+__all__ = ["MOST_NUMBERS", "ModelKernel", "Row"]
+
+Row = tuple[int, ...]
+"""A state as the numbers of its values."""
+
+MOST_NUMBERS = (1 << 31) - 2
+LONG_WORK = 1 << 32
+"""After this much work, loops are unrolled further."""
+LONG_INIT = 1 << 17
+"""The cost of some five nested choices, as where Init is an inductive invariant."""
+DIVIDED_LOOP = 256
+"""A loop in Init with this many rounds is divided among the threads."""
+BUFFERED = 1 << 13
+"""How many buffered states become one batch."""
+
+
+class ModelKernel:
+    """Implements :class:`...native.search.batch.SuccessorGenerator` once :meth:`lay_out` is called.
+
+    ``room`` is its memory in bytes. ``poll`` is called some thirty times a second, and stops the
+    kernel by raising. **Errors** Unfit and MemoryError, from any method.
+    """
+
+    def __init__(
+        self, system: TlaSystem, room: int, threads: int | None, poll: Callable[[], None]
+    ) -> None:
+        self.system, self.machine, self.formulas = system, system.machine, system.formulas
+        self.runner = runner = Runner(self.machine.x, room, poll)
+        self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
+        self.words, self.width = self.heap.words, len(self.machine.names)
+        self.pool = ThreadPool(runner, threads, self._equip)
+        self.actions = tuple(dict.fromkeys(system.actions))
+        self.action_count = len(self.actions)
+        if self.action_count > ACTIONS:
+            raise Unfit(f"more than {ACTIONS} actions")
+        self.program.action_numbers = [*map(self.actions.index, system.actions)] or [0]
+        self.invariants: Sequence[Claim] = ()
+        self.step_claims: Sequence[Claim] = ()
+        self.holds: Callable[..., Any] | None = None
+        self.steps_hold: Callable[..., Any] | None = None
+        self.key_words = self.row_words = 0
+        self._key_parts: Sequence[Term] = ()
+
+    # ------------------------------------------------------------------------------- layout
+    def term(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
+        """Return the term for a function of the evaluator; TRUE for None."""
+        if self.machine.x.impure:
+            raise Unfit(self.machine.x.impure)
+        return self.specialiser.root(of, labelled=labelled)
+
+    @property
+    def next_term(self) -> Term:
+        return self.term(self.machine.successors()[0], labelled=True)
+
+    def lay_out(self, *, reduced: bool) -> None:
+        """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
+        formulas, words = self.formulas, self.words
+        words[at.EXCHANGES] = self.heap.number(((), *map(function_of, formulas.group)))
+        if reduced and formulas.view:
+            self._key_parts = parts_of(self.term(formulas.view))
+        elif reduced and formulas.group:
+            self._key_parts = self.specialiser.now
+        key_width = len(self._key_parts)
+        state_words, key_words = (self.width + 1) // 2 or 1, (key_width + 1) // 2
+        self.key_words, self.row_words = key_words or state_words, key_words + state_words
+        words[at.WIDTH], words[at.KEY_WIDTH] = self.width, key_width
+        words[at.ACTIONS] = self.action_count
+        words[at.STEP_BYTES] = 4 * (at.STEP_HEAD + self.width + key_width)
+        words[at.STATE_OFFSET], words[at.ROW_BYTES] = 8 * key_words, 8 * self.row_words
+        words[at.STUTTERS] = bool(formulas.view) and self.machine.x.asks_level
+
+    def connect(self, record_words: int) -> None:
+        """Allocate the buffers for a store whose records have this size."""
+        self.words[at.RECORD_BYTES] = 8 * record_words
+        self._equip(self.words, self.heap.room)
+
+    def select_properties(
+        self, invariants: Sequence[Claim], step_claims: Sequence[Claim], *, deadlock: bool
+    ) -> None:
+        """Check these properties from now on."""
+        self.invariants, self.step_claims = invariants, step_claims
+        self.holds = self.machine.claims(invariants)
+        self.steps_hold = self.machine.claims(step_claims, steps=True)
+        self.words[at.DEADLOCK] = deadlock
+        self._lay_out_terms()
+
+    def _lay_out_terms(self) -> None:
+        words, program, formulas = self.words, self.program, self.formulas
+        words[at.NEXT] = program.action(self.next_term)
+        words[at.HOLDS] = program.invariant(self.term(self.holds))
+        words[at.WITHIN] = program.truth(self.term(formulas.within))
+        if formulas.allowed or self.steps_hold or words[at.STEP_HOLDS]:
+            words[at.ALLOWED] = program.truth(self.term(formulas.allowed))
+            words[at.STEP_HOLDS] = program.truth(self.term(self.steps_hold))
+
+    def unroll_if_long(self) -> None:
+        """Unroll further loops once the search has done enough work to pay for that."""
+        if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
+            with suppress(Unfit):  # the terms so far will do
+                self._lay_out_terms()
+
+    def lay_out_keys(self, first: Row) -> None:
+        """Lay out the term for keys. The first initial state decides the order of their parts."""
+        if not self._key_parts:
+            return
+        t, now, formulas = self.specialiser.t, self.specialiser.now, self.formulas
+        exchanges = self.heap.value(self.words[at.EXCHANGES])
+        key = key_of(t, self._key_parts, exchanges, dict(zip(now, self.decode(first), strict=True)))
+        if formulas.view and formulas.within:
+            # A state outside stands for no other: its key is of a kind that no view has.
+            alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
+            key = t("if", self.term(formulas.within), key, t("key", *alone))
+        self.words[at.KEYS] = self.program.operand(key)
+
+    def _equip(self, words: memoryview, room: int) -> None:
+        """Give a thread its buffers. They take memory only as far as they are used."""
+        allocate, shared = self.heap.allocate, self.words
+        step_bytes, record_bytes = shared[at.STEP_BYTES], shared[at.RECORD_BYTES]
+        steps = min(max(room // 8 // step_bytes, BUFFERED), MOST_NUMBERS)
+        words[at.STEPS_ROOM] = words[at.RECORDS_ROOM] = steps
+        words[at.STEPS] = allocate(steps * step_bytes // 8 + at.SLACK)
+        words[at.RECORDS] = allocate(steps * record_bytes // 8 + at.SLACK)
+        words[at.ORDER] = allocate(steps // 2 + at.SLACK)
+        words[at.PARENTS] = self.program.reserved(at.LANES * self.width // 2 + at.SLACK)
+        words[at.POSITIONS] = self.program.reserved(at.LANES // 2 + at.SLACK)
+        for register in (at.TALLY, at.TOTALS):
+            words[register] = self.program.reserved(3 * self.action_count + at.SLACK)
+
+    def set_levels(self, of_parents: int, of_steps: int) -> None:
+        """Set what ``TLCGet("level")`` returns in expanded states, and in their successors."""
+        REGISTERS["level"] = of_parents
+        for i, level in enumerate((of_parents, of_steps) if self.machine.x.asks_level else ()):
+            column = array("i", [self.heap.number(level)]).tobytes() * at.LANES
+            memmove(self.words[at.LEVELS] + i * at.COLUMN, column, len(column))
+
+    # ----------------------------------------------------------------------------- SYMMETRY
+    def note_order_dependence(self) -> None:
+        """Tell the system which lines have depended on the order of symmetric values so far."""
+        watched = self.program.watched.items()
+        self.formulas.order_dependent_lines |= {line for line, word in watched if ld(word, 0)}
+
+    @property
+    def depends_on_order(self) -> bool:
+        """Whether the result depends on the order of steps, which threads change: under a VIEW, or
+        a SYMMETRY that may be unsound."""
+        if not self.formulas.group:
+            return self.formulas.view is not None
+        self.note_order_dependence()
+        return bool(self.formulas.view or self.formulas.arbitrary() or self._looks_asymmetric)
+
+    @cached_property
+    def _looks_asymmetric(self) -> bool:
+        return bool(doubt(self.formulas))
+
+    # -------------------------------------------------------------------- the batch interface
+    def count_threads(self, states: int) -> int:
+        if not self.pool.is_worth_using(states) or self.depends_on_order:
+            return 1
+        return self.pool.count_threads(states)
+
+    def run_on_threads(self, task: Callable[[int], None], threads: int) -> None:
+        self.pool.run(task, threads)
+
+    def expand(self, thread: int, rows: int, parents: int, first: int, end: int) -> Batch:
+        m = self.heap.m + thread * at.THREAD
+        return self.batch(function("expand_batch")(m, rows, parents, first, end), thread)
+
+    def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
+        m = self.heap.m + thread * at.THREAD
+        function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
+
+    def batch(self, end: int = 0, thread: int = 0) -> Batch:
+        """Return the records that a thread has collected."""
+        own = self.runner.threads[thread]
+        return Batch(own[at.RECORDS], own[at.RECORDS_USED], own[at.TOTALS], end)
+
+    # ------------------------------------------------------------------------ rows and steps
+    def decode(self, row: Row) -> State:
+        return tuple(map(self.heap.value, row))
+
+    def encode(self, values: State) -> Row:
+        return tuple(map(self.heap.number, values))
+
+    def state_in(self, stored: bytes) -> Row:
+        """Return the state in a row of the store."""
+        first = self.words[at.STATE_OFFSET]
+        return tuple(array("i", stored[first : first + 4 * self.width]))
+
+    def compute_steps(self, row: Row) -> list[tuple[int, Row]] | None:
+        """Return all steps out of a state with their actions; None if the kernel cannot."""
+        memmove(self.words[at.PARENTS], array("i", row).tobytes(), 4 * self.width)
+        if not self.runner.call("generate_steps", self.words[at.NEXT], 1):
+            return None
+        return [*map(self._buffered_step, range(self.words[at.STEPS_USED]))]
+
+    def _buffered_step(self, number: int) -> tuple[int, Row]:
+        size = self.words[at.STEP_BYTES]
+        _, action, *rest = array("i", string_at(self.words[at.STEPS] + size * number, size))
+        return action, tuple(rest[: self.width])
+
+    def _buffer(self, steps: Sequence[tuple[int, Row]], parent: int) -> None:
+        if len(steps) > self.words[at.STEPS_ROOM]:
+            raise MemoryError
+        key = [0] * len(self._key_parts)
+        data = array("i", [x for action, row in steps for x in (parent, action, *row, *key)])
+        memmove(self.words[at.STEPS], data.tobytes(), 4 * len(data))
+        self.words[at.STEPS_USED] = len(steps)
+
+    def append_steps(self, steps: Sequence[tuple[int, Row]], parent: int) -> bool:
+        """Append steps to the first thread's batch, and return whether each target has a key."""
+        self._buffer(steps, parent)
+        if self.words[at.RECORDS_USED] + len(steps) > self.words[at.RECORDS_ROOM]:
+            raise MemoryError
+        return bool(self.runner.call("append_buffered", 0, len(steps)))
+
+    def stored_row(self, row: Row) -> bytes | None:
+        """Return a state as the store would have it; None if its key cannot be computed."""
+        self.words[at.RECORDS_USED] = 0
+        has_key = self.append_steps([(0, row)], 0)
+        self.words[at.RECORDS_USED] = 0
+        return string_at(self.words[at.RECORDS], 8 * self.row_words) if has_key else None
+
+    def batch_buffered(self, first: int, count: int) -> Batch | None:
+        """Return some buffered steps as a batch; None if the key of one cannot be computed."""
+        self.runner.call("begin_batch")
+        return self.batch() if self.runner.call("append_buffered", first, count) else None
+
+    def buffered_rows(self, first: int, count: int) -> Iterator[Row]:
+        return (self._buffered_step(i)[1] for i in range(first, first + count))
+
+    # ----------------------------------------------------------------------- initial states
+    def buffer_initial_states(self) -> bool:
+        """Fill the buffer with the initial states, some perhaps twice. Return whether the kernel
+        computed them; otherwise the evaluator did."""
+        self.set_levels(1, 1)
+        init, formulas = self.term(self.machine.starts()), self.formulas
+        self.words[at.INIT] = self.program.action(init)
+        alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
+        if not alone and init.cost >= LONG_INIT and self._divide_initial_states():
+            return True
+        if self.runner.call("generate_steps", self.words[at.INIT], 1):
+            return True
+        states: list[State] = []
+        self.system.evaluate(self.machine.starts(), 1, states.append)
+        self._buffer([(0, self.encode(values)) for values in states], 0)
+        return False
+
+    def _divide_initial_states(self) -> bool:
+        """Let all threads list initial states, and return whether they could."""
+        words, threads = self.words, self.runner.threads
+        self.pool.start()
+        words[at.BATCH] = DIVIDED_LOOP
+        self.pool.run_kernel("generate_initial_states", len(threads))
+        if any(own[at.DOUBT] for own in threads):
+            return False
+        if sum(own[at.STEPS_USED] for own in threads) > words[at.STEPS_ROOM]:
+            return False
+        size = words[at.STEP_BYTES]
+        for own in threads[1:]:
+            end = words[at.STEPS] + size * words[at.STEPS_USED]
+            memmove(end, own[at.STEPS], size * own[at.STEPS_USED])
+            words[at.STEPS_USED] += own[at.STEPS_USED]
+        return True

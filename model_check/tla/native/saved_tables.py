@@ -1,0 +1,122 @@
+"""Save and load what the states in a checkpoint of a TLA+ search refer to.
+
+A stored state is the numbers of its values, and a number is a place in the kernel's heap. The heap
+only grows, so each checkpoint appends to one file. It is loaded before any term is laid out, which
+gives every constant of the model its old number.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import fields
+from pathlib import Path
+from typing import Any
+
+from ....spec.lang.errors import CheckpointError
+from ...explore.claims import Claims
+from ...native.machine.cache import key
+from ...native.search.checkpoint import Archive, Header, damaged, read_values
+from ..evaluate.values import ModelValue
+from .kernel import layout as at
+from .model_kernel import ModelKernel, Row
+
+__all__ = ["SavedTables"]
+
+TLA_PACKAGE = Path(__file__).parents[1]
+LAYOUT_SOURCES = ("native/keys.py", "native/heap.py", "native/kernel/values.py")
+"""If one of these changes, so may the meaning of a stored state."""
+
+
+class SavedTables:
+    """The part of a checkpoint that belongs to the kernel. **Errors** CheckpointError."""
+
+    def __init__(self, kernel: ModelKernel, claims: Claims, folder: Path) -> None:
+        self._kernel, self._folder = kernel, folder
+        self._model = _identify_model(kernel, claims)
+        self._layout = key([(TLA_PACKAGE / name).read_text("utf-8") for name in LAYOUT_SOURCES])
+        self._constants: list[int] = []
+
+    def note_constants(self) -> None:
+        """Remember the constants of the terms as they are first laid out. They differ in another
+        run if one is drawn at random, or read from a file that has changed."""
+        self._constants = sorted(self._kernel.program.constants)
+
+    def save(self, archive: Archive, first: Row, witnesses: dict[int, int]) -> dict[str, Any]:
+        """Append the new values to the checkpoint, and return the fields for its header."""
+        kernel = self._kernel
+        heap = kernel.heap
+        kernel.note_order_dependence()
+        values = heap.halves[at.FIRST_VALUE : heap.words[at.HEAP_USED]].cast("B")
+        models = sorted(heap.models.items(), key=lambda pair: pair[1].number)
+        generator = {
+            "symmetry": bool(kernel.formulas.group),
+            "model_values": [(number, value.name) for number, value in models],
+            "constants": self._constants,
+            "first": first,
+            "witnesses": sorted(witnesses.items()),
+            "cut": bool(heap.words[at.CUT]),
+            "order_dependent": sorted(kernel.formulas.arbitrary()) if kernel.formulas.group else [],
+        }
+        return {
+            "program": self._layout,
+            "model": self._model,
+            "values": archive.append_values(values),
+            "generator": generator,
+        }
+
+    def load(self, header: Header) -> None:
+        """Fill the empty heap of the kernel from a checkpoint of the same search."""
+        if not header.generator or header.model != self._model:
+            raise self.other_search("the module, its configuration or what is checked has changed")
+        if header.program != self._layout:
+            raise self.other_search("another release of ballotproof wrote it")
+        kernel = self._kernel
+        heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
+        if end + at.SLACK > heap.words[at.HEAP_ROOM]:
+            raise CheckpointError(
+                f"{self._folder}: the values of this search need more memory; raise --memory"
+            )
+        read_values(self._folder, header, heap.halves[at.FIRST_VALUE : end].cast("B"))
+        self._load_model_values(header.generator["model_values"])
+        if not kernel.runner.call("index_values", end):
+            raise damaged(self._folder)
+        heap.words[at.CUT] = header.generator["cut"]
+        kernel.formulas.order_dependent_lines.update(header.generator["order_dependent"])
+
+    def _load_model_values(self, saved: Sequence[tuple[int, str]]) -> None:
+        """A model value holds its rank among all that this process knows, which CHOOSE follows."""
+        heap = self._kernel.heap
+        for number, name in saved:
+            value = heap.models[number] = ModelValue.named(name)
+            heap.halves[number + 2] = 2 * value.number + 1
+        ranks = [heap.models[number].number for number, _ in saved]
+        if ranks != sorted(ranks):
+            raise self.other_search("it had its model values in another order")
+
+    def check_constants(self, header: Header) -> None:
+        if header.generator["constants"] != self._constants:
+            raise self.other_search(
+                "a constant has another value, as when it is drawn at random or read from a file"
+            )
+
+    def other_search(self, because: str) -> CheckpointError:
+        return CheckpointError(
+            f"{self._folder} is a checkpoint of another search: {because}; start again in another "
+            "directory"
+        )
+
+
+def _identify_model(kernel: ModelKernel, claims: Claims) -> str:
+    """Return a hash of the text of all modules, the configuration, and what is checked."""
+    model = kernel.machine.model
+    configuration = model.configuration
+    named = (f.name for f in fields(configuration) if f.name not in ("constants", "places"))
+    return key(
+        [
+            *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
+            repr([(c.name, c.text, c.replaces, c.module) for c in configuration.constants]),
+            repr([getattr(configuration, name) for name in named]),
+            repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),
+            repr(len(kernel.formulas.group)),
+        ]
+    )
