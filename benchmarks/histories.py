@@ -50,7 +50,6 @@ def _public(peer: Porcupine, folder: Path) -> Row:
     return Row(
         f"the slowest of {len(files)} public histories",
         f"ours {max(mine):.2f} s, Porcupine {max(theirs):.2f} s",
-        note="to be within 1 s",
     )
 
 
@@ -102,7 +101,6 @@ def _long(peer: Porcupine, file: Path, keys: int, values: int) -> Row:
         f"{LONG:,} operations of 50 clients on {keys} keys, {values:,} different values",
         f"ours {mine.wall_s:.0f} s ({mine.cpu_s:.0f} s CPU, {mine.peak_bytes / 2**30:.1f} GiB), "
         f"Porcupine {theirs.took_s:.0f} s after reading ({theirs.verdict})",
-        note="to be within 60 s",
     )
 
 

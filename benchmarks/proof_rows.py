@@ -47,7 +47,7 @@ def raft(settings: Settings) -> list[Row]:
     cold = Spread(tuple(x.cold_s for x in found))
     again = Spread(tuple(x.edited_s for x in found))
     first = found[0]
-    note = f"handle_append_entries gets a guard; {first.again} of {first.conditions} asked anew"
+    note = f"handle_append_entries gets a guard; {first.again} of {first.conditions} obligations solved again"
     return [
         Row("raft.replication for every size, by Z3, CPU", cold.shown(1, "s"), "300 s", "60 s"),
         Row("the same after one action was edited, CPU", again.shown(1, "s"), "30 s", "5 s", note),
@@ -70,7 +70,7 @@ def _beside(name: str, spent: Spread, settings: Settings) -> Row:
     return Row(
         what,
         f"{theirs.shown(1, 's')}, ours by Z3 {times.shown(1, 'times')} that",
-        note=f"{found[0][0]} conditions of its own form in relations",
+        note=f"{found[0][0]} obligations of its own relational model",
     )
 
 
@@ -84,14 +84,14 @@ def second_opinions(settings: Settings) -> list[Row]:
         raft = name.startswith("raft.")
         rows += [
             Row(
-                f"{name}, {found.asked} conditions with {settings.seeds} other seeds: "
+                f"{name}, {found.asked} obligations that need a solver, with {settings.seeds} other seeds: "
                 "proved with each, answers unknown",
                 f"{found.always}, {share:.2f} %",
                 "1 %" if raft else "0 %",
                 "0 %",
             ),
             Row(
-                f"{name}, conditions that cvc5 closes too",
+                f"{name}, obligations that cvc5 closes too",
                 f"{100 * found.agreed / found.asked:.1f} % ({found.agreed} of {found.asked})",
                 "95 %",
                 "100 %",

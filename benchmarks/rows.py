@@ -89,7 +89,7 @@ def against_spin(settings: Settings) -> list[Row]:
             "Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2",
             f"{ratio(mine, theirs).shown(1)} times; ours {mine.shown(1, 'M')}, "
             f"Spin {theirs.shown(1, 'M')}",
-            note="Spin checks agreement alone, ours eleven claims",
+            note="Spin checks agreement alone, ours eleven properties",
         )
     ]
 
@@ -255,7 +255,7 @@ def compiling(settings: Settings) -> list[Row]:
     prepare_s = Spread(tuple(x.prepare_s for x in found))
     return [
         Row(
-            "Raft (raft-2x3), generated source to machine code, CPU",
+            "Raft (raft-2x3), generated source to native code, CPU",
             compile_s.shown(2, "s"),
             "1 s",
             note=f"and {prepare_s.shown(2, 's')} from the specification to generated source",

@@ -115,7 +115,7 @@ def box(library: Library, node: Node, mistakes: int) -> str:
     ]
     if mistakes:
         parts.append(
-            f'<g class="mistakes"><title>{mistakes} known mistakes</title>'
+            f'<g class="mistakes"><title>{mistakes} known bugs</title>'
             f'<circle cx="{node.right}" cy="{top}" r="8"/>'
             f'<text x="{node.right}" y="{top + 3.5}">{mistakes}</text></g>'
         )

@@ -29,7 +29,7 @@ FAMILIES = {
 }
 """The folders of spec/ that are shown first. Any other follows, and describes itself."""
 
-MISTAKE_HEAD = ["mistake", "what is wrong", "refuted by"]
+MISTAKE_HEAD = ["bug", "what is wrong", "refuted by"]
 
 PROPERTY_ID = re.compile(r"\b(?:AC|CF|SN|RD|SE|VR|ZB|P|M|E|C|R|L)\d+\b(?!\.)")
 ROLE = re.compile(r":(?:mod|class|func|meth|ref|data|doc):`~?([^`]+)`")

@@ -42,7 +42,7 @@ class MistakePage(Page):
             changed = self.library.changed_by(module)
             yield (
                 f"The text of {self.library.link(changed)} stays as it is. The instance is the "
-                "mistake: see the models below."
+                "bug: see the models below."
             )
         yield "## What the checker says"
         for model in module.models:

@@ -152,10 +152,10 @@ class ProofPage:
                 continue
             yield "## Which lemma supports which"
             yield (
-                "An arrow leads from a lemma to a claim whose proof uses it. Point at an arrow to "
+                "An arrow leads from a lemma to a property whose proof uses it. Point at an arrow to "
                 "see for which actions. A dashed arrow closes a cycle, which is sound: the lemma "
-                "is assumed before a step, and the claim is shown after it. The protocol's own "
-                "claims have thick borders. The graph comes from "
+                "is assumed before a step, and the property is shown after it. The protocol's own "
+                "properties have thick borders. The graph comes from "
                 f"`ballotproof prove {self.module.name} --graph FILE`."
             )
             yield (
@@ -179,9 +179,9 @@ class ProofPage:
                         claim = self.prose(one_line(method.doc))
                         rows.append([f"[`{method.name}`](#{home}.{method.name})", claim])
         if rows:
-            yield "## What the specification claims"
+            yield "## Properties of the specification"
             yield "These are proved together with the conjuncts."
-            yield table(["claim", "in a sentence"], rows)
+            yield table(["property", "in a sentence"], rows)
 
     def instances(self) -> Iterator[str]:
         yield "## Instances"
@@ -236,7 +236,7 @@ def overview(library: Library, modules: list[ProofModule]) -> str:
                 "# Proofs",
                 "{.lead}\nWhy the protocols are safe at every size. Each page is written from one "
                 "file of `proofs/`: the argument first, then conjunct by conjunct.",
-                "What induction is, what a ghost is and why quorums have to meet is told in "
+                "Induction, ghost fields and quorum intersection are explained in "
                 "[What a proof shows](/theory/proofs.md). `ballotproof prove` says which of it is "
                 "proved; a page does not.",
                 table(["proof", "in a sentence", "of"], rows),

@@ -306,7 +306,7 @@ class ProtocolPage(Page):
             yield table(["protocol", "relation", "in a sentence"], variants)
         if broken:
             yield "## What breaks it"
-            yield "Known mistakes, each with the counterexample that the checker finds."
+            yield "Known bugs, each with the counterexample that the checker finds."
             yield table(MISTAKE_HEAD, broken)
 
     def claim_of(self, text: ProtocolText) -> str:
@@ -320,7 +320,7 @@ def kind_of(d: Definition) -> str:
         case "order":
             return "totally ordered"
         case "quorums":
-            return f"sets of `{d.base}`, any two of which meet"
+            return f"sets of `{d.base}`, any two of which intersect"
         case "enumeration":
             return ", ".join(f"`{m.name}`" for m in d.fields)
         case "subsets":

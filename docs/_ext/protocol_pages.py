@@ -53,17 +53,17 @@ def overview(library: Library) -> str:
         ]
         parts.append(toctree(m.name.replace(".", "/") for m in modules))
     parts += [
-        "## Known mistakes",
+        "## Known bugs",
         f"[{len(library.mistakes())} ways to get it wrong](broken/index.md), each with the "
         "counterexample that the checker finds.",
         "## Properties by name",
-        "Papers state the same claims under many names. Each claim has an id here, and "
+        "Papers state the same properties under many names. Each has an id here, and "
         "[one page](properties.md) lists who states it.",
         "[Formulas](/themes/formulas.md) explains the notation beside the Python.",
         "## Family tree",
         "{.facts}\nSolid: *extends*, a variant that says only what differs. "
         "Dashed: *refines*, every step is a step of the protocol it points to. "
-        "A number counts the known mistakes that change the protocol.",
+        "A number counts the known bugs that change the protocol.",
         "```{raw} html\n" + family_svg(library) + "\n```",
         toctree(["properties"]),
     ]
@@ -73,10 +73,10 @@ def overview(library: Library) -> str:
 def mistakes_page(library: Library) -> str:
     """All known mistakes, under the protocols that they change."""
     parts = [
-        "# Known mistakes",
+        "# Known bugs",
         "{.lead}\nEach of these changes one rule of a protocol, and each is refuted. "
         "They show what the rule is for.",
-        "Some were made in published systems, and their reports are cited. "
+        "Some occurred in published systems, and their reports are cited. "
         "`ballotproof check broken` finds all that are quick to find; it fails if one of them "
         "passes. In a checkout, `make zoo` finds every one, and prints method, length and time. "
         "A model called *guided* fixes who talks to whom, and leaves the order to the search.",
@@ -109,9 +109,9 @@ def best_model(module: SpecModule) -> str:
 def properties_page(library: Library) -> str:
     parts = [
         "# Properties",
-        "{.lead}\nEvery claim with an id, and the protocols that state it.",
-        "The letters say where a claim belongs: P to consensus and Paxos, M to logs of many "
-        "decisions, R to Raft, AC to atomic commit, L to liveness. A docstring names the id, and "
+        "{.lead}\nEvery property with an id, and the protocols that state it.",
+        "The letters say give the topic: P for consensus and Paxos, M for logs of many "
+        "decisions, R for Raft, AC for atomic commit, L for liveness. A docstring names the id, and "
         "this page is made of those docstrings.",
     ]
     for name, uses in library.properties.items():
@@ -125,7 +125,7 @@ def properties_page(library: Library) -> str:
             ]
             for p, m in uses
         ]
-        parts.append(table(["stated by", "kind", "claim"], rows))
+        parts.append(table(["stated by", "kind", "statement"], rows))
     return "\n\n".join(parts) + "\n"
 
 

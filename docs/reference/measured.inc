@@ -60,7 +60,7 @@ Made by `python -m benchmarks spin --repeats 1` on Linux, Intel(R) Xeon(R) Proce
 
 | what | measured |
 | --- | --- |
-| Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2 (Spin checks agreement alone, ours eleven claims) | 6.9 (6.9-6.9) times; ours 46.7 M, Spin 6.8 M |
+| Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2 (Spin checks agreement alone, ours eleven properties) | 6.9 (6.9-6.9) times; ours 46.7 M, Spin 6.8 M |
 
 Made by `python -m benchmarks spin-reduced --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -142,7 +142,7 @@ Made by `python -m benchmarks compile --repeats 1` on Linux, Intel(R) Xeon(R) Pr
 
 | what | measured |
 | --- | --- |
-| Raft (raft-2x3), generated source to machine code, CPU (and 0.16 s from the specification to generated source) | 0.67 s |
+| Raft (raft-2x3), generated source to native code, CPU (and 0.16 s from the specification to generated source) | 0.67 s |
 
 Made by `python -m benchmarks validation` on Linux, AMD EPYC, Python 3.11.2:
 
@@ -169,7 +169,7 @@ Made by `python -m benchmarks prove-paxos --repeats 1` on Linux, Intel(R) Xeon(R
 | what | measured |
 | --- | --- |
 | single-decree Paxos for every size, by Z3 and cvc5, with the report, CPU | 0.9 s |
-| paxos.single_decree, mypyvy (paxos_epr), CPU (36 conditions of its own form in relations) | 0.6 s, ours by Z3 0.9 times (0.9-0.9) that |
+| paxos.single_decree, mypyvy (paxos_epr), CPU (36 obligations of its own relational model) | 0.6 s, ours by Z3 0.9 times (0.9-0.9) that |
 
 Made by `python -m benchmarks prove-family --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -180,11 +180,11 @@ Made by `python -m benchmarks prove-family --repeats 1` on Linux, Intel(R) Xeon(
 | commit.transaction_commit for every size, by Z3, CPU | 0.3 s |
 | commit.two_phase for every size, by Z3, CPU | 0.4 s |
 | paxos.flexible for every size, by Z3, CPU | 0.6 s |
-| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 conditions of its own form in relations) | 0.6 s, ours by Z3 1.0 times (1.0-1.0) that |
+| paxos.flexible, mypyvy (flexible_paxos_epr), CPU (36 obligations of its own relational model) | 0.6 s, ours by Z3 1.0 times (1.0-1.0) that |
 | paxos.multi for every size, by Z3, CPU | 0.9 s |
-| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 conditions of its own form in relations) | 0.6 s, ours by Z3 1.4 times (1.4-1.4) that |
+| paxos.multi, mypyvy (multi_paxos_epr), CPU (56 obligations of its own relational model) | 0.6 s, ours by Z3 1.4 times (1.4-1.4) that |
 | paxos.fast for every size, by Z3, CPU | 2.0 s |
-| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 conditions of its own form in relations) | 1.8 s, ours by Z3 1.1 times (1.1-1.1) that |
+| paxos.fast, mypyvy (fast_paxos_epr), CPU (120 obligations of its own relational model) | 1.8 s, ours by Z3 1.1 times (1.1-1.1) that |
 | sharding.handover for every size, by Z3, CPU | 1.1 s |
 | commit.paxos_commit for every size, by Z3, CPU | 0.9 s |
 | paxos.cas for every size, by Z3, CPU | 0.4 s |
@@ -201,35 +201,35 @@ Made by `python -m benchmarks prove-raft --repeats 1` on Linux, Intel(R) Xeon(R)
 | what | measured |
 | --- | --- |
 | raft.replication for every size, by Z3, CPU | 7.0 s |
-| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 asked anew) | 2.1 s |
-| raft.replication, mypyvy (raft_epr), CPU (368 conditions of its own form in relations) | 5.1 s, ours by Z3 1.4 times (1.4-1.4) that |
+| the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 obligations solved again) | 2.1 s |
+| raft.replication, mypyvy (raft_epr), CPU (368 obligations of its own relational model) | 5.1 s, ours by Z3 1.4 times (1.4-1.4) that |
 
 Made by `python -m benchmarks second-opinions` on Linux, AMD EPYC, Python 3.11.7:
 
 | what | measured |
 | --- | --- |
-| paxos.single_decree, 53 conditions with 10 other seeds: proved with each, answers unknown | 53, 0.00 % |
-| paxos.single_decree, conditions that cvc5 closes too | 100.0 % (53 of 53) |
-| consensus, 6 conditions with 10 other seeds: proved with each, answers unknown | 6, 0.00 % |
-| consensus, conditions that cvc5 closes too | 100.0 % (6 of 6) |
-| voting, 20 conditions with 10 other seeds: proved with each, answers unknown | 20, 0.00 % |
-| voting, conditions that cvc5 closes too | 95.0 % (19 of 20) |
-| commit.transaction_commit, 14 conditions with 10 other seeds: proved with each, answers unknown | 14, 0.00 % |
-| commit.transaction_commit, conditions that cvc5 closes too | 100.0 % (14 of 14) |
-| commit.two_phase, 42 conditions with 10 other seeds: proved with each, answers unknown | 42, 0.00 % |
-| commit.two_phase, conditions that cvc5 closes too | 100.0 % (42 of 42) |
-| paxos.flexible, 53 conditions with 10 other seeds: proved with each, answers unknown | 53, 0.00 % |
-| paxos.flexible, conditions that cvc5 closes too | 100.0 % (53 of 53) |
-| paxos.multi, 89 conditions with 10 other seeds: proved with each, answers unknown | 88, 0.11 % |
-| paxos.multi, conditions that cvc5 closes too | 96.6 % (86 of 89) |
-| paxos.fast, 112 conditions with 10 other seeds: proved with each, answers unknown | 110, 0.80 % |
-| paxos.fast, conditions that cvc5 closes too | 96.4 % (108 of 112) |
-| raft.election, 63 conditions with 10 other seeds: proved with each, answers unknown | 63, 0.00 % |
-| raft.election, conditions that cvc5 closes too | 100.0 % (63 of 63) |
-| raft.replication, 407 conditions with 10 other seeds: proved with each, answers unknown | 403, 0.22 % |
-| raft.replication, conditions that cvc5 closes too | 98.5 % (401 of 407) |
-| raft.history, 444 conditions with 10 other seeds: proved with each, answers unknown | 440, 0.25 % |
-| raft.history, conditions that cvc5 closes too | 98.6 % (438 of 444) |
+| paxos.single_decree, 53 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 53, 0.00 % |
+| paxos.single_decree, obligations that cvc5 closes too | 100.0 % (53 of 53) |
+| consensus, 6 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 6, 0.00 % |
+| consensus, obligations that cvc5 closes too | 100.0 % (6 of 6) |
+| voting, 20 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 20, 0.00 % |
+| voting, obligations that cvc5 closes too | 95.0 % (19 of 20) |
+| commit.transaction_commit, 14 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 14, 0.00 % |
+| commit.transaction_commit, obligations that cvc5 closes too | 100.0 % (14 of 14) |
+| commit.two_phase, 42 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 42, 0.00 % |
+| commit.two_phase, obligations that cvc5 closes too | 100.0 % (42 of 42) |
+| paxos.flexible, 53 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 53, 0.00 % |
+| paxos.flexible, obligations that cvc5 closes too | 100.0 % (53 of 53) |
+| paxos.multi, 89 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 88, 0.11 % |
+| paxos.multi, obligations that cvc5 closes too | 96.6 % (86 of 89) |
+| paxos.fast, 112 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 110, 0.80 % |
+| paxos.fast, obligations that cvc5 closes too | 96.4 % (108 of 112) |
+| raft.election, 63 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 63, 0.00 % |
+| raft.election, obligations that cvc5 closes too | 100.0 % (63 of 63) |
+| raft.replication, 407 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 403, 0.22 % |
+| raft.replication, obligations that cvc5 closes too | 98.5 % (401 of 407) |
+| raft.history, 444 obligations that need a solver, with 10 other seeds: proved with each, answers unknown | 440, 0.25 % |
+| raft.history, obligations that cvc5 closes too | 98.6 % (438 of 444) |
 
 Made by `python -m benchmarks certificates --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
@@ -287,10 +287,10 @@ Made by `python -m benchmarks porcupine --repeats 1` on Linux, Intel(R) Xeon(R) 
 
 | what | measured |
 | --- | --- |
-| the slowest of 108 public histories (to be within 1 s) | ours 0.07 s, Porcupine 0.43 s |
+| the slowest of 108 public histories | ours 0.07 s, Porcupine 0.43 s |
 | 300 random histories of a key-value store, all with the same verdict | ours 0.4 s, Porcupine 0.1 s |
-| 1,000,000 operations of 50 clients on 100 keys, 5 different values (to be within 60 s) | ours 15 s (15 s CPU, 0.5 GiB), Porcupine 4 s after reading (Ok) |
-| 1,000,000 operations of 50 clients on 1000 keys, 1,000,000 different values (to be within 60 s) | ours 16 s (16 s CPU, 0.8 GiB), Porcupine 2 s after reading (Ok) |
+| 1,000,000 operations of 50 clients on 100 keys, 5 different values | ours 15 s (15 s CPU, 0.5 GiB), Porcupine 4 s after reading (Ok) |
+| 1,000,000 operations of 50 clients on 1000 keys, 1,000,000 different values | ours 16 s (16 s CPU, 0.8 GiB), Porcupine 2 s after reading (Ok) |
 
 Made by `python -m benchmarks simulator` on Linux, AMD EPYC, Python 3.11.7:
 

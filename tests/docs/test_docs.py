@@ -3,7 +3,8 @@
 - All ``python`` blocks of a page are, one after another, one file: it is type-checked, imported,
   and each of its models is checked, a small one by both engines.
 - Every ``$ ballotproof ...`` of a ``console`` block is run in a folder that holds the histories
-  beside the pages, and must print what the page shows, but for times.
+  beside the pages, and must print what the page shows, but for times. It may end in an error only
+  if the paragraph above it says so.
 - Links and included files exist.
 
 ``UPDATE_GOLDEN=1 pytest tests/docs`` rewrites the output in the pages instead.
@@ -12,6 +13,7 @@
 from __future__ import annotations
 
 import importlib.util
+import re
 import shlex
 import shutil
 import subprocess
@@ -117,7 +119,7 @@ def test_console(page: Path, tmp_path: Path) -> None:
         shutil.copy(ROOT / "src/ballotproof/examples/seat.py", tmp_path)
     changed = []
     for session in sessions(page):
-        real = output_of(session.command, tmp_path)
+        real = output_of(session, tmp_path)
         if UPDATE:
             changed += [] if agrees(session.output, real) else [(session, real)]
         else:
@@ -125,11 +127,21 @@ def test_console(page: Path, tmp_path: Path) -> None:
     rewrite(page, changed)
 
 
-def output_of(command: str, folder: Path) -> str:
-    program, *arguments = shlex.split(command)
+def announces_error(session: Session) -> bool:
+    """Whether the paragraph above the command's block tells the reader to expect an error."""
+    above = session.page.read_text(encoding="utf-8").splitlines()[: session.line]
+    prose = "\n".join(above).rpartition("```console")[0].rstrip()
+    return bool(re.search(r"\b(error|refuse)", prose.rpartition("\n\n")[2]))
+
+
+def output_of(session: Session, folder: Path) -> str:
+    """Run the command. An unannounced error fails even when the pages are being updated."""
+    program, *arguments = shlex.split(session.command)
     assert program == "ballotproof", f"only ballotproof is run, not {program}"
     code, text = run_here(arguments, folder)
     assert code != ExitCode.INTERNAL, text
+    if code in (ExitCode.USAGE, ExitCode.SPEC):
+        assert announces_error(session), f"{session.place}: an unannounced error\n{text}"
     return text.replace(f"{ROOT}/", "")
 
 
