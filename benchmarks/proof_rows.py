@@ -47,7 +47,10 @@ def raft(settings: Settings) -> list[Row]:
     cold = Spread(tuple(x.cold_s for x in found))
     again = Spread(tuple(x.edited_s for x in found))
     first = found[0]
-    note = f"handle_append_entries gets a guard; {first.again} of {first.conditions} obligations solved again"
+    note = (
+        "handle_append_entries gets a guard; "
+        f"{first.again} of {first.conditions} obligations solved again"
+    )
     return [
         Row("raft.replication for every size, by Z3, CPU", cold.shown(1, "s"), "300 s", "60 s"),
         Row("the same after one action was edited, CPU", again.shown(1, "s"), "30 s", "5 s", note),
@@ -84,8 +87,8 @@ def second_opinions(settings: Settings) -> list[Row]:
         raft = name.startswith("raft.")
         rows += [
             Row(
-                f"{name}, {found.asked} obligations that need a solver, with {settings.seeds} other seeds: "
-                "proved with each, answers unknown",
+                f"{name}, {found.asked} obligations that need a solver, "
+                f"with {settings.seeds} other seeds: proved with each, answers unknown",
                 f"{found.always}, {share:.2f} %",
                 "1 %" if raft else "0 %",
                 "0 %",

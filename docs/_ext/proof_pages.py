@@ -152,7 +152,7 @@ class ProofPage:
                 continue
             yield "## Which lemma supports which"
             yield (
-                "An arrow leads from a lemma to a property whose proof uses it. Point at an arrow to "
+                "An arrow leads from a lemma to a property whose proof uses it. Point at one to "
                 "see for which actions. A dashed arrow closes a cycle, which is sound: the lemma "
                 "is assumed before a step, and the property is shown after it. The protocol's own "
                 "properties have thick borders. The graph comes from "

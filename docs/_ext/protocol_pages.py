@@ -110,9 +110,9 @@ def properties_page(library: Library) -> str:
     parts = [
         "# Properties",
         "{.lead}\nEvery property with an id, and the protocols that state it.",
-        "The letters say give the topic: P for consensus and Paxos, M for logs of many "
-        "decisions, R for Raft, AC for atomic commit, L for liveness. A docstring names the id, and "
-        "this page is made of those docstrings.",
+        "The letters give the topic: P for consensus and Paxos, M for logs of many "
+        "decisions, R for Raft, AC for atomic commit, L for liveness. A docstring names the id, "
+        "and this page is made of those docstrings.",
     ]
     for name, uses in library.properties.items():
         kinds = dict.fromkeys(method.name for _, method in uses)
