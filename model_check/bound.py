@@ -7,6 +7,7 @@ and the verdict does not list them among its properties.
 from __future__ import annotations
 
 import time
+from collections.abc import Collection
 from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
@@ -44,13 +45,15 @@ def check_bounded(
     seconds: float | None = None,
     memory_bytes: int | None = None,
     report: Report | None = None,
+    requested: Collection[str] = (),
 ) -> Verdict:
     """Check the invariants and step invariants in every behaviour of at most ``steps`` steps.
 
     ``solver`` is z3 or cadical. ``resources`` limits Z3's work per query, in Z3's resource units;
     CaDiCaL has no such limit. After ``seconds``, building and solving the formula stop, and the
     verdict covers the steps that were completed. The same happens when the process uses
-    ``memory_bytes``, by default three quarters of the machine's memory.
+    ``memory_bytes``, by default three quarters of the machine's memory. If a property that the user
+    has ``requested`` by name is of another kind, the verdict is at best unknown.
 
     **Errors** SpecError when the specification cannot be read or raises an error at run time;
     Unsupported when it cannot be encoded as a formula.
@@ -123,7 +126,11 @@ def check_bounded(
         return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), Why.IMPORT)
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
         return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
-    return _check_vacuity(verdict, loaded, system) if isinstance(verdict, Holds) else verdict
+    if not isinstance(verdict, Holds):
+        return verdict
+    if skipped := [name for name in verdict.evidence.unjudged if name in requested]:
+        return Unknown(replace(verdict.evidence, stopped_by=", ".join(skipped)), Why.UNSUPPORTED)
+    return _check_vacuity(verdict, loaded, system)
 
 
 def unsupported_properties(model: Model) -> tuple[str, ...]:

@@ -29,6 +29,7 @@ from .inclusion import Inclusion, SubsetNode, TraceInclusion
 from .ir import nodes as n
 from .languages.python_search import search_natively
 from .passes.inline import inline
+from .validation.inclusion import validate_inclusion
 
 __all__ = ["ProtocolPair", "with_protocol"]
 
@@ -153,6 +154,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         protocol = type(spec.name, (one.protocol,), marked)
         system = Interpreter(spec, self.mine.model, protocol=protocol)
         left_s = None if until_s is None else max(0.0, until_s - time.monotonic())
+        symmetry = None if one.symmetry is False else system.symmetry()
         try:
             found = search_natively(
                 system,
@@ -161,7 +163,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
                 keep_going=False,
                 cache=True,
                 report=None,
-                symmetry=None if one.symmetry is False else system.symmetry(),
+                symmetry=symmetry,
                 resources=NO_RESOURCES,
             )
         except Unsupported:
@@ -172,7 +174,8 @@ class ProtocolPair(TraceInclusion[Interpreter]):
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
             return Inclusion(behaviour_of(system, path))
-        return Inclusion(None, found.complete, max(0, found.depth - 2))
+        cross_checked = validate_inclusion(system, (one, other), found, symmetry)
+        return Inclusion(None, found.complete, max(0, found.depth - 2), cross_checked)
 
 
 def with_protocol(model: Model, protocol: type[Protocol]) -> Model:

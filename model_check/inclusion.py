@@ -38,6 +38,8 @@ class Inclusion:
     run: Behaviour | None = None
     complete: bool = False
     steps: int = 0
+    cross_checked: int = 0
+    """The states on which a native search was compared with plain Python."""
 
     @property
     def is_undecided(self) -> bool:

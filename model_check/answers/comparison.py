@@ -90,6 +90,8 @@ class Difference(msgspec.Struct, frozen=True, kw_only=True):
     complete: bool
     steps: int
     text: list[str] = msgspec.field(default_factory=list)
+    cross_checked: int = 0
+    """The states on which a native search for the run was compared with plain Python."""
 
     def __str__(self) -> str:
         if self.found:
@@ -205,6 +207,8 @@ class Comparison(msgspec.Struct, kw_only=True):
         yield from align_columns(rows)
         if any(one.mine.symmetry for one in self.instances):
             yield "* counted up to symmetry"
+        if states := sum(x.cross_checked for one in self.instances for x in (one.gained, one.lost)):
+            yield f"native search: {count(states, 'state')} cross-checked against plain Python"
 
     def _coverage_table(self) -> Iterator[str]:
         there, here = Counter[str](), Counter[str]()

@@ -47,6 +47,8 @@ def describe_stop_reason(why: Why, evidence: Evidence) -> str:
         case Why.DEPTH:
             deep = "" if evidence.depth is None else f" {evidence.depth}"
             return f"nothing violated up to depth{deep}"
+        case Why.UNSUPPORTED:
+            return f"nothing violated, but only `check` can check {evidence.stopped_by}"
         case Why.SOLVER:
             return "the solver gave up"
         case Why.CONSTRAINT:

@@ -270,6 +270,8 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
             match why:
                 case Why.STATES | Why.TIME | Why.MEMORY | Why.DISK | Why.WORKERS:
                     return ExitCode.LIMIT
+                case Why.UNSUPPORTED:
+                    return ExitCode.INCONCLUSIVE
                 case Why.DEPTH | Why.SAMPLED | Why.SOLVER | Why.CONSTRAINT | Why.VIEW | Why.NOTHING:
                     return ExitCode.INCONCLUSIVE
                 case Why.IMPORT:

@@ -30,9 +30,9 @@ from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import CacheKeys, verdict_cache
 from ..explore.resources import processors
 from ..files import read_text, write_text
-from ..frontend.contents import line_of, list_models_and_proofs
+from ..frontend.contents import describe_unlisted_protocols, line_of, list_models_and_proofs
 from ..frontend.discover import FoundModel, FoundProof
-from ..frontend.specifications import find_specifications, skipped_files
+from ..frontend.specifications import files_without_models, find_specifications, skipped_files
 from ..frontend.unused import warn_of_unused
 from .arguments import Duration
 from .options import Options
@@ -137,7 +137,8 @@ def with_project_settings(options: Options) -> Options:
 
 
 def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
-    """Return a job per model and proof, and an entry per unreadable file. **Errors** UsageError."""
+    """Return a job per model and proof, and an entry per unreadable file; with ``--strict``, also
+    per unchecked protocol. **Errors** UsageError."""
     questions: list[Job] = []
     mistakes: list[ReportEntry] = []
     keys, slow = CacheKeys(), 0
@@ -159,6 +160,9 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                 if options.strict and isinstance(found, FoundModel):  # looks at other files too
                     name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
                 questions.append(Job(found, at, name))
+            for reason in describe_unlisted_protocols(file):
+                click.echo(f"warning: {reason}, so it was not checked")
+                mistakes += [unchecked_entry(file, reason)] * options.strict
         except BallotproofError as error:
             from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 
@@ -167,7 +171,18 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
         click.echo(f"{slow} left out as slow; --all checks them too")
     for reason in skipped_files(options.targets, files):
         click.echo(f"warning: {reason}, so it was not checked")
+    for file in files_without_models(options.targets, files) if options.strict else ():
+        mistakes.append(unchecked_entry(file, f"{file} has a protocol and no MODELS"))
     return questions, mistakes
+
+
+def unchecked_entry(file: Path, reason: str) -> ReportEntry:
+    """Return the entry with which ``--strict`` fails on a protocol that nothing checks."""
+    at = SourceLocation(Path(shown_path(str(file))).as_posix())
+    text = f"{reason}; add MODELS = [Model(name=..., protocol=..., sizes=...)]"
+    return ReportEntry(
+        name=f"{at.file}/unchecked", code=ExitCode.VACUOUS, headline=reason, text=text, at=at
+    )
 
 
 # ------------------------------------------------------------------------------------- answers

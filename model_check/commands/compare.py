@@ -275,7 +275,12 @@ def check_every_property(
 
 def describe_difference(found: Inclusion, other: AnyModel, paint: Paint) -> Difference:
     if found.run is None:
-        return Difference(found=False, complete=found.complete, steps=found.steps)
+        return Difference(
+            found=False,
+            complete=found.complete,
+            steps=found.steps,
+            cross_checked=found.cross_checked,
+        )
     text = found.run.text(paint)
     text += explain_rejected_step(other, found.run) if isinstance(other, Model) else ()
     return Difference(found=True, complete=True, steps=len(found.run.steps), text=text)

@@ -38,14 +38,15 @@ from ..induction.bounded_json import (
 from ..induction.conditions import VerificationConditions, conditions_of
 from ..induction.reachability import InstanceExploration
 from ..induction.worker_pool import run_in_parallel
+from ..validation.proofs.bounded import validate_finite_instance
 from .common import describe_error, echo_json, note_skipped_slow, print_error
 from .options import Options
 from .proof_runs import lookup_with_import, named_proofs
 
 __all__ = ["run_bounded"]
 
-CROSS_CHECKED = 1_000
-"""Translation validation takes its sample from this many reachable states."""
+STATES_BEYOND_LIMITS = 1_000
+"""After an inductive result, this many reachable states are searched without the limits."""
 
 CODES = {
     InstanceOutcome.INDUCTIVE: ExitCode.HOLDS,
@@ -146,9 +147,10 @@ def _check_instance(
             cells=tuple(conditions.select_obligations(options.cells)) if options.cells else None,
             ctis=options.ctis,
             effort=_reachability_limits(options),
+            validate=validate_finite_instance,
         )
         if made.outcome is InstanceOutcome.INDUCTIVE:
-            _cross_check(conditions, made)
+            _search_beyond_limits(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = describe_error(error)
         return _InstanceResult(
@@ -166,8 +168,8 @@ def _check_instance(
     return _InstanceResult(found.identity, code, text, instance_answer(found, made, code, seconds))
 
 
-def _cross_check(conditions: VerificationConditions, made: BoundedProof) -> None:
-    """Validate the translation on the first reachable states of an instance. Induction starts from
+def _search_beyond_limits(conditions: VerificationConditions, made: BoundedProof) -> None:
+    """Search the first reachable states of an instance for violations. Induction starts from
     states within the limits on sequences, ints and bags; this search goes beyond them, and a
     violation or an error that it finds is the verdict.
 
@@ -176,11 +178,12 @@ def _cross_check(conditions: VerificationConditions, made: BoundedProof) -> None
     names = [p.name for p in (*conditions.invariants, *conditions.steps)]
     unbounded = replace(made.model, properties=names, lengths=None, integers=None, fairness=())
     try:
-        verdict = check(unbounded, engine=Engine.INTERPRET, limits=Limits(states=CROSS_CHECKED))
+        verdict = check(
+            unbounded, engine=Engine.INTERPRET, limits=Limits(states=STATES_BEYOND_LIMITS)
+        )
     except Mistake as mistake:
         made.seen = InstanceExploration(0, 0, False, None, {}, mistake)
         return
-    made.cross_checked = verdict.evidence.cross_checked
     if isinstance(verdict, Violated):
         found = verdict.violations[0].counterexample
         made.seen = InstanceExploration(

@@ -345,6 +345,7 @@ def prepare_bound(options: Options) -> CommandRun:
             seconds=options.time_s,
             memory_bytes=options.memory_bytes,
             report=progress.report,
+            requested=() if options.strict else options.properties,  # --strict has its own code
         )
 
     run = CommandRun("bound", options, check_model_bounded, shortest=True)
@@ -399,6 +400,10 @@ class CommandRun:
         alone = self.alone = len(found) == 1
         self.check_each(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
+        if self.options.strict and not code:
+            from .targets import skips_a_protocol  # noqa: PLC0415  # TLA+ does not need it
+
+            code = ExitCode.VACUOUS if skips_a_protocol(self.options.targets) else code
         if self.options.json:
             self.print_json(code)
         elif not alone:

@@ -11,13 +11,14 @@ import click
 from ..frontend.discover import FoundModel, FoundProof, find_models, import_file, is_shipped
 from ..frontend.specifications import (
     files_in,
+    files_without_models,
     has_models,
     imports_ballotproof,
     is_specification,
     skipped_files,
 )
 
-__all__ = ["expand_tla_folders", "models_of_target", "resolve_targets"]
+__all__ = ["expand_tla_folders", "models_of_target", "resolve_targets", "skips_a_protocol"]
 
 T = TypeVar("T", FoundModel, FoundProof)
 
@@ -62,12 +63,21 @@ def _tla_modules_in(target: str) -> list[Path]:
     return list(filter(is_specification, files_in(target, ".tla")))
 
 
-def _warn_of_skipped_files(targets: Sequence[str]) -> None:
+def skips_a_protocol(targets: Sequence[str]) -> bool:
+    """Return whether a folder among the targets has a file with a protocol and no models."""
+    return bool(files_without_models(*_folders_and_checked_files(targets)))
+
+
+def _folders_and_checked_files(targets: Sequence[str]) -> tuple[list[str], list[Path]]:
     folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
     files = [file for name in folders for end in (".py", ".tla") for file in files_in(name, end)]
     checked = list(filter(is_specification, files))
     checked += [Path(target.partition("::")[0]) for target in targets if target not in folders]
-    for reason in skipped_files(folders, checked):
+    return folders, checked
+
+
+def _warn_of_skipped_files(targets: Sequence[str]) -> None:
+    for reason in skipped_files(*_folders_and_checked_files(targets)):
         _warn(f"{reason}, so it was not checked")
 
 

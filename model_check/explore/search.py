@@ -46,6 +46,7 @@ class Why(Enum):
     DEPTH = "depth limit"
     SAMPLED = "sampling only"
     SOLVER = "the solver gave up"
+    UNSUPPORTED = "a requested property was not checked"
     CONSTRAINT = "cut off by a constraint"
     VIEW = "merged by a view"
     NOTHING = "nothing was explored"

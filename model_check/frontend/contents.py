@@ -5,10 +5,11 @@ from __future__ import annotations
 import ast
 from pathlib import Path
 
-from ...spec.lang.errors import UsageError
-from .discover import FoundModel, FoundProof, find_models, find_proofs, import_file
+from ...spec.lang.errors import UsageError, shown_path
+from .discover import FoundModel, FoundProof, find_models, find_proofs, import_file, protocols_in
+from .unchecked import is_used_in_sibling_file
 
-__all__ = ["line_of", "list_models_and_proofs"]
+__all__ = ["describe_unlisted_protocols", "line_of", "list_models_and_proofs"]
 
 
 def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
@@ -18,6 +19,27 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     module = import_file(file)
     proofs = find_proofs(str(file)) if getattr(module, "PROOFS", None) else []
     return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
+
+
+def describe_unlisted_protocols(file: Path) -> list[str]:
+    """Describe each protocol that is not checked, because its file has PROOFS that do not cover it
+    and no MODELS. A base class or the abstract side of a refinement counts as used.
+
+    **Errors** SpecError, UsageError.
+    """
+    module = import_file(file)
+    if hasattr(module, "MODELS") or not getattr(module, "PROOFS", None):
+        return []
+    protocols = protocols_in(module)
+    proved = [found.proof.protocol for found in find_proofs(str(file))]
+    used: set[object] = {*proved, *(base for p in (*protocols, *proved) for base in p.__mro__[1:])}
+    members = (x for p in (*protocols, *proved) for base in p.__mro__ for x in vars(base).values())
+    used |= {getattr(x, "__abstract__", None) for x in members}
+    return [
+        f"{shown_path(str(file))} has the protocol {p.__name__} in neither MODELS nor PROOFS"
+        for p in protocols
+        if p not in used and not is_used_in_sibling_file(rf"\b{p.__name__}\b", file)
+    ]
 
 
 def line_of(found: FoundModel | FoundProof, file: Path) -> int:

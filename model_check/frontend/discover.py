@@ -64,6 +64,7 @@ __all__ = [
     "find_protocol",
     "import_file",
     "is_shipped",
+    "protocols_in",
     "shipped_models",
     "shipped_modules",
     "shipped_proofs",
@@ -252,7 +253,7 @@ def find_proofs(target: str) -> list[FoundProof]:
 def _missing_proofs_advice(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
     """Explain that a file has no proofs, with code to paste."""
     yield f"{place} has no PROOFS, a list of Proof(...); nothing to prove"
-    for protocol in [p for p in _protocols_in(module) if wanted in ("", p.__name__)][-1:]:
+    for protocol in [p for p in protocols_in(module) if wanted in ("", p.__name__)][-1:]:
         name = protocol.__name__
         if any(base.__module__.startswith(SPEC) for base in {*protocol.__bases__} - {Protocol}):
             yield f"`ballotproof compare {place}` tries the proof of its base, if that has one."
@@ -396,7 +397,7 @@ def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
     models = _models_of(module, shown)
     if name is not None:
         return models_for(_find_protocol_class(module, name, place), shown, models)
-    protocols = _protocols_in(module)
+    protocols = protocols_in(module)
     if _has_imported_models(module):
         models = [f for f in models if f.model.protocol in protocols or _is_defined_in(module, f)]
     if not protocols and not models:
@@ -454,7 +455,8 @@ def models_for(
     return [FoundModel(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
 
 
-def _protocols_in(module: ModuleType) -> list[type[Protocol]]:
+def protocols_in(module: ModuleType) -> list[type[Protocol]]:
+    """Return the protocols that a module defines."""
     return [
         value
         for value in vars(module).values()
@@ -470,7 +472,7 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
         return value
     if value is not None:
         raise Diagnostic.NOT_A_PROTOCOL.error(_file_span(module), name=name)
-    known = [p.__name__ for p in _protocols_in(module)]
+    known = [p.__name__ for p in protocols_in(module)]
     there = f"its protocols are {', '.join(known)}" if known else "it has no protocols"
     raise UsageError(f"{place} has no protocol {name}{_did_you_mean(name, known)}; {there}")
 

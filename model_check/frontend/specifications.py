@@ -15,6 +15,7 @@ from pathlib import Path
 
 __all__ = [
     "files_in",
+    "files_without_models",
     "find_specifications",
     "has_configuration",
     "has_models",
@@ -162,16 +163,21 @@ def find_specifications(named: Iterable[str]) -> Iterator[Path]:
 
 def skipped_files(named: Sequence[str], checked: Sequence[Path]) -> Iterator[str]:
     """Explain each file that looks like a specification, but is neither checked nor imported."""
+    for file in (file for name in named for file in files_in(name)):
+        if file not in checked and defines_model_list(file):
+            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
+    for file in files_without_models(named, checked):
+        yield f"{file} has a protocol and no MODELS"
+    tla = [file for name in named for end in (".tla", ".cfg") for file in files_in(name, end)]
+    yield from unpaired_tla_files(tla, checked)
+
+
+def files_without_models(named: Sequence[str], checked: Sequence[Path]) -> list[Path]:
+    """Return the files that define a protocol, but are neither checked nor imported."""
     others = [file for name in named for file in files_in(name) if file not in checked]
     python = [file for file in checked if file.suffix != ".tla"] if others else []
     imported = {path for file in python for _, path in local_imports(file)}
-    for file in others:
-        if defines_model_list(file):
-            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
-        elif lacks_models(file) and file.resolve() not in imported:
-            yield f"{file} has a protocol and no MODELS"
-    tla = [file for name in named for end in (".tla", ".cfg") for file in files_in(name, end)]
-    yield from unpaired_tla_files(tla, checked)
+    return [file for file in others if lacks_models(file) and file.resolve() not in imported]
 
 
 def unpaired_tla_files(files: Sequence[Path], checked: Sequence[Path]) -> Iterator[str]:

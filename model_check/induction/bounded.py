@@ -9,7 +9,7 @@ candidate lemmas, from the proof or the command line, exclude it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import field
 from enum import Enum
 
@@ -80,7 +80,7 @@ class BoundedProof:
     partial: bool = False
     limits: tuple[str, ...] = ()
     cross_checked: int = 0
-    """The states on which the translation was compared with plain Python."""
+    """The states on which the circuit was compared with plain Python."""
 
     @property
     def ctis(self) -> list[Cti]:
@@ -242,13 +242,16 @@ def check_proof_on_instance(
     cells: Sequence[ProofObligation] | None = None,
     ctis: int = 3,
     effort: ReachabilityLimits | None = None,
+    validate: Callable[[FiniteInstance], int] | None = None,
 ) -> BoundedProof:
     """Check the obligations of a proof on one instance, and diagnose the failures.
 
     At most ``ctis`` counterexamples are shrunk and shown, one per property first. ``effort`` limits
-    the search for their first states.
+    the search for their first states. ``validate`` compares the circuit of an inductive result with
+    plain Python, and returns the number of states; a caller that reports the result must give it.
 
-    **Errors** Unsupported when the instance cannot be encoded.
+    **Errors** Unsupported when the instance cannot be encoded; Disagreement when its circuit
+    differs from plain Python.
     """
     finite = FiniteInstance(conditions, model, solver=solver, resources=resources)
     matrix = check_obligations(finite, cells)
@@ -266,6 +269,8 @@ def check_proof_on_instance(
         made.vacuity = check_vacuity(finite)
     made.limits = tuple(sorted(finite.free.typable.own_limits))
     made.gates = len(finite.circuit)
+    if validate is not None and made.outcome is InstanceOutcome.INDUCTIVE:
+        made.cross_checked = validate(finite)
     return made
 
 

@@ -59,10 +59,11 @@ class ObligationStatus(Enum):
 
 @dataclass(frozen=True, slots=True)
 class ParameterChoice:
-    """One choice of an action's arguments, with the literal that selects it."""
+    """One choice of an action's arguments, with the literals that it is selected and enabled."""
 
     arguments: tuple[Value, ...]
     selector: Literal
+    enabled: Literal
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,7 +135,7 @@ class FiniteInstance:
             self.spec, self.codec, self.circuit, ValueEnumerator(self.codec, self.model)
         )
         self.solver = create_solver(self.circuit, solver, resources)
-        self._alike = instance_symmetries(self.spec, self.codec) if orbits else NO_SYMMETRY
+        self.alike = instance_symmetries(self.spec, self.codec) if orbits else NO_SYMMETRY
         self.before = self.free.new_state()
         self.solver.add_clauses(self.free.clauses)
         self.hypotheses: dict[str, Literal] = {
@@ -188,7 +189,7 @@ class FiniteInstance:
             before, outcomes = None, self.evaluator.initial_outcomes()
         else:
             before = self.before
-            outcomes = list(self.evaluator.action_outcomes(action, before, self._alike))
+            outcomes = list(self.evaluator.action_outcomes(action, before, self.alike))
         mistake = self.evaluator.take_error_literal()
         only = len(outcomes) == 1
         chosen = [(o.enabled if only else self.circuit.new_input(), o) for o in outcomes]
@@ -196,7 +197,7 @@ class FiniteInstance:
         clauses = [[self.circuit.negate(s), o.enabled] for s, o in chosen if not only]
         self.solver.add_clauses([*clauses, *at_most_one(self.circuit, selectors)])
         after = self.evaluator.select_next_state(chosen, before)
-        choices = tuple(ParameterChoice(o.arguments, s) for s, o in chosen)
+        choices = tuple(ParameterChoice(o.arguments, s, o.enabled) for s, o in chosen)
         return EncodedAction(action, choices, self.circuit.or_all(selectors), after, mistake)
 
     def encoded_initial_states(self) -> EncodedAction:

@@ -14,43 +14,20 @@ from functools import partial
 
 from ...spec.lang.errors import SpecError
 from ..backends.interpret import Interpreter
-from ..backends.z3.circuit import Circuit, Literal
+from ..backends.z3.circuit import Literal
 from ..backends.z3.free_states import decode_value
 from ..backends.z3.unroll import StepChoice, UnrolledStep, Unrolling
 from ..explore.claims import Claims
 from ..explore.search import Exploration
 from ..explore.system import State
 from .interpreter import InterpreterValidator
+from .simulation import BitParallelSimulation
 
 __all__ = ["simulate_circuit"]
 
 BEHAVIOURS = 16
 
 ENGINE = "the formula"
-
-
-class _BitParallelSimulation:
-    """The values of a circuit's nodes under several assignments; an input is false until set."""
-
-    def __init__(self, circuit: Circuit) -> None:
-        self._circuit = circuit
-        self._all = (1 << BEHAVIOURS) - 1
-        self._values = [0, self._all]  # indexed by literal
-        self._inputs: dict[Literal, int] = {}
-
-    def set_input(self, literal: Literal, behaviour: int) -> None:
-        """Make an input true, before any later node is evaluated."""
-        self._inputs[literal] = self._inputs.get(literal, 0) | 1 << behaviour
-
-    def is_true(self, behaviour: int, literal: Literal) -> bool:
-        values, every = self._values, self._all
-        for node in range(len(values), literal + 1, 2):
-            parts = self._circuit.gate_inputs(node)
-            value = self._inputs.get(node, 0) if parts is None else every
-            for part in parts or ():
-                value &= values[part]
-            values += (value, value ^ every)
-        return bool(values[literal] >> behaviour & 1)
 
 
 def simulate_circuit(
@@ -80,7 +57,7 @@ class _CircuitWalks:
     def __init__(self, validator: InterpreterValidator, unrolling: Unrolling) -> None:
         self.validator, self.system = validator, validator.system
         self.spec = unrolling.spec
-        self.simulation = _BitParallelSimulation(unrolling.circuit)
+        self.simulation = BitParallelSimulation(unrolling.circuit)
         self.at: dict[int, State] = {}
         self.expanded: dict[State, None] = {}
         self.transitions = 0

@@ -52,10 +52,11 @@ class InterpreterValidator:
         holding: Collection[str] = (),
         *,
         symmetric: bool = False,
+        reference: PythonReference | None = None,
     ) -> None:
         self.system, self.claims, self.holding = system, claims, holding
         self.symmetric = symmetric
-        self.reference = PythonReference(system.model, system.codec)
+        self.reference = reference or PythonReference(system.model, system.codec)
         self.states: dict[State, None] = {}
         self.actions_taken: set[str] = set()
         self.random = random.Random(0)
@@ -64,13 +65,13 @@ class InterpreterValidator:
         self._constraints = tuple(methods_of(system.protocol, "constraint"))
         self._terminals = tuple(methods_of(system.protocol, "terminal"))
         self._liveness = [system.long_run(name) for name in claims.liveness]
-        self._compare_names()
+        self._compare_names(only_actions=reference is not None)
 
     def field_values(self, state: State) -> Fields:
         """Convert a state of the interpreter to the values of its fields."""
         return self.system.cells.cells_to_fields(cast("Fields", state))
 
-    def _compare_names(self) -> None:
+    def _compare_names(self, *, only_actions: bool) -> None:
         """Check that plain Python and the translation have the same actions and properties."""
         system, python, spec = self.system, self.reference.python, self.system.spec
         kinds = (
@@ -88,7 +89,7 @@ class InterpreterValidator:
             ),
             (self._terminals, [p.name for p in spec.properties_of_kind(n.PropertyKind.TERMINAL)]),
         ]
-        for expected, found in pairs:
+        for expected, found in pairs[:1] if only_actions else pairs:
             for name in sorted({*expected} ^ {*found}):
                 what = f"only {'plain Python' if name in expected else ENGINE} has {name}"
                 raise self.reference.disagreement_error(what, class_span(system.protocol), None)

@@ -27,7 +27,14 @@ from ..ir import nodes as n
 from ..ir.walk import statements_in
 from .disagreement import Disagreement
 
-__all__ = ["ActionSteps", "Arguments", "Outcome", "PythonReference", "evaluate_or_error"]
+__all__ = [
+    "PROPERTY_CALLS",
+    "ActionSteps",
+    "Arguments",
+    "Outcome",
+    "PythonReference",
+    "evaluate_or_error",
+]
 
 MAX_CHOICES = 2_000
 """An action with more parameter choices in one state is executed on a sample of them."""
@@ -247,6 +254,17 @@ class PythonReference:
         **Errors** Disagreement; SpecError if plain Python raises one."""
         expected, tried = self.action_steps(action, state, list(steps))
         found = steps if tried is None else {x: steps[x] for x in steps if x in tried}
+        self.require_same_steps(action, state, expected, found, engine)
+
+    def require_same_steps(
+        self,
+        action: n.Action,
+        state: State,
+        expected: Mapping[Arguments, State],
+        found: Mapping[Arguments, State],
+        engine: str,
+    ) -> None:
+        """Require that an engine has found the expected steps. **Errors** Disagreement."""
         if found == expected:
             return
         arguments = next(x for x in (*expected, *found) if expected.get(x) != found.get(x))

@@ -12,7 +12,8 @@ from ..explore.search import Exploration
 from ..explore.system import State
 from .interpreter import InterpreterValidator
 from .native import compare_native
-from .symmetry import compare_permuted_state
+from .reference import PythonReference
+from .symmetry import compare_permuted_state, find_errors_in_orbits
 
 __all__ = ["validate_search"]
 
@@ -35,17 +36,23 @@ def validate_search(
     found: Exploration,
     witnesses: Mapping[State, Iterable[str]],
     symmetry: SymmetryGroup | None = None,
+    reference: PythonReference | None = None,
 ) -> int:
     """Compare a search with plain Python; return the number of states compared.
 
     Always compared are the set of initial states, an initial and the deepest state, the states that
     satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
     which some actions first reach a branch. Random states follow while the budget lasts.
+    ``reference`` is for a system that is not simply the translation of its model.
 
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
     """
+    if symmetry is not None and found.complete:
+        find_errors_in_orbits(system, claims, found, symmetry)
     holding = _properties_reported_holding(claims, found)
-    validator = InterpreterValidator(system, claims, holding, symmetric=symmetry is not None)
+    validator = InterpreterValidator(
+        system, claims, holding, symmetric=symmetry is not None, reference=reference
+    )
     reference, probed = validator.reference, dict[State, None]()
     checked = {*claims.invariants} - {finding.name for finding in found.findings}
     every_step = found.transitions <= SMALL_STEPS

@@ -91,7 +91,10 @@ class Specification(pytest.File):
     """A file with models, proofs or both."""
 
     def collect(self) -> Iterator[pytest.Item]:
-        from .model_check.frontend.contents import list_models_and_proofs  # noqa: PLC0415  # see above
+        from .model_check.frontend.contents import (  # noqa: PLC0415  # see above
+            describe_unlisted_protocols,
+            list_models_and_proofs,
+        )
         from .model_check.frontend.discover import FoundModel  # noqa: PLC0415  # likewise
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
@@ -105,6 +108,10 @@ class Specification(pytest.File):
                 taken[name] += 1
                 name += f"[{taken[name]}]" * (taken[name] > 1)
                 yield kind.from_parent(self, name=name, found=found)
+            self.config.stash.setdefault(WARNINGS, []).extend(
+                f"{reason}, so it was not checked"
+                for reason in describe_unlisted_protocols(self.path)
+            )
         except BallotproofError as error:
             raise self.CollectError(str(error)) from None
 

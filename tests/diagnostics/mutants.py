@@ -219,6 +219,8 @@ def _change_block(root: ast.AST, names: list[str], fields: list[str], rng: rando
         case _:
             made = ast.parse(rng.choice(STATEMENTS).replace("$", "\n"))
             _filled(made, names, fields, rng)
+            if isinstance(loop := made.body[0], ast.While):
+                loop.body = [ast.Break()]  # in a class body it runs on import, and must end
             block[i : i + rng.randint(0, 1)] = made.body
 
 

@@ -348,7 +348,8 @@ def test_what_cannot_judge_the_long_run_says_so() -> None:
 def test_bound_asks_what_it_can_of_what_is_named() -> None:
     chosen = ("--property", "served", "--property", "holder_is_done_waiting")
     result = run("bound", f"{LOCK}/weak", "--depth", "3", *chosen)
-    assert result.exit_code == 0, result.output
+    assert result.exit_code == 14, result.output
+    assert "only `check` can check served" in result.output
     assert "only holder_is_done_waiting" in result.output
     assert "not checked: served;" in result.output
 

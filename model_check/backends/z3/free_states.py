@@ -55,7 +55,7 @@ class ValueEnumerator:
     """
 
     def __init__(self, codec: Codec, model: Model) -> None:
-        self._codec = codec
+        self.codec = codec
         self._model = model
         self._known: dict[Sort, tuple[Value, ...]] = {}
         self.own_limits: set[str] = set()
@@ -77,14 +77,14 @@ class ValueEnumerator:
     def _enumerate_values(self, sort: Sort) -> Sequence[Value]:
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
-                return self._codec.all_values(sort)
+                return self.codec.all_values(sort)
             case IntSort():
                 low, high = self.integer_range()
                 return range(low, high + 1)
             case OptionSort():
                 return (None, *self.all_values(sort.of))
             case RecordSort():
-                tag = self._codec.tags[sort]
+                tag = self.codec.tags[sort]
                 parts = (self.all_values(s) for _, s in sort.fields)
                 return [(tag, *x) for x in itertools.product(*parts)]
             case UnionSort():
@@ -108,7 +108,7 @@ class ValueEnumerator:
                 ]
             case MapSort():
                 of = self.all_values(sort.value)
-                return list(itertools.product(of, repeat=self._codec.sort_size(sort.key)))
+                return list(itertools.product(of, repeat=self.codec.sort_size(sort.key)))
             case _:
                 assert_never(sort)
 
@@ -116,7 +116,7 @@ class ValueEnumerator:
         """Return the number of values of a sort."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
-                return self._codec.sort_size(sort)
+                return self.codec.sort_size(sort)
             case IntSort():
                 low, high = self.integer_range()
                 return high - low + 1
@@ -137,7 +137,7 @@ class ValueEnumerator:
             case BagSort():
                 return int((MAX_BAG_COPIES + 1) ** self.count_values(sort.of))
             case MapSort():
-                return int(self.count_values(sort.value) ** self._codec.sort_size(sort.key))
+                return int(self.count_values(sort.value) ** self.codec.sort_size(sort.key))
             case _:
                 assert_never(sort)
 
@@ -159,7 +159,7 @@ class ValueEnumerator:
 
     def _missing_bound_error(self, argument: str, what: str) -> Unsupported:
         return Unsupported(
-            f"a state of {self._codec.spec.name} holds {what}, and the model `{self._model.name}` "
+            f"a state of {self.codec.spec.name} holds {what}, and the model `{self._model.name}` "
             f"does not bound it: free states need a bound such as Model({argument})"
         )
 

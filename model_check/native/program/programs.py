@@ -28,6 +28,7 @@ from ...backends.symmetry import SymmetryGroup
 from ...explore.claims import Claims
 from ...passes.insert_bounds_checks import insert_bounds_checks
 from ...passes.lift_fields import lift_fields
+from ...passes.strict_quantifiers import strict_quantifiers
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
@@ -251,8 +252,9 @@ def build_program(
     Unsupported."""
     from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
+    strict = None if symmetry is None else strict_quantifiers(system.inlined)
     return generate_program(
-        lift_fields(insert_bounds_checks(system.inlined, system.model)),
+        lift_fields(insert_bounds_checks(strict or system.inlined, system.model)),
         system.codec,
         bounds,
         selected_properties(claims),

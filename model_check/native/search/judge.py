@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from ....spec.lang.errors import InternalError, SpecError
+from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ...backends.interpret import Interpreter
 from ...explore.search import (
     Path,
@@ -19,6 +19,7 @@ from ...explore.search import (
     path_of,
 )
 from ...explore.system import State, Transition
+from ...passes.strict_quantifiers import strict_quantifiers
 from ..lower.bounds import OutOfBounds
 from ..machine import interface
 from ..machine.interface import Meta, Status
@@ -31,6 +32,9 @@ __all__ = ["Judge"]
 
 SOWN = 1 << 15
 """Initial states that machine code is given at once."""
+
+LARGEST_ORBIT = 5_040
+"""A larger orbit is not searched for the state that raises an error."""
 
 
 class Judge:
@@ -174,9 +178,26 @@ class Judge:
             target = self.stored.unpacked(shard.saved())
             self.system.within(target)
             self.claims.state(target)
+        if status is Status.FAILED:
+            self._find_error_in_orbit(source)
         raise InternalError(
             f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
             f"after {len(before) - 1} steps, and the interpreter finds no fault"
+        )
+
+    def _find_error_in_orbit(self, state: State) -> None:
+        """Explain the error of a strict quantifier, if the program has any, by a permuted state.
+
+        **Errors** SpecError; Unsupported if no such state is found.
+        """
+        symmetry = self.stored.symmetry
+        if symmetry is None or strict_quantifiers(self.system.inlined) is None:
+            return
+        for image in symmetry.orbit(state) if symmetry.order <= LARGEST_ORBIT else ():
+            self.claims.evaluate_around(image)
+        raise Unsupported(
+            "with symmetry, `all` and `any` must not raise an error for an element after the one "
+            "that decides them; guard their condition, or add --no-symmetry"
         )
 
     def _judge(self, before: list[State], step: Transition) -> None:

@@ -60,7 +60,7 @@ class States(StoredLevels):
         super().__init__([])
         self._system = system
         self.source = source
-        self._symmetry = symmetry
+        self.symmetry = symmetry
         self._marks = marks
         self._kept: list[State] = []
         self.code = code
@@ -86,7 +86,7 @@ class States(StoredLevels):
     # ------------------------------------------------------------------------------ symmetry
     def representative(self, words: list[int]) -> list[int]:
         """The state of the orbit that is explored."""
-        if self._symmetry is None:
+        if self.symmetry is None:
             return words
         for i, word in enumerate(words):
             self._words[i] = word
@@ -95,13 +95,13 @@ class States(StoredLevels):
 
     def alike(self, state: State, stored: State) -> bool:
         """Whether two states are of one orbit. The second one has room in the layout."""
-        if self._symmetry is None or state == stored:
+        if self.symmetry is None or state == stored:
             return state == stored
         from ..lower.canonical import has_unique_representatives  # noqa: PLC0415  # only for a counterexample
 
         if self.key(state) == self.key(stored):
             return True
-        return not has_unique_representatives(self._symmetry) and self._symmetry.in_same_orbit(
+        return not has_unique_representatives(self.symmetry) and self.symmetry.in_same_orbit(
             state, stored
         )
 
@@ -111,7 +111,7 @@ class States(StoredLevels):
             stored = self._taken_again(level, place)
         else:
             stored = [self.state(shard, number) for shard, number in self.path_to(level, place)]
-        if self._symmetry is None:
+        if self.symmetry is None:
             return stored
         made = [stored[0]]
         for wanted in stored[1:]:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import itertools
 import random
-from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast
 
@@ -24,7 +23,7 @@ from ...induction.witnesses import VacuityWitnesses
 from ...ir import nodes as n
 from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
-from .random_states import RandomStateGenerator
+from .random_states import RandomStateGenerator, random_walks
 
 __all__ = ["ValidationSummary", "validate_proof"]
 
@@ -36,10 +35,6 @@ SOLVER_WORK_PER_CALL = 2_000
 
 BINDINGS_PER_CALL = 5
 """Evaluating a formula takes the time of one call for this many bindings of its variables."""
-
-WALKS = 3
-STEPS_PER_ACTION = 3
-"""The larger instance is explored by walks of this many steps for each action."""
 
 MIN_LARGER = 3
 
@@ -79,7 +74,7 @@ def validate_proof(
     larger = _larger_instance(conditions, lowering, chance)
     if larger is not None:
         instances[id(larger)] = larger
-        walks = list(larger.random_walks())
+        walks = larger.walk_randomly()
         reachable += [(larger, state) for walk in walks for state in walk[:: len(walk) // 4 + 1]]
         for walk in walks[:1]:
             larger.require_invariants(walk[0])
@@ -213,28 +208,18 @@ class _InstanceValidator:
         return ", ".join(f"{sort.__name__}={size}" for sort, size in self.model.sizes.items())
 
     # -------------------------------------------------------------------------------- walks
-    def random_walks(self) -> Iterator[list[State]]:
-        """Yield random walks that prefer the least frequently taken actions. The interpreter only
-        proposes these states: the comparison does not rely on it."""
-        spec = replace(self.conditions.spec, properties=(), refinements=())
-        system = Interpreter(spec, replace(self.model, restarts=0))
-        taken, chance = Counter[str](), self._random
-        walk: list[Cells] = []
+    def walk_randomly(self) -> list[list[State]]:
+        """Return the states of some random walks."""
+        walks: list[list[State]] = []
         try:
-            for _ in range(WALKS if system.initial() else 0):
-                walk = [chance.choice(system.initial())]
-                while len(walk) <= STEPS_PER_ACTION * len(spec.actions):
-                    steps = [x for x in system.triples(walk[-1]) if x[2] not in walk]
-                    if not steps:
-                        break
-                    action, _, target = min(steps, key=lambda x: taken[x[0]] + chance.random())
-                    taken[action] += 1
-                    walk.append(target)
-                yield [system.cells.cells_to_fields(cast("State", state)) for state in walk]
+            walks += (
+                x.states for x in random_walks(self.conditions.spec, self.model, self._random)
+            )
         except SpecError as error:
             if self._lawful:  # definedness was proved
-                state = system.cells.cells_to_fields(cast("State", walk[-1])) if walk else None
+                state = walks[-1][-1] if walks else None
                 raise self.reference.python_only_error(error, "the proof", state) from None
+        return walks
 
     # ------------------------------------------------------------------------------- ghosts
     def _reference_without_ghosts(self) -> PythonReference | None:

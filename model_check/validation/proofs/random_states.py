@@ -1,17 +1,62 @@
-"""Random well-typed states. A proof by induction covers unreachable states too."""
+"""Random states, reachable and arbitrary: a proof by induction covers unreachable states too."""
 
 from __future__ import annotations
 
 import random
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple, cast
 
+from ....spec.lang.errors import SpecError
+from ....spec.lang.model import Model
 from ...backends.codec import Codec, State, Value
+from ...backends.interpret import Interpreter
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir.walk import subexpressions
 
-__all__ = ["RandomStateGenerator"]
+__all__ = ["RandomStateGenerator", "Walk", "random_walks"]
 
 MAX_LENGTH = 3
+
+WALKS = 3
+STEPS_PER_ACTION = 3
+"""A walk has at most this many steps for each action of the specification."""
+
+
+class Walk(NamedTuple):
+    """A behaviour: ``actions[i]`` leads from ``states[i]`` to the next state."""
+
+    states: list[State]
+    actions: list[str]
+
+
+def random_walks(spec: n.Spec, model: Model, chance: random.Random) -> Iterator[Walk]:
+    """Yield random walks that prefer the least frequently taken actions. The interpreter only
+    proposes these states: a comparison does not rely on it.
+
+    **Errors** SpecError, after yielding the walk that ends where it was raised.
+    """
+    steps_only = replace(spec, properties=(), refinements=())
+    system = Interpreter(steps_only, replace(model, restarts=0))
+    taken = Counter[str]()
+    for _ in range(WALKS if system.initial() else 0):
+        states, actions, failure = [chance.choice(system.initial())], list[str](), None
+        while len(actions) < STEPS_PER_ACTION * len(spec.actions):
+            try:
+                steps = [x for x in system.triples(states[-1]) if x[2] not in states]
+            except SpecError as error:
+                steps, failure = [], error
+            if not steps:
+                break
+            action, _, target = min(steps, key=lambda x: taken[x[0]] + chance.random())
+            taken[action] += 1
+            actions.append(action)
+            states.append(target)
+        yield Walk([system.cells.cells_to_fields(cast("State", x)) for x in states], actions)
+        if failure is not None:
+            raise failure
 
 
 class RandomStateGenerator:

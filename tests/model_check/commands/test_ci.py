@@ -193,6 +193,27 @@ def test_a_file_that_has_ballotproof_from_its_neighbour(project: Path) -> None:
     assert "foreign.py has MODELS or PROOFS and does not import ballotproof" in said
 
 
+def test_strict_fails_on_a_file_without_models(project: Path) -> None:
+    write({"specs/good.py": counter("MOST = 2")})
+    commands = [("ci", "-j1", "--strict"), ("check", "--strict", "specs")]
+    assert [afresh(*words)[0] for words in commands] == [0, 0]
+    write({"specs/bare.py": counter("MOST = 3").partition("MODELS")[0]})
+    assert [afresh(*words)[0] for words in commands] == [15, 15]
+    assert "FAIL  specs/bare.py/unchecked" in ci("--strict")[1]
+    assert ci()[0] == 0
+
+
+def test_a_protocol_beside_proofs_is_not_left_out_silently(project: Path) -> None:
+    proved = SPEC.replace("from {rules} import MOST", "MOST = 2").replace("MODELS", "SMALL")
+    write({"specs/proved.py": proved})
+    code, said = ci("--strict")
+    assert (code, "warning" in said) == (0, False)
+    write({"specs/proved.py": proved + "class Variant(Counter): ...\n"})
+    code, said = ci()
+    assert (code, "the protocol Variant in neither MODELS nor PROOFS" in said) == (0, True)
+    assert ci("--strict")[0] == 15
+
+
 def test_to_check_nothing_is_not_green(project: Path) -> None:
     write({"specs/long.py": counter("MOST = 2").replace("=Counter", "=Counter, slow=True")})
     assert [ci()[0], ci("--all")[0], ci("pyproject.toml")[0]] == [64, 0, 64]

@@ -1,11 +1,14 @@
 """A violation or an error that validation comes across is reported as the specification's."""
 
+from unittest.mock import MagicMock
+
 import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.validation import search
 from ballotproof.spec.lang import (
     Map,
     Model,
@@ -18,7 +21,7 @@ from ballotproof.spec.lang import (
     require,
     terminal,
 )
-from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 COUNTER = """
 from ballotproof.spec.lang import *
@@ -94,6 +97,72 @@ def test_an_error_in_some_states_of_an_orbit_is_no_internal_error(protocol, engi
         check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=True), engine=engine)
 
 
+class LateLog(OneLog):
+    """The log is written in the middle of a long behaviour, where no sample looks."""
+
+    clock: int
+
+    def init(self) -> None:
+        super().init()
+        self.clock = 0
+
+    @action
+    def append(self, n: Node) -> None:
+        require(self.clock == 3)
+        super().append(n)
+
+    @action
+    def tick(self) -> None:
+        require(self.clock < 6)
+        self.clock += 1
+        self.log = fill(Node, ())
+
+
+class LateInInvariant(LateLog, InInvariant): ...
+
+
+class LateInGuard(LateLog, InGuard): ...
+
+
+class LateInAll(LateLog):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        require(all(not self.log[n][0] for n in Node))
+
+
+@pytest.fixture
+def _without_a_sample(monkeypatch):
+    """Leave only the search to find the error, whichever states validation would sample."""
+    monkeypatch.setattr(search, "InterpreterValidator", MagicMock())
+    monkeypatch.setattr(search, "compare_permuted_state", MagicMock())
+    monkeypatch.setattr(search, "compare_native", MagicMock())
+    monkeypatch.setattr(search, "_in_random_order", MagicMock(return_value=()))
+
+
+@pytest.mark.usefixtures("_without_a_sample")
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("protocol", [LateInInvariant, LateInGuard, LateInAll])
+def test_an_error_in_an_orbit_is_found_without_a_sample(protocol, engine):
+    with pytest.raises(SpecError, match="BP504"):
+        check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=True), engine=engine)
+
+
+class FirstIsSafe(OneLog):
+    """The first pair is a node and itself in every state, so Python never reads a log."""
+
+    @action
+    def read(self) -> None:
+        require(any(a == b or self.log[b][0] for a in Node for b in Node))
+
+
+def test_an_error_that_no_order_reaches_is_not_reported():
+    model = Model(name="m", protocol=FirstIsSafe, sizes={Node: 3}, symmetry=True)
+    assert check(model, engine=Engine.INTERPRET).orbits == 2
+    with pytest.raises(Unsupported, match="--no-symmetry"):
+        check(model, engine=Engine.NATIVE)
+
+
 class Abstract(Protocol):
     x: int
 
@@ -145,3 +214,10 @@ class TwoEnds(Concrete):
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
 def test_terminal_conditions_are_evaluated_until_one_is_true(engine):
     assert check(Model(name="m", protocol=TwoEnds, properties=[], deadlock=True), engine=engine)
+
+
+def test_the_command_validates_the_circuit_of_bounded_induction(tmp_path):
+    file = tmp_path / "validated_counter.py"
+    file.write_text(COUNTER.format(claim="self.x < 7", limits="integers=(0, 3)"))
+    result = CliRunner().invoke(main, ["prove", "--bounded", "-j", "1", str(file)])
+    assert "4 states cross-checked against plain Python" in result.output

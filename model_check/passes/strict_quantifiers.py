@@ -1,0 +1,151 @@
+"""Make ``all`` and ``any`` evaluate every element where symmetry reduction could hide an error.
+
+Python iterates over a sort in index order, and stops at the first element that decides the result.
+So one state of an orbit can raise an error that another does not. A strict quantifier evaluates all
+elements, and therefore raises in every state of an orbit if Python raises in one of them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..ir import nodes as n
+from ..ir import sorts as s
+from ..ir import walk
+from .memoise import memoise_per_spec
+
+__all__ = ["strict_quantifiers"]
+
+ZERO, ONE = n.Literal(0, s.INT), n.Literal(1, s.INT)
+
+Fact = tuple[n.Expr, bool]
+"""A test for None or for a record class, and its known value."""
+
+
+@memoise_per_spec
+def strict_quantifiers(spec: n.Spec) -> n.Spec | None:
+    """Replace each quantifier over interchangeable elements that can raise an error by a count.
+
+    **In** a specification after ``inline``. **Out** None if there is no such quantifier. **Keeps**
+    every value and every error; it adds the errors of the elements that Python would skip.
+    """
+
+    def rewrite_property(p: n.Property) -> n.Property:
+        if p.kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
+            return replace(p, body=(n.Return(_rewrite(p.value, required=True), span=p.span),))
+        if p.kind in (n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL):
+            return replace(p, body=tuple(walk.map_statement(_rewrite, x) for x in p.body))
+        return p
+
+    made = walk.map_spec(_rewrite, replace(spec, properties=()))
+    made = replace(made, init=spec.init, properties=tuple(map(rewrite_property, spec.properties)))
+    if made == spec:
+        return None
+    # Actions that both sides of a refinement share must stay equal, so that they can be skipped.
+    refinements = (
+        replace(r, abstract=strict_quantifiers(r.abstract) or r.abstract) for r in made.refinements
+    )
+    return replace(made, refinements=tuple(refinements))
+
+
+def _rewrite(e: n.Expr, required: bool | None = None) -> n.Expr:
+    """Rewrite an expression. If it is ``required`` to have some value for an invariant to hold, a
+    quantifier that stops early has found a violation, and may stay as it is."""
+    match e:
+        case n.Fold(op=n.Op.ALL | n.Op.ANY):
+            exhaustive = required is (e.op is n.Op.ALL)
+            rewritten = walk.map_children(lambda x: x if x is e.body else _rewrite(x), e)
+            assert isinstance(rewritten, n.Fold)
+            rewritten = replace(rewritten, body=_rewrite(e.body, required if exhaustive else None))
+            return rewritten if exhaustive else _count_witnesses(rewritten)
+        case n.Not() if required is not None:
+            return replace(e, of=_rewrite(e.of, not required))
+        case n.And() | n.Or() if required is not None:
+            each = required if required is isinstance(e, n.And) else None
+            first = (_rewrite(part, each) for part in e.parts[:-1])
+            return replace(e, parts=(*first, *(_rewrite(x, required) for x in e.parts[-1:])))
+        case n.Implies() if required is not None:
+            return replace(e, left=_rewrite(e.left), right=_rewrite(e.right, required))
+        case n.If() if required is not None:
+            then, orelse = _rewrite(e.then, required), _rewrite(e.orelse, required)
+            return replace(e, test=_rewrite(e.test), then=then, orelse=orelse)
+        case n.Bind() if required is not None:
+            return replace(e, value=_rewrite(e.value), body=_rewrite(e.body, required))
+        case _:
+            return walk.map_children(_rewrite, e)
+
+
+def _count_witnesses(e: n.Fold) -> n.Expr:
+    """Make a quantifier strict in those of its generators that have interchangeable elements."""
+    if not any(map(_is_permutable, e.generators)) or not _may_raise(e, frozenset()):
+        return e
+    first, *rest = e.generators
+    body = _count_witnesses(replace(e, generators=tuple(rest))) if rest else e.body
+    if not _is_permutable(first):
+        return replace(e, generators=(first,), body=body)
+    exists = e.op is n.Op.ANY
+    witness = n.If(body, ONE, ZERO, s.INT) if exists else n.If(body, ZERO, ONE, s.INT)
+    some = n.Lt(ZERO, n.Fold(n.Op.SUM, witness, (first,), s.INT, span=e.span), span=e.span)
+    return some if exists else n.Not(some, span=e.span)
+
+
+def _is_permutable(g: n.Generator) -> bool:
+    """Return whether a generator has a fixed order, which a permutation of elements changes."""
+    in_order = isinstance(g.domain, n.All | n.Members) or isinstance(g.domain.sort, s.SubsetSort)
+    element = g.sort.of if isinstance(g.sort, s.SubsetSort) else g.sort
+    return in_order and isinstance(element, s.ElementSort) and not element.ordered
+
+
+def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:
+    """Return whether an expression may raise an error where these facts are known."""
+    match e:
+        case n.Unwrap() if (n.IsNone(e.of), False) not in known:
+            return True
+        case n.As(sort=s.RecordSort() as record) if (n.IsRecord(e.of, record), True) in known:
+            return _may_raise(e.of, known)
+        case n.As() | n.At() | n.Slice() | n.Div() | n.Mod() | n.Call():
+            return True
+        case n.Without(sort=s.BagSort()) | n.Fold(op=n.Op.MIN | n.Op.MAX, default=None):
+            return True
+        case n.Fold(op=n.Op.MIN | n.Op.MAX) if isinstance(e.body.sort, s.OptionSort):
+            return True
+        case n.And() | n.Or():
+            for part in e.parts:
+                if _may_raise(part, known):
+                    return True
+                known = known.union(_facts(part, isinstance(e, n.And)))
+            return False
+        case n.Implies():
+            return _may_raise(e.left, known) or _may_raise(
+                e.right, known.union(_facts(e.left, True))
+            )
+        case n.If():
+            branches = ((e.then, True), (e.orelse, False))
+            return _may_raise(e.test, known) or any(
+                _may_raise(x, known.union(_facts(e.test, value))) for x, value in branches
+            )
+        case n.Fold():
+            if e.default is not None and _may_raise(e.default, known):
+                return True
+            for g in e.generators:
+                if any(_may_raise(x, known) for x in (g.domain, g.where) if x is not None):
+                    return True
+                known = known.union(() if g.where is None else _facts(g.where, True))
+            return _may_raise(e.body, known)
+        case _:
+            return any(_may_raise(x, known) for x in walk.children(e))
+
+
+def _facts(test: n.Expr, value: bool) -> Iterator[Fact]:
+    """Yield what is known where a test has this value. Names are bound once, so it stays true."""
+    match test:
+        case n.IsNone() | n.IsRecord():
+            yield test, value
+        case n.Not():
+            yield from _facts(test.of, not value)
+        case n.And() | n.Or() if value is isinstance(test, n.And):
+            for part in test.parts:
+                yield from _facts(part, value)
+        case _:
+            pass
