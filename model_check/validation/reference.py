@@ -10,20 +10,22 @@ import inspect
 import math
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cache, partial
 from itertools import islice
 from typing import Any, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.execute import Execution, Snapshot, enumerate_type
+from ...spec.lang.execute import Execution, Snapshot, enumerate_type, parameter_names
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span, hints_of, member_span, span_of
+from ...spec.lang.values import Universe
 from ..answers.rendering import render, render_call
 from ..backends.codec import Codec, State, Value
 from ..backends.plain_python import PlainPythonSystem
 from ..ir import nodes as n
+from ..ir.sorts import SetSort
 from ..ir.walk import statements_in
 from .disagreement import Disagreement
 
@@ -79,8 +81,8 @@ class _CountingExecution(Execution):
     one was taken.
     """
 
-    def __init__(self, model: Model, *, meter: _CallCounter) -> None:
-        super().__init__(model)
+    def __init__(self, model: Model, universe: Universe, meter: _CallCounter) -> None:
+        super().__init__(model, universe)
         self.meter = meter
         self.may_sample = True
         self.suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple
@@ -96,7 +98,7 @@ class _CountingExecution(Execution):
         self, method: Callable[..., Any], state: Callable[[], Protocol]
     ) -> Iterator[tuple[Any, ...]]:
         if method not in self._domains:
-            hints, names = hints_of(method), list(inspect.signature(method).parameters)[1:]
+            hints, names = hints_of(method), parameter_names(method)
             self._domains[method] = [enumerate_type(hints.get(name)) for name in names]
         domains = self._domains[method]
         every = super().choices(method, state)
@@ -128,6 +130,12 @@ class _CountingExecution(Execution):
         return list(dict.fromkeys(found))
 
 
+def _has_grown(field: n.FieldDecl, before: Any, after: Any) -> bool:
+    """Return whether a field is a set that still has all its former elements."""
+    is_set = field.network is None and isinstance(field.sort, SetSort)
+    return is_set and type(after) is frozenset and before <= after
+
+
 class PythonReference:
     """A model run by plain Python. States and arguments are values of ``codec``.
 
@@ -143,13 +151,13 @@ class PythonReference:
         self._executions: list[_CountingExecution] = []
         self.python = PlainPythonSystem(model, execution=self._make_execution)
         self._execution = self._executions[0]
-        self._execution.universe = self.python.universe = codec.universe
         counted = len(self._execution.fields) + self._execution.counts_restarts
         self._padding = (0,) * (counted - len(self.spec.fields))
         self._snapshots: dict[State, Snapshot] = {}
+        self._decoders = [cache(partial(self._decode_checked, f)) for f in self.spec.fields]
 
     def _make_execution(self, model: Model) -> Execution:
-        self._executions.append(_CountingExecution(model, meter=self._meter))
+        self._executions.append(_CountingExecution(model, self.codec.universe, self._meter))
         return self._executions[-1]
 
     @property
@@ -161,11 +169,8 @@ class PythonReference:
     def to_snapshot(self, state: State) -> Snapshot:
         """Convert a state to a snapshot of plain Python."""
         if state not in self._snapshots:
-            fields = zip(self.spec.fields, state, strict=True)
-            self._snapshots[state] = (
-                *(self._decode_checked(f, v) for f, v in fields),
-                *self._padding,
-            )
+            fields = zip(self._decoders, state, strict=True)
+            self._snapshots[state] = (*(decode(v) for decode, v in fields), *self._padding)
         return self._snapshots[state]
 
     def _decode_checked(self, field: n.FieldDecl, value: Value) -> Any:
@@ -191,8 +196,13 @@ class PythonReference:
                 continue
             try:
                 hash(x)
-                values.append(self.codec.encode_field(field, x))
-                fits = self.codec.decode_field(field, values[-1]) == x
+                # Of a set that has only grown, the old elements have round-tripped already.
+                new, old = x, None
+                if source is not None and _has_grown(field, before[i], x):
+                    new, old = x - before[i], source[i]
+                encoded = self.codec.encode_field(field, new)
+                fits = self.codec.decode_field(field, encoded) == new
+                values.append(encoded if old is None else old | encoded)
             except Exception:
                 fits = False
             if not fits:

@@ -12,7 +12,7 @@ import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import field, fields
 from enum import Enum
-from functools import partial
+from functools import lru_cache, partial
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
 
@@ -27,7 +27,7 @@ from .none_check import make_none_check
 from .protocol import Disabled, Protocol, fields_of, methods_of, persistence, require
 from .resolution import closure_of, resolve_expression
 from .source import class_span, hints_of, member_span, method_ast, show_type, span_in, span_of
-from .values import Bag, Map, Set, Sort, elements
+from .values import Bag, Map, Set, Sort, Universe, elements
 
 __all__ = ["Execution", "Snapshot", "Step"]
 
@@ -109,11 +109,11 @@ class ValueExtremes:
 class Execution:
     """Executes one model in plain Python: initial states, successors and property values."""
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, universe: Universe | None = None) -> None:
         self.model = model
         self.protocol = model.protocol
         instrument_class(self.protocol)
-        self.universe = model.universe()
+        self.universe = model.universe() if universe is None else universe
         self.fields = {n: persistence(t) for n, t in fields_of(self.protocol).items()}
         self.actions = methods_of(self.protocol, "action")
         self._kinds = [(name, get_origin(t)) for name, (t, _) in self.fields.items()]
@@ -296,7 +296,7 @@ class Execution:
         hints = hints_of(method)
         with self.universe:
             domains = []
-            for parameter in list(inspect.signature(method).parameters)[1:]:
+            for parameter in parameter_names(method):
                 domain = enumerate_type(hints[parameter])
                 if domain is None:
                     raise Diagnostic.LIVENESS_PARAMETER.error(
@@ -399,7 +399,7 @@ class Execution:
     def _parameter_orders(self, method: Callable[..., Any]) -> tuple[list[str], list[str]]:
         """Return the parameter names in declaration order and in the order in which they are
         chosen."""
-        names = list(inspect.signature(method).parameters)[1:]
+        names = list(parameter_names(method))
         hints = hints_of(method)
         for name in names:
             if name not in hints:
@@ -430,7 +430,7 @@ class Execution:
         if source.parent is None:
             return (source.statement_index,)
         above = source.callee(self.protocol, method)
-        names = list(inspect.signature(above).parameters)[1:]
+        names = parameter_names(above)
         place = source.parameter
         there = names[place] if isinstance(place, int) else place
         return (source.statement_index, *self._draw_position(above, there, annotation))
@@ -472,7 +472,7 @@ class Execution:
         if source.parent is None:
             return domain
         above = source.callee(self.protocol, method)
-        names = list(inspect.signature(above).parameters)[1:]
+        names = parameter_names(above)
         given = {names[k] if isinstance(k, int) else k: x for k, x in domain.items()}
         place = source.parameter
         wanted = names[place] if isinstance(place, int) else place
@@ -564,7 +564,7 @@ class DomainSource:
         parameters."""
         if self.parent is None or not isinstance(self.domain, ast.Dict):
             return self.domain
-        unknown = {*list(inspect.signature(method).parameters)[1:]} - {*chosen}
+        unknown = {*parameter_names(method)} - {*chosen}
         pairs = [
             (k, v)
             for k, v in zip(self.domain.keys, self.domain.values, strict=True)
@@ -650,6 +650,12 @@ def enumerate_type(annotation: Any) -> list[Any] | None:
         if type(None) in get_args(annotation) and len(parts) == 1 and parts[0] is not None:
             return [None, *parts[0]]
     return None
+
+
+@lru_cache(maxsize=1024)
+def parameter_names(method: Callable[..., Any]) -> tuple[str, ...]:
+    """Return the names of a method's parameters after ``self``."""
+    return tuple(inspect.signature(method).parameters)[1:]
 
 
 def has_type(value: Any, annotation: Any) -> bool:
