@@ -14,9 +14,9 @@ from .models import TlaModel
 from .tla import syntax as s
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
-from .tla.evaluate.values import same, show
+from .tla.evaluate.values import show, values_equal
 from .tla.model import Claim, Model
-from .tla.names import Defined, Scope, Substituted
+from .tla.names import DefinedOperator, Scope, Substitution
 from .tla.system import TlaState, TlaSystem, unwrap
 
 __all__ = ["ModulePair"]
@@ -77,7 +77,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
                 continue
             with suppress(TlaError):  # an operator, or an unused constant without a value
                 there, here = (m.value(s.Apply(name), m.model.root.scope) for m in machines)
-                if not same(there, here):
+                if not values_equal(there, here):
                     raise UsageError(
                         f"{name} is {show(there)} in {base} and {show(here)} in {mine}; "
                         f'compare one instance, with --const "{name} = {show(here)}"'
@@ -117,17 +117,20 @@ def _definition_closure(claim: Claim, model: Model) -> list[object]:
             replacements = [(given.text, model.root.scope) for given in entries if given.replaces]
             for each, where in ((name, scope), *replacements):
                 meaning = where.find(each)
-                if isinstance(meaning, Defined | Substituted) and id(meaning) not in visited:
+                if (
+                    isinstance(meaning, DefinedOperator | Substitution)
+                    and id(meaning) not in visited
+                ):
                     visited.add(id(meaning))
                     waiting += _expand(meaning, model, closure)
     return closure
 
 
 def _expand(
-    meaning: Defined | Substituted, model: Model, closure: list[object]
+    meaning: DefinedOperator | Substitution, model: Model, closure: list[object]
 ) -> list[tuple[s.Expr, Scope]]:
     """Add the syntax of a name to a closure, and return the expressions in it."""
-    if isinstance(meaning, Substituted):
+    if isinstance(meaning, Substitution):
         closure.append(meaning.expression)
         return [(meaning.expression, meaning.scope)]
     closure.append(replace(meaning.definition, comment=""))
@@ -146,7 +149,7 @@ def _declared_names(modules: list[s.Module]) -> set[str]:
 
 
 def _names_used(expression: s.Expr) -> Iterator[str]:
-    if isinstance(expression, s.Part):
+    if isinstance(expression, s.Subexpression):
         yield from _names_used(expression.whole)
     elif isinstance(expression, s.Apply):
         yield expression.path[0][0] if expression.path else expression.name

@@ -11,7 +11,7 @@ from typing import Any
 
 from ...spec.lang.errors import UsageError
 from ..models import FoundModule
-from ..tla.evaluate.values import Function, Value, function, in_order
+from ..tla.evaluate.values import Function, Value, function, sort_values
 from ..tla.notation import forced
 from .counterexample import Behaviour, ViolatedProperty
 
@@ -94,10 +94,10 @@ def encode_value(value: Value) -> Any:
         case tuple():
             return [encode_value(x) for x in value]
         case frozenset():
-            return {"#set": [encode_value(x) for x in in_order(value)]}
+            return {"#set": [encode_value(x) for x in sort_values(value)]}
         case Function() if all(isinstance(k, str) for k in value):
             return {k: encode_value(v) for k, v in value.items()}
         case Function():
-            return {"#map": [[encode_value(k), encode_value(value[k])] for k in in_order(value)]}
+            return {"#map": [[encode_value(k), encode_value(value[k])] for k in sort_values(value)]}
         case _:
             return str(value)

@@ -16,7 +16,7 @@ from ..explore.claims import Broken, Kind
 from ..explore.system import State, Transition
 from ..explore.temporal import Always, Atom, Both, Either, Eventually, Ltl
 from ..models import TlaModel
-from ..tla.evaluate.values import ModelValue, Value, same
+from ..tla.evaluate.values import ModelValue, Value, values_equal
 from ..tla.system import TlaState, TlaSystem, unwrap
 from .itf import Document
 from .itf_tla import decode_value, encode_value
@@ -50,7 +50,9 @@ class _TraceReplayer:
         if loop is not None and not 0 <= loop < len(recorded):
             raise UsageError(f"loop: there is no state {loop}")
         values = [self.decode_state(raw, index) for index, raw in enumerate(recorded)]
-        if loop is not None and not same(values[loop], values[-1]):  # the step back is implicit
+        if loop is not None and not values_equal(
+            values[loop], values[-1]
+        ):  # the step back is implicit
             recorded.append({})
             values.append(values[loop])
         try:
@@ -77,7 +79,7 @@ class _TraceReplayer:
         return tuple(decode_value(raw[name], f"states[{index}].{name}") for name in names)
 
     def matches(self, state: State, recorded: Values) -> bool:
-        return same(decode_value(encode_value(unwrap(state).values), ""), recorded)
+        return values_equal(decode_value(encode_value(unwrap(state).values), ""), recorded)
 
     def assume_state(self, recorded: Values) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
@@ -215,4 +217,4 @@ class _Lasso:
 
 def _agrees(partial: Sequence[Value], values: Values) -> bool:
     """Whether a state has the values that an action assigns; None is a variable that it omits."""
-    return all(a is None or same(a, b) for a, b in zip(partial, values, strict=True))
+    return all(a is None or values_equal(a, b) for a, b in zip(partial, values, strict=True))

@@ -30,7 +30,7 @@ from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..models import FoundModule, TlaModel
 from ..tla import model as tla
 from ..tla.large_stack import with_large_stack
-from ..tla.names import Defined
+from ..tla.names import DefinedOperator
 from ..tla.translate import module as translator
 from ..tla.translate.comparison import NOT_COMPARED
 
@@ -110,7 +110,7 @@ def _find_definition(method: str, source: tla.Model) -> Span | None:
     """Locate the definition that a method is named after, with or without suffixes such as _2."""
     name = "Init" if method == "init" else method
     while name:
-        if isinstance(meaning := source.root.scope.find(name), Defined):
+        if isinstance(meaning := source.root.scope.find(name), DefinedOperator):
             return meaning.definition.at
         name = re.sub(r"(^|_)[^_]*$", "", name)
     return None

@@ -25,10 +25,10 @@ from ..tla.assumptions import (
     no_behaviours_error,
     reset_registers,
 )
-from ..tla.evaluate.haste import Outgrown, Overdue, hastily, within
 from ..tla.evaluate.machine import Machine
 from ..tla.evaluate.registers import REGISTERS
 from ..tla.evaluate.values import Function, Value
+from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
 from ..tla.system import TlaSystem, unwrap
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
@@ -88,10 +88,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
         reset_registers(deadlock=self.deadlock, walks=self.plan.walks)
         may_compile = self.plan.engine is not Engine.INTERPRET
         try:
-            with within(self.limits.seconds):
+            with limit_time(self.limits.seconds):
                 confirm = self._confirm_natively if may_compile else None
                 false = find_false_assumption(self.machine, confirm)
-        except Overdue:
+        except DeadlineReached:
             return Unknown(self.describe_instance(), Why.TIME)
         if false is not None:
             name, place = false
@@ -114,9 +114,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
     @contextmanager
     def enforce_time_limit(self) -> Iterator[None]:
         try:
-            with within(self.limits.seconds):
+            with limit_time(self.limits.seconds):
                 yield
-        except Overdue:
+        except DeadlineReached:
             raise Stopped(Why.TIME) from None
 
     def compile(self) -> None:
@@ -186,7 +186,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         """Search with the evaluator while the model is small, and otherwise in native code."""
         engine, start_s = self.plan.engine, time.monotonic()
         self.engine = EVALUATOR
-        with within(self.limits.seconds):
+        with limit_time(self.limits.seconds):
             try:
                 if engine is Engine.NATIVE:
                     found = self._search_natively(system, claims, resources)
@@ -194,7 +194,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                     found = self._search_automatically(system, claims, resources)
                 else:
                     found = self.search_interpreted(system, claims, self.limits)
-            except (Overdue, Stopped):  # while compiling, or while rebuilding a path
+            except (DeadlineReached, Stopped):  # while compiling, or while rebuilding a path
                 found = Exploration(stopped=Why.TIME)
         found.seconds = max(found.seconds, time.monotonic() - start_s)
         return found
@@ -203,7 +203,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self, system: TlaSystem, claims: Claims, resources: Resources
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
-            with suppress(Outgrown), hastily():
+            with suppress(BudgetExceeded), speculative():
                 small = search_if_small(
                     system,
                     claims.anew(),
@@ -269,12 +269,12 @@ class LoadedModule(LoadedModel[TlaSystem]):
     # ------------------------------------------------------------------------ after the search
     def check_behaviours(self, found: Exploration) -> Exploration:
         try:
-            with within(self.limits.seconds), self.machine.explained():
+            with limit_time(self.limits.seconds), self.machine.explained():
                 found.findings += self._check_initial_predicates()
                 if self.claims.liveness and (self.plan.keep_going or not found.findings):
                     found = self._check_liveness(found)
                 self._check_postcondition(found)
-        except (Overdue, Stopped):
+        except (DeadlineReached, Stopped):
             found.stopped = Why.TIME
         except MemoryError:
             found.stopped = Why.MEMORY

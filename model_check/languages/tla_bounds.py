@@ -5,9 +5,9 @@ from __future__ import annotations
 from ..answers.bounds import Bounds
 from ..tla import syntax as s
 from ..tla.errors import TlaError
-from ..tla.evaluate.haste import Outgrown, hastily
 from ..tla.evaluate.machine import Machine
 from ..tla.evaluate.values import show
+from ..tla.evaluate.work_budget import BudgetExceeded, speculative
 from ..tla.names import Constant
 
 __all__ = ["bounds_of_module"]
@@ -34,9 +34,9 @@ def _show_constant(machine: Machine, constant: Constant) -> str:
     if constant.arity:
         return "as configured"
     try:
-        with hastily():
+        with speculative():
             text = show(machine.value(s.Apply(constant.name), machine.model.root.scope))
-    except Outgrown:
+    except BudgetExceeded:
         return "as configured"
     except TlaError:
         return "without a value"

@@ -7,10 +7,10 @@ from contextlib import suppress
 
 from ..explore.search import Walks
 from .errors import TlaError
-from .evaluate.haste import Outgrown, hastily
 from .evaluate.machine import Machine
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
+from .evaluate.work_budget import BudgetExceeded, speculative
 from .model import Model
 from .system import TlaSystem
 
@@ -35,7 +35,7 @@ def find_false_assumption(
     """Return the name and the place of the first false assumption, or None.
 
     ``confirm`` is a faster engine, for an assumption that takes long. If it does not confirm the
-    assumption, the evaluator decides. **Errors** TlaError, Overdue.
+    assumption, the evaluator decides. **Errors** TlaError, DeadlineReached.
     """
     with machine.explained():
         for name, e, scope in machine.model.root.assumptions:
@@ -50,7 +50,7 @@ def find_false_assumption(
 def _is_true(assumption: Assumption, confirm: Callable[[Assumption], bool] | None) -> bool:
     if confirm is not None:
         registers = dict(REGISTERS)
-        with suppress(Outgrown), hastily():
+        with suppress(BudgetExceeded), speculative():
             return assumption() is True
         REGISTERS.update(registers)
         if confirm(assumption):

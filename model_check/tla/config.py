@@ -16,7 +16,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from .errors import TlaError
 
-__all__ = ["Configuration", "Given", "escape_backslashes", "read_configuration"]
+__all__ = ["Configuration", "ConstantAssignment", "escape_backslashes", "read_configuration"]
 
 LISTS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants",
@@ -42,7 +42,7 @@ COMMENT_MARK = re.compile(r"\(\*|\*\)")
 
 
 @dataclass(frozen=True, slots=True)
-class Given:
+class ConstantAssignment:
     """One entry of a CONSTANTS section: ``name = text``, or ``name <- text`` if ``replaces``. A
     replacement may be restricted to one ``module``."""
 
@@ -58,7 +58,7 @@ class Configuration:
     """The sections of a .cfg file, which refer to definitions by name. ``places`` maps each name to
     its source location."""
 
-    constants: list[Given] = field(default_factory=list)
+    constants: list[ConstantAssignment] = field(default_factory=list)
     specification: str | None = None
     init: str | None = None
     next: str | None = None
@@ -237,5 +237,7 @@ class _ConfigParser:
                     "TLA110",
                 )
             text = self.text[value[0].start : value[-1].end]
-            given = Given(name.text, text, how.text == "<-", self.span_of(name), module)
+            given = ConstantAssignment(
+                name.text, text, how.text == "<-", self.span_of(name), module
+            )
             self.found.constants.append(given)

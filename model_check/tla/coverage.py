@@ -20,7 +20,7 @@ from ..explore.breadth_first import breadth_first
 from ..explore.claims import Claims
 from ..explore.search import Exploration, Limits, MistakeFound
 from .assumptions import load_system
-from .evaluate.code import FILENAME
+from .evaluate.ast_builder import FILENAME
 from .evaluate.machine import Machine
 from .large_stack import with_large_stack
 from .model import Model
@@ -37,7 +37,7 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
     heading = f"times that each line was evaluated, from {found.states:,} states"
     lines, file = [heading if found.complete else f"{heading} and not all"], ""
     for number in sorted(set(_compiled_lines(machine))):
-        span = machine.x.code.span(number)
+        span = machine.x.code.span_of_line(number)
         text = linecache.getline(span.file, span.line).rstrip()
         if text and span.file.lower().endswith(".tla"):  # the others are names in the configuration
             lines += [] if span.file == file else ["", shown_path(span.file)]

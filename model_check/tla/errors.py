@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...spec.lang.errors import Span, SpecError
 
-__all__ = ["EvaluationError", "TlaError", "out_of_reach"]
+__all__ = ["EvaluationError", "TlaError", "unsupported_construct"]
 
 
 class TlaError(SpecError):
@@ -23,6 +23,6 @@ class EvaluationError(TlaError):
         super().__init__(message, advice, at, "TLA300")
 
 
-def out_of_reach(what: str, advice: str, at: Span | None = None) -> TlaError:
+def unsupported_construct(what: str, advice: str, at: Span | None = None) -> TlaError:
     """Build the error for a TLA+ construct that is not supported."""
     return TlaError(f"{what} is not supported", advice, at, "TLA200")

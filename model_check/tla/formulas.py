@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .evaluate.machine import Machine
-from .evaluate.symmetry import Orbits, permuter
+from .evaluate.symmetry import Orbits, make_permuter
 from .evaluate.values import ModelValue
 from .model import Claim
 
@@ -39,8 +39,8 @@ class SearchFormulas:
         self.allowed = machine.claims(model.action_constraints, steps=True)
         self.view = machine.function((model.view.formula, model.view.scope)) if model.view else None
         self.group = machine.exchanges() if symmetry else []
-        self.orbits = Orbits.of(self.group) if self.group and not self.view else None
-        self.exchanges = [] if self.orbits else [permuter(exchange) for exchange in self.group]
+        self.orbits = Orbits.from_group(self.group) if self.group and not self.view else None
+        self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
         self.order_dependent_lines: set[int] = set()
         """The result of :meth:`arbitrary` for what native code has evaluated."""
         machine.successors()

@@ -11,7 +11,7 @@ from ..explore.liveness import Obligation
 from ..explore.search import Exploration
 from ..explore.system import State, System, key_function
 from ..explore.temporal import negated, together
-from .evaluate.values import Value, same
+from .evaluate.values import Value, values_equal
 from .side_effects import refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
@@ -101,4 +101,4 @@ class TlaProperties:
 
 
 def _matches(partial: Sequence[Value], values: Sequence[Value]) -> bool:
-    return all(a is None or same(a, b) for a, b in zip(partial, values, strict=True))
+    return all(a is None or values_equal(a, b) for a, b in zip(partial, values, strict=True))

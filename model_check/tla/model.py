@@ -13,14 +13,23 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
-from .config import Configuration, Given, escape_backslashes, read_configuration
-from .errors import TlaError, out_of_reach
-from .evaluate.expressions import Expressions
-from .evaluate.levels import NEXT, NOW, TEMPORAL, Levels, children
+from .config import Configuration, ConstantAssignment, escape_backslashes, read_configuration
+from .errors import TlaError, unsupported_construct
+from .evaluate.expressions import ExpressionCompiler
+from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children
 from .evaluate.strict import set_of
 from .evaluate.values import ModelValue, Value
-from .modules import Root, read_file
-from .names import Constant, Defined, Local, Meaning, Native, Scope, Substituted, Variable
+from .modules import RootModule, read_file
+from .names import (
+    BuiltInOperator,
+    Constant,
+    DefinedOperator,
+    LocalBinding,
+    Meaning,
+    Scope,
+    Substitution,
+    Variable,
+)
 from .parse import parse_expression
 
 __all__ = ["Claim", "Fairness", "Model", "bare_action_error", "load", "select_properties"]
@@ -53,7 +62,7 @@ class Fairness:
 class Model:
     """A module bound to its configuration. Without ``next`` it has only assumptions to check."""
 
-    root: Root
+    root: RootModule
     configuration: Configuration
     initial: list[Formula] = field(default_factory=list)
     next: Formula | None = None
@@ -68,7 +77,7 @@ class Model:
     view: Claim | None = None
     alias: Claim | None = None
     postcondition: Claim | None = None
-    levels: Levels | None = None  # the level analysis, with its cache
+    levels: LevelAnalysis | None = None  # the level analysis, with its cache
     configured: bool = True  # whether a non-empty .cfg was read
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
@@ -85,8 +94,8 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
         name, _, value = text.partition("=")
         name = name.strip()
         config.constants = [x for x in config.constants if x.name != name or x.module]
-        config.constants.append(Given(name, value.strip(), False, s.NOWHERE))
-    root = Root(path, {given.name for given in config.constants})
+        config.constants.append(ConstantAssignment(name, value.strip(), False, s.NOWHERE))
+    root = RootModule(path, {given.name for given in config.constants})
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
@@ -115,18 +124,21 @@ def select_properties(model: Model, names: Sequence[str]) -> None:
 
 def is_action_or_temporal(model: Model, claim: Claim) -> bool:
     """Whether a formula is an action or a temporal formula, and not a state predicate."""
-    return bool(Expressions(model.root).levels.of(claim.formula, claim.scope) & (NEXT | TEMPORAL))
+    return bool(
+        ExpressionCompiler(model.root).levels.level_of(claim.formula, claim.scope)
+        & (NEXT | TEMPORAL)
+    )
 
 
 # --------------------------------------------------------------------------------- constants
 class ConstantBinder:
     """Binds constants to the values and replacements of the configuration."""
 
-    def __init__(self, root: Root) -> None:
+    def __init__(self, root: RootModule) -> None:
         self.root = root
         self.values: dict[str, Meaning] = {}  # of definitions
 
-    def bind(self, constants: list[Given]) -> tuple[str, ...]:
+    def bind(self, constants: list[ConstantAssignment]) -> tuple[str, ...]:
         """Bind all constants, and return the names that the module does not have.
 
         TLC ignores such names. Here they are an error only on the command line, or if some constant
@@ -164,7 +176,7 @@ class ConstantBinder:
             self.check_level(given)
         return tuple(unused)
 
-    def refuse_standard_set(self, given: Given) -> None:
+    def refuse_standard_set(self, given: ConstantAssignment) -> None:
         """TLC reads ``K = Nat`` as a model value, which is rarely what was meant."""
         name, text = given.name, given.text
         defined = text in ("BOOLEAN", "STRING") or self.root.scope.find(text)
@@ -176,7 +188,7 @@ class ConstantBinder:
                 "TLA111",
             )
 
-    def parse_value(self, given: Given) -> s.Expr:
+    def parse_value(self, given: ConstantAssignment) -> s.Expr:
         try:
             return parse_expression(given.text)
         except TlaError as error:
@@ -187,7 +199,7 @@ class ConstantBinder:
                 "TLA111",
             ) from error
 
-    def evaluate_value(self, e: s.Expr, given: Given) -> Value:
+    def evaluate_value(self, e: s.Expr, given: ConstantAssignment) -> Value:
         names: dict[str, Meaning] = {}
         for name in free_names(e):
             found = self.root.scope.find(name)
@@ -195,16 +207,18 @@ class ConstantBinder:
                 value = ModelValue.named(name)
                 names[name] = Constant(name, 0, given.at, value, True)
         try:
-            return Expressions(self.root).value(e, self.root.scope.inside(names))
+            return ExpressionCompiler(self.root).evaluate_constant(
+                e, self.root.scope.child_scope(names)
+            )
         except (ArithmeticError, LookupError, TypeError) as error:
             raise TlaError(
                 f"`{given.text}` has no value: {error}", "correct it", given.at, "TLA111"
             ) from error
 
-    def replace_meaning(self, given: Given, meaning: Meaning) -> None:
+    def replace_meaning(self, given: ConstantAssignment, meaning: Meaning) -> None:
         """Replace the meaning of a name in the root module, or in the module of ``given``."""
         root, replacements = self.root, self.root.replacements
-        names = root.scope.names if given.module is None else root.names_of(given.module)
+        names = root.scope.names if given.module is None else root.names_visible_in(given.module)
         if names is None:
             if not given.replaces:
                 return  # as TLC does
@@ -234,12 +248,14 @@ class ConstantBinder:
                 "TLA111",
             )
 
-    def check_level(self, given: Given) -> None:
+    def check_level(self, given: ConstantAssignment) -> None:
         """A constant without arguments must not be replaced by what depends on a state."""
         old = self.root.constants.get(given.name)
         if old is None or old.arity or given.module:
             return
-        if Levels(self.root).of_meaning(self.root.resolve(old)) & (NOW | NEXT | TEMPORAL):
+        if LevelAnalysis(self.root).meaning_level(self.root.apply_replacement(old)) & (
+            NOW | NEXT | TEMPORAL
+        ):
             raise TlaError(
                 f"the constant {given.name} is replaced by {given.text}, which uses a variable",
                 f"replace it by a constant expression, or make {given.name} a definition",
@@ -247,7 +263,7 @@ class ConstantBinder:
                 "TLA111",
             )
 
-    def look_up_constant(self, given: Given) -> Meaning:
+    def look_up_constant(self, given: ConstantAssignment) -> Meaning:
         found = None if given.module else self.root.scope.find(given.name)
         if found is None:
             names = list(self.root.constants)
@@ -260,7 +276,7 @@ class ConstantBinder:
             )
         return found
 
-    def assign_value(self, given: Given, value: Value) -> None:
+    def assign_value(self, given: ConstantAssignment, value: Value) -> None:
         if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
             return  # a model value that only the configuration mentions
         meaning = Constant(given.name, 0, given.at, value, True)
@@ -271,7 +287,7 @@ class ConstantBinder:
             if given.module is None:
                 self.values[given.name] = meaning
 
-    def apply_replacement(self, given: Given, replaced: Collection[str]) -> None:
+    def apply_replacement(self, given: ConstantAssignment, replaced: Collection[str]) -> None:
         """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
         e = self.parse_value(given)
         found: Meaning | None = None
@@ -286,7 +302,7 @@ class ConstantBinder:
                     "TLA111",
                 )
             if found is None and e.name not in ("TRUE", "FALSE"):
-                close = get_close_matches(e.name, self.root.scope.known(), n=1)
+                close = get_close_matches(e.name, self.root.scope.visible_names(), n=1)
                 raise TlaError(
                     f"{given.name} is to be replaced by {e.name}, which is not defined",
                     f"did you mean {close[0]}?" if close else f"define {e.name} in the module",
@@ -294,14 +310,14 @@ class ConstantBinder:
                     "TLA111",
                 )
         if found is None:
-            found = Defined(s.Definition(given.name, (), e, at=given.at), self.root.scope)
+            found = DefinedOperator(s.Definition(given.name, (), e, at=given.at), self.root.scope)
         self.replace_meaning(given, found)
 
 
 def arity(meaning: Meaning) -> int:
-    if isinstance(meaning, Defined):
+    if isinstance(meaning, DefinedOperator):
         return len(meaning.definition.parameters)
-    return meaning.arity if isinstance(meaning, Constant | Native) else 0
+    return meaning.arity if isinstance(meaning, Constant | BuiltInOperator) else 0
 
 
 def is_tlc_value(e: s.Expr) -> bool:
@@ -359,11 +375,11 @@ def free_names(e: s.Expr) -> Iterator[str]:
 class ModelBuilder:
     """Resolves the names in the configuration, and builds the model."""
 
-    def __init__(self, root: Root, configuration: Configuration) -> None:
+    def __init__(self, root: RootModule, configuration: Configuration) -> None:
         self.root = root
         self.config = configuration
         self.model = Model(root, configuration)
-        self.levels = self.model.levels = Levels(root)
+        self.levels = self.model.levels = LevelAnalysis(root)
 
     def read(self) -> Model:
         config, model = self.config, self.model
@@ -394,7 +410,7 @@ class ModelBuilder:
         model.alias = self.look_up(config.alias) if config.alias else None
         if config.postcondition:
             model.postcondition = claim = self.look_up(config.postcondition)
-            if self.levels.of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
+            if self.levels.level_of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
                 what = f"the POSTCONDITION {claim.name} uses a variable"
                 advice = "use only constants and TLCGet in it, or name it as an INVARIANT"
                 raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
@@ -403,7 +419,7 @@ class ModelBuilder:
     def look_up_state_predicate(self, name: str, keyword: str) -> Claim:
         """Look up a definition that must be a state predicate."""
         claim = self.look_up(name)
-        level = self.levels.of(claim.formula, claim.scope)
+        level = self.levels.level_of(claim.formula, claim.scope)
         if level & (NEXT | TEMPORAL):
             kind = "a temporal formula" if level & TEMPORAL else "an action"
             advice = "name a formula without primes and temporal operators"
@@ -423,10 +439,10 @@ class ModelBuilder:
         scope, replacements = self.root.scope, self.root.replacements
         if not path and (own := scope.find(last)) and (origin := replacements.origins.get(id(own))):
             if origin.node not in replacements.nodes:  # TLC ignores `name <- [Module]other` here
-                scope = scope.inside({last: copy(own)})
-        meaning, _ = self.levels.find(e, scope)
+                scope = scope.child_scope({last: copy(own)})
+        meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is None:
-            names = [n for n in self.root.scope.known() if n.isidentifier()]
+            names = [n for n in self.root.scope.visible_names() if n.isidentifier()]
             close = [n for n in names if n.lower() == name.lower()] or get_close_matches(
                 name, names
             )
@@ -436,20 +452,22 @@ class ModelBuilder:
                 None if at is s.NOWHERE else at,
                 "TLA112",
             )
-        place = meaning.definition.at if isinstance(meaning, Defined) else at
+        place = meaning.definition.at if isinstance(meaning, DefinedOperator) else at
         return Claim(name, e, scope, place)
 
     def split_specification(self, e: s.Expr, scope: Scope) -> None:
         """Split ``Init /\\ [][Next]_vars /\\ fairness`` into its conjuncts, and record them."""
         model = self.model
-        level = self.levels.of(e, scope)
+        level = self.levels.level_of(e, scope)
         if not level & (NEXT | TEMPORAL):
             model.initial.append((e, scope))
             return
         if not level & TEMPORAL:
             raise bare_action_error("SPECIFICATION", e)
         match e:
-            case s.Apply("[]", (inner,)) if not self.levels.of(inner, scope) & (NEXT | TEMPORAL):
+            case s.Apply("[]", (inner,)) if not self.levels.level_of(inner, scope) & (
+                NEXT | TEMPORAL
+            ):
                 raise TlaError(
                     "a SPECIFICATION cannot restrict its states with `[]P`",
                     "name P as a CONSTRAINT, or add it to the initial predicate and the actions",
@@ -460,26 +478,26 @@ class ModelBuilder:
                 for part in args:
                     self.split_specification(part, scope)
                 return
-            case s.Apply("[]", (s.Box(action, subscript, False),)):
+            case s.Apply("[]", (s.SubscriptedAction(action, subscript, False),)):
                 if model.next is not None:
-                    raise out_of_reach(
+                    raise unsupported_construct(
                         "a specification with two `[][Next]_vars`",
                         "write one next-state action as the conjunction of both",
                         e.at,
                     )
                 model.next, model.subscript = (action, scope), (subscript, scope)
                 return
-            case s.Fair(strong, subscript, action):
+            case s.Fairness(strong, subscript, action):
                 model.fairness.append(Fairness(strong, action, subscript, scope))
                 return
             case s.Apply() if not e.args or e.path or scope.find(e.name):
-                meaning, _ = self.levels.find(e, scope)
+                meaning, _ = self.levels.resolve_name(e, scope)
                 unfolded = unfold(meaning, e, scope)
                 if unfolded is not None:
                     self.split_specification(*unfolded)
                     return
             case s.Let(definitions, body):
-                inside = self.levels.let(definitions, scope)
+                inside = self.levels.let_scope(definitions, scope)
                 self.split_specification(body, inside)
                 return
             case _:
@@ -489,11 +507,11 @@ class ModelBuilder:
 
     def refuse_quantified_box_action(self, e: s.Expr, scope: Scope, seen: set[int]) -> None:
         """The search would ignore a conjunct ``\\A i \\in S : [][A]_v`` of the specification."""
-        if not self.levels.of(e, scope) & TEMPORAL:
+        if not self.levels.level_of(e, scope) & TEMPORAL:
             return
         inner: list[Formula] = []
         match e:
-            case s.Apply("[]", (s.Box(_, _, False),)):
+            case s.Apply("[]", (s.SubscriptedAction(_, _, False),)):
                 raise TlaError(
                     "a SPECIFICATION cannot restrict its steps with `[][A]_v` under a quantifier",
                     "add `\\A i \\in S : [A]_v` to the next-state action, "
@@ -504,12 +522,12 @@ class ModelBuilder:
             case s.Apply("/\\", args):
                 inner = [(part, scope) for part in args]
             case s.Quantified("\\A", bounds, body):
-                names = {name: Local(name) for bound in bounds for name in bound.names}
-                inner = [(body, scope.inside(names))]
+                names = {name: LocalBinding(name) for bound in bounds for name in bound.names}
+                inner = [(body, scope.child_scope(names))]
             case s.Let(definitions, body):
-                inner = [(body, self.levels.let(definitions, scope))]
+                inner = [(body, self.levels.let_scope(definitions, scope))]
             case s.Apply():
-                if unfolded := unfold(self.levels.find(e, scope)[0], e, scope):
+                if unfolded := unfold(self.levels.resolve_name(e, scope)[0], e, scope):
                     inner = [unfolded]
             case _:
                 pass
@@ -530,15 +548,15 @@ def bare_action_error(keyword: str, e: s.Expr) -> TlaError:
 
 def unfold(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:
     """Return the body of the applied definition, in a scope that binds its arguments."""
-    if isinstance(meaning, Substituted) and not e.args:
+    if isinstance(meaning, Substitution) and not e.args:
         return meaning.expression, meaning.scope
-    if not isinstance(meaning, Defined) or isinstance(meaning.definition.body, s.Instance):
+    if not isinstance(meaning, DefinedOperator) or isinstance(meaning.definition.body, s.Instance):
         return None
     definition = meaning.definition
     names = [p.name for p in definition.parameters]
     if not names:
         return definition.body, meaning.scope  # type: ignore[return-value]  # no Instance: see above
     given: dict[str, Meaning] = {
-        n: Substituted(a, scope) for n, a in zip(names, e.args, strict=True)
+        n: Substitution(a, scope) for n, a in zip(names, e.args, strict=True)
     }
-    return definition.body, meaning.scope.inside(given)  # type: ignore[return-value]  # likewise
+    return definition.body, meaning.scope.child_scope(given)  # type: ignore[return-value]  # likewise

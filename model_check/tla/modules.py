@@ -19,14 +19,22 @@ from ..files import read_text
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.library import EXTENDS, MODULES
-from .evaluate.natives import OPERATORS
-from .names import Constant, Defined, Meaning, Native, Scope, Substituted, Variable
+from .evaluate.standard_modules import OPERATORS
+from .names import (
+    BuiltInOperator,
+    Constant,
+    DefinedOperator,
+    Meaning,
+    Scope,
+    Substitution,
+    Variable,
+)
 from .parse import parse
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
 from .semantics.symbols import built_in_module
 
-__all__ = ["Library", "Root", "read_file"]
+__all__ = ["ModuleLoader", "RootModule", "read_file"]
 
 STANDARD = Path(__file__).parent / "standard"
 OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")
@@ -39,14 +47,14 @@ def read_file(path: Path) -> str:
     return read_text(path).replace("\r\n", "\n").replace("\r", "\n")
 
 
-def natives(name: str) -> dict[str, Native]:
+def built_in_operators(name: str) -> dict[str, BuiltInOperator]:
     """Return the operators of a built-in module. Every call returns the same objects."""
     if name not in _NATIVES:
-        found: dict[str, Native] = {}
+        found: dict[str, BuiltInOperator] = {}
         for other in EXTENDS.get(name, ()):
-            found.update(natives(other))
+            found.update(built_in_operators(other))
         for op, function in MODULES[name].items():
-            found[op] = Native(op, function, arity_of(function))
+            found[op] = BuiltInOperator(op, function, arity_of(function))
         known = built_in_module(name).symbols
         for op, native in found.items():
             if op not in known or known[op].tentative:
@@ -55,7 +63,7 @@ def natives(name: str) -> dict[str, Native]:
     return _NATIVES[name]
 
 
-_NATIVES: dict[str, dict[str, Native]] = {}
+_NATIVES: dict[str, dict[str, BuiltInOperator]] = {}
 
 
 def arity_of(function: Any) -> int:
@@ -76,11 +84,12 @@ def arity_of(function: Any) -> int:
 
 
 EVERYWHERE: dict[str, Meaning] = {
-    name: Native(name, function, arity_of(function)) for name, function in OPERATORS.items()
+    name: BuiltInOperator(name, function, arity_of(function))
+    for name, function in OPERATORS.items()
 }
 
 
-class Library:
+class ModuleLoader:
     """Finds and parses modules, and caches them by name."""
 
     def __init__(self, folder: Path) -> None:
@@ -103,7 +112,7 @@ class Library:
             self.read.setdefault(other.name, other)
         return module
 
-    def module(self, name: str, at: Span | None) -> s.Module | None:
+    def find_module(self, name: str, at: Span | None) -> s.Module | None:
         """Find and parse the module with this name. Return None if it is built in."""
         if name in OURS_FIRST:
             return None
@@ -125,7 +134,7 @@ class Library:
         return self.read[name]
 
 
-class Root:
+class RootModule:
     """The root module with everything it extends and instantiates, before constants get values.
     ``configured`` lists the names that the configuration assigns or replaces.
 
@@ -135,10 +144,10 @@ class Root:
     def __init__(self, path: Path, configured: Collection[str] = ()) -> None:
         if not path.is_file():
             raise UsageError(f"there is no file {path}")
-        self.library = Library(path.parent)
+        self.library = ModuleLoader(path.parent)
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
-        self.facts = analyse(self.module, self.library.module)
+        self.facts = analyse(self.module, self.library.find_module)
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
         self.declarations: dict[str, s.Parameter] = {}
@@ -172,12 +181,12 @@ class Root:
             self.scopes[module.name] = scope
         inner = {**inner, **{m.name: m for m in module.modules}}
         for name in module.extends:
-            extended = inner.get(name) or self.library.module(name, module.at)
+            extended = inner.get(name) or self.library.find_module(name, module.at)
             if extended is None:
-                bring(scope.names, natives(name))
+                import_names(scope.names, built_in_operators(name))
                 continue
             other = self.elaborate(extended, given, together, inner, context)
-            bring(scope.names, other.exported)
+            import_names(scope.names, other.exported)
             scope.declared |= other.declared
             scope.variables |= other.variables
         scope.variables.update(v.name for v in module.variables)
@@ -189,22 +198,24 @@ class Root:
             scope.declared.add(declared.name)
         exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         for instance, local in module.instances:
-            found = self.instance(instance, scope, inner, exported=not local)
-            bring(scope.names, found)
+            found = self.instantiate(instance, scope, inner, exported=not local)
+            import_names(scope.names, found)
             if not local:
                 new = {
-                    k: v for k, v in found.items() if scope.names[k] is v or isinstance(v, Native)
+                    k: v
+                    for k, v in found.items()
+                    if scope.names[k] is v or isinstance(v, BuiltInOperator)
                 }
-                bring(exported, new)
+                import_names(exported, new)
         for definition in module.definitions:
-            made = scope.names[definition.name] = Defined(definition, scope)
+            made = scope.names[definition.name] = DefinedOperator(definition, scope)
             if definition.local:
                 exported.pop(definition.name, None)
             else:
                 exported[definition.name] = made
         for name, claim in (*module.assumptions, *module.theorems):
             if name:
-                made = Defined(s.Definition(name, (), claim, at=claim.at), scope)
+                made = DefinedOperator(s.Definition(name, (), claim, at=claim.at), scope)
                 scope.names[name] = exported[name] = made
         self.replacements.record_context(scope.names, context)
         if given is None:
@@ -223,7 +234,7 @@ class Root:
         return self.constants.get(name) or next(v for v in self.variables if v.name == name)
 
     # ------------------------------------------------------------------------- instances
-    def instance(
+    def instantiate(
         self,
         instance: s.Instance,
         scope: Scope,
@@ -234,20 +245,24 @@ class Root:
         """Return the definitions of an instantiated module, with expressions from ``scope``
         substituted for its constants and variables. An INSTANCE without a name and without LOCAL is
         ``exported``."""
-        inner = self.around(scope) if inner is None else inner
-        module = inner.get(instance.module) or self.library.module(instance.module, instance.at)
+        inner = self.enclosing_modules(scope) if inner is None else inner
+        module = inner.get(instance.module) or self.library.find_module(
+            instance.module, instance.at
+        )
         found: dict[str, Meaning]
         if module is None:
-            found = dict(natives(instance.module))
+            found = dict(built_in_operators(instance.module))
         else:
-            given = _Given(scope, {n: Substituted(e, scope) for n, e in instance.substitutions})
-            made = self.elaborate(module, given, {}, inner, dict(scope.home.context))
+            given = _Substitutions(
+                scope, {n: Substitution(e, scope) for n, e in instance.substitutions}
+            )
+            made = self.elaborate(module, given, {}, inner, dict(scope.module_scope.context))
             found = {k: v for k, v in made.exported.items() if k not in made.declared}
-        self.replacements.instantiate(found, instance, scope.home, exported=exported)
-        self.replacements.record_context(found, scope.home.context)
+        self.replacements.instantiate(found, instance, scope.module_scope, exported=exported)
+        self.replacements.record_context(found, scope.module_scope.context)
         return found
 
-    def around(self, scope: Scope) -> dict[str, s.Module]:
+    def enclosing_modules(self, scope: Scope) -> dict[str, s.Module]:
         found: dict[str, s.Module] = {}
         at: Scope | None = scope
         while at is not None:
@@ -257,15 +272,15 @@ class Root:
         return found
 
     # ---------------------------------------------------------------------- replacements
-    def names_of(self, name: str) -> Mapping[str, Meaning] | None:
+    def names_visible_in(self, name: str) -> Mapping[str, Meaning] | None:
         """Return the names visible in a module, or None if it is not part of the specification."""
         modules = {m.name: m for read in self.library.read.values() for m in read.modules}
         module = self.library.read.get(name) or modules.get(name)
         if module is None or name in OURS_FIRST:
-            return natives(name) if name in MODULES else None
-        return self.elaborate(module, _Given(self.scope, {}), {}, modules, {}).names
+            return built_in_operators(name) if name in MODULES else None
+        return self.elaborate(module, _Substitutions(self.scope, {}), {}, modules, {}).names
 
-    def resolve(self, meaning: Meaning) -> Meaning:
+    def apply_replacement(self, meaning: Meaning) -> Meaning:
         """Return the configuration's replacement for a meaning, or the meaning itself.
 
         **Errors** TlaError if TLC's choice of value would be ambiguous.
@@ -283,10 +298,10 @@ class Root:
             found = self.replacements.replacement(meaning)
             if found is None:
                 return meaning
-            self.replaced[id(meaning)] = self.in_context(*found)
+            self.replaced[id(meaning)] = self.rebind_in_instance(*found)
         return self.replaced[id(meaning)]
 
-    def in_context(self, meaning: Meaning, context: Context) -> Meaning:
+    def rebind_in_instance(self, meaning: Meaning, context: Context) -> Meaning:
         """Return a definition of the root module as TLC evaluates it inside an instance.
 
         Where both modules extend the same declarations, the instance's substitutions apply to it.
@@ -294,24 +309,24 @@ class Root:
         given = {name: self.scope.names[name] for name in self.declarations}
         own = tuple(map(id, given.values()))
         for name, declared in self.declarations.items():
-            substitute = unaliased(context.get(id(declared), given[name]))
+            substitute = resolve_alias(context.get(id(declared), given[name]))
             if substitute is not given[name] and name in self.constants:
                 # TLC has evaluated some constant definitions beforehand, with the root's value.
                 substitute = self.unclear.setdefault(name, replace(self.constants[name]))
             given[name] = substitute
         key = tuple(map(id, given.values()))
-        if key == own or not isinstance(meaning, Defined):
+        if key == own or not isinstance(meaning, DefinedOperator):
             return meaning
         if key not in self.copies:
             self.copies[key] = self.elaborate(self.module, given, {}, {}, dict(context))
         scope = self.copies[key]
         found = scope.names.get(meaning.definition.name)
-        if isinstance(found, Defined) and found.definition.body is meaning.definition.body:
+        if isinstance(found, DefinedOperator) and found.definition.body is meaning.definition.body:
             return found
-        return Defined(meaning.definition, scope)  # an expression in the configuration
+        return DefinedOperator(meaning.definition, scope)  # an expression in the configuration
 
 
-def bring(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
+def import_names(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
     """Add the names from an EXTENDS or INSTANCE. The first definition of a name wins."""
     for name, new in names.items():
         old = to.get(name)
@@ -320,20 +335,20 @@ def bring(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
 
 
 def is_tentative(meaning: Meaning) -> bool:
-    return isinstance(meaning, Native) and meaning.tentative
+    return isinstance(meaning, BuiltInOperator) and meaning.tentative
 
 
-def unaliased(meaning: Meaning) -> Meaning:
+def resolve_alias(meaning: Meaning) -> Meaning:
     """Return the constant or variable that a substitution merely renames, or else the meaning."""
     at: Meaning | None = meaning
-    while isinstance(at, Substituted):
+    while isinstance(at, Substitution):
         e = at.expression
         plain = isinstance(e, s.Apply) and not e.args and not e.path
         at = at.scope.find(e.name) if plain and isinstance(e, s.Apply) else None
     return at if isinstance(at, Constant | Variable) else meaning
 
 
-class _Given(dict[str, Meaning]):
+class _Substitutions(dict[str, Meaning]):
     """The substitutions of an INSTANCE. A missing name stands for itself in the outer scope."""
 
     def __init__(self, scope: Scope, substitutions: Mapping[str, Meaning]) -> None:
@@ -341,5 +356,5 @@ class _Given(dict[str, Meaning]):
         self.scope = scope
 
     def __missing__(self, name: str) -> Meaning:
-        found = self[name] = Substituted(s.Apply(name), self.scope)
+        found = self[name] = Substitution(s.Apply(name), self.scope)
         return found

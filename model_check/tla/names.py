@@ -11,15 +11,15 @@ from ...spec.lang.errors import Span
 from . import syntax as s
 
 __all__ = [
-    "Computed",
+    "BuiltInOperator",
+    "CachedExpression",
     "Constant",
-    "Defined",
-    "Local",
+    "DefinedOperator",
+    "FormalParameter",
+    "LocalBinding",
     "Meaning",
-    "Native",
-    "Parameterised",
     "Scope",
-    "Substituted",
+    "Substitution",
     "Variable",
 ]
 
@@ -46,7 +46,7 @@ class Constant:
 
 
 @dataclass(eq=False, slots=True)
-class Defined:
+class DefinedOperator:
     """A definition together with the scope in which it was written."""
 
     definition: s.Definition
@@ -54,7 +54,7 @@ class Defined:
 
 
 @dataclass(eq=False, slots=True)
-class Native:
+class BuiltInOperator:
     """An operator of a built-in module, implemented in Python. With ``arity`` 0 it is a value.
 
     Only some releases of the module export a ``tentative`` operator, so any other definition of the
@@ -68,7 +68,7 @@ class Native:
 
 
 @dataclass(eq=False, slots=True)
-class Substituted:
+class Substitution:
     """A name that stands for an expression in another scope, as after INSTANCE ... WITH."""
 
     expression: s.Expr
@@ -76,14 +76,14 @@ class Substituted:
 
 
 @dataclass(eq=False, slots=True)
-class Parameterised:
+class FormalParameter:
     """An operator's parameter during level analysis, when its argument is not known."""
 
     arity: int
 
 
 @dataclass(eq=False, slots=True)
-class Local:
+class LocalBinding:
     """A name bound in the enclosing generated Python code. ``takes`` is true for an operator."""
 
     code: str
@@ -91,7 +91,7 @@ class Local:
 
 
 @dataclass(eq=False, slots=True)
-class Computed:
+class CachedExpression:
     """A definition or argument whose value in ``frame`` is held by the Python name ``code``.
 
     In any other frame it must be evaluated again. If ``later`` is true, ``code`` names a thunk that
@@ -105,7 +105,16 @@ class Computed:
     later: bool = False
 
 
-Meaning = Variable | Constant | Defined | Native | Substituted | Parameterised | Local | Computed
+Meaning = (
+    Variable
+    | Constant
+    | DefinedOperator
+    | BuiltInOperator
+    | Substitution
+    | FormalParameter
+    | LocalBinding
+    | CachedExpression
+)
 
 
 @dataclass(eq=False, slots=True)
@@ -134,28 +143,28 @@ class Scope:
             scope = scope.outer
         return None
 
-    def inside(self, names: Mapping[str, Meaning]) -> Scope:
+    def child_scope(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(dict(names), self)
 
     @property
-    def home(self) -> Scope:
+    def module_scope(self) -> Scope:
         """The scope of the enclosing module."""
-        return self if self.module is not None or self.outer is None else self.outer.home
+        return self if self.module is not None or self.outer is None else self.outer.module_scope
 
     @property
-    def local(self) -> bool:
+    def has_local_bindings(self) -> bool:
         """Whether a visible name is bound in the enclosing generated code. If so, a definition in
         this scope cannot be compiled as a top-level function."""
         scope: Scope | None = self
         while scope is not None:
             if scope.module is None and any(
-                isinstance(m, Local | Computed) for m in scope.names.values()
+                isinstance(m, LocalBinding | CachedExpression) for m in scope.names.values()
             ):
                 return True
             scope = scope.outer
         return False
 
-    def known(self) -> list[str]:
+    def visible_names(self) -> list[str]:
         """List all visible names, for "did you mean" suggestions."""
         found: list[str] = []
         scope: Scope | None = self

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from .evaluate.sets import LazySet
-from .evaluate.values import Function, LazyFunction, Value, in_order, same, show
+from .evaluate.values import Function, LazyFunction, Value, show, sort_values, values_equal
 
 __all__ = ["TLA_NOTATION", "changes", "forced"]
 
@@ -42,12 +42,12 @@ TLA_NOTATION = TlaNotation()
 def changes(place: str, old: Value, new: Value) -> Iterator[str]:
     """Yield the changes at one place, down to the argument or element that differs."""
     old, new = forced(old), forced(new)
-    if same(old, new):
+    if values_equal(old, new):
         return
     match old, new:
         case frozenset(), frozenset():
-            yield from (f"{place}: - {show(x)}" for x in in_order(old - new))
-            yield from (f"{place}: + {show(x)}" for x in in_order(new - old))
+            yield from (f"{place}: - {show(x)}" for x in sort_values(old - new))
+            yield from (f"{place}: + {show(x)}" for x in sort_values(new - old))
         case Function(), Function() if set(old) == set(new) and not both_fit_on_a_line(old, new):
             for key in new:
                 yield from changes(f"{place}{format_selector(key)}", old[key], new[key])

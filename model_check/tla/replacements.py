@@ -17,7 +17,7 @@ from copy import copy
 
 from ...spec.lang.classes import dataclass
 from . import syntax as s
-from .names import Defined, Meaning, Native, Scope
+from .names import BuiltInOperator, DefinedOperator, Meaning, Scope
 
 __all__ = ["Context", "Origin", "Replacements"]
 
@@ -59,10 +59,10 @@ class Replacements:
         """Return where a definition comes from, or None for any other kind of meaning."""
         if id(meaning) in self.origins:
             return self.origins[id(meaning)]
-        if isinstance(meaning, Native):
+        if isinstance(meaning, BuiltInOperator):
             node: Hashable = meaning.name, id(meaning.function)
             return Origin(node, (node,), True, {})
-        if isinstance(meaning, Defined):
+        if isinstance(meaning, DefinedOperator):
             node = meaning.definition.name, meaning.definition.at
             return Origin(node, (node,), not meaning.scope.declared, {})
         return None

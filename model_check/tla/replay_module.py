@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..answers.counterexample import Behaviour
-from .config import Given
+from .config import ConstantAssignment
 from .evaluate.values import Function, ModelValue, Value, show
 from .export.layout import format_multiline, hanging_indent
 from .model import STANDARD_SETS, Model
@@ -56,7 +56,7 @@ def is_configured(name: str, model: Model) -> bool:
     return any(c.name == name for c in model.configuration.constants)
 
 
-def format_constant_entry(c: Given) -> str:
+def format_constant_entry(c: ConstantAssignment) -> str:
     """As it stands in the configuration."""
     module = f"[{c.module}]" if c.module else ""
     # After `=`, a .cfg would read these values of --const differently.

@@ -16,7 +16,7 @@ from typing import Any
 
 from .errors import TlaError
 from .evaluate.machine import Machine
-from .evaluate.registers import refusal
+from .evaluate.registers import unsupported_error
 from .model import Claim
 
 __all__ = ["needs_reevaluation", "refuse_tlcget_in_liveness"]
@@ -71,12 +71,12 @@ def needs_reevaluation(
         written = find_helper_call(machine, "set_register", *checks)
         read = written and find_helper_call(machine, "get_register", *others)
         if found := find_helper_call(machine, "set_register", *others) or read:
-            raise refusal(
+            raise unsupported_error(
                 f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
                 "that is both read and changed during the search,",
                 "its value would depend on TLC's order of evaluation; use a variable, or use the "
                 "register in invariants and constraints only",
-                x.code.span(found.lineno),
+                x.code.span_of_line(found.lineno),
             )
         if written:
             return True
@@ -132,8 +132,8 @@ def refuse_tlcget_in_liveness(machine: Machine, *functions: Compiled) -> None:
     **Errors** TlaError if one depends on more than a state or a step."""
     for helper, what in (("level", 'TLCGet("level")'), ("get_register", "TLCGet")):
         if found := find_helper_call(machine, helper, *functions):
-            raise refusal(
+            raise unsupported_error(
                 f"{what} in a liveness property or a fairness condition",
                 "count the steps in a variable, or check the safety properties alone",
-                machine.x.code.span(found.lineno),
+                machine.x.code.span_of_line(found.lineno),
             )

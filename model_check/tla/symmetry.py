@@ -15,13 +15,13 @@ from typing import Any, Protocol
 
 from ...spec.lang.errors import shown_path
 from .errors import TlaError
-from .evaluate import natives, sets
-from .evaluate.code import FILE
+from .evaluate import sets, standard_modules
+from .evaluate.ast_builder import FILE
 from .evaluate.library import MODULES
 from .evaluate.machine import Machine
 from .evaluate.operators import HELPERS
-from .evaluate.symmetry import Exchange, Orbits, permuter
-from .evaluate.values import Value, same
+from .evaluate.symmetry import Exchange, Orbits, make_permuter
+from .evaluate.values import Value, values_equal
 
 __all__ = ["doubt"]
 
@@ -33,8 +33,11 @@ UNWATCHED = ("Inverse", "AntiFunction", "MapThenFoldBag", "FoldLeftDomain", "Fol
 BLIND = (
     *(function for name, function in HELPERS.items() if name != "choose"),
     *(f for module in ORDERLY for name, f in MODULES[module].items() if name not in UNWATCHED),
-    *(natives.TLC[name] for name in (":>", "@@", "Assert", "Print", "PrintT", "Permutations")),
-    *(natives.TLC[name] for name in ("SortSeq", "TLCEval")),
+    *(
+        standard_modules.TLC[name]
+        for name in (":>", "@@", "Assert", "Print", "PrintT", "Permutations")
+    ),
+    *(standard_modules.TLC[name] for name in ("SortSeq", "TLCEval")),
 )
 """The operators that ignore the order of values, or whose use of it is monitored."""
 
@@ -57,8 +60,8 @@ class ReducedSearch(Protocol):
 
 def doubt(search: ReducedSearch) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does."""
-    whole = Orbits.of(search.group) is not None  # then swaps generate the whole group
-    exchanges = [permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
+    whole = Orbits.from_group(search.group) is not None  # then swaps generate the whole group
+    exchanges = [make_permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
     line = min(find_asymmetric_lines(search, exchanges), default=None)
     if line is None:
         return ""
@@ -110,7 +113,7 @@ def is_invariant_under(value: Value, exchanges: list[Permuter]) -> bool:
             return value in BLIND
         case _:
             try:
-                return all(same(exchange(value), value) for exchange in exchanges)
+                return all(values_equal(exchange(value), value) for exchange in exchanges)
             except (TlaError, TypeError):  # it has an infinite part
                 return False
     return all(is_invariant_under(part, exchanges) for part in parts)

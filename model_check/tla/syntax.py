@@ -12,10 +12,40 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 
 __all__ = [
-    "AT", "Apply", "Bound", "Box", "Case", "Choose", "Definition", "Dot", "Except", "Expr",
-    "Fair", "Filter", "FunctionLiteral", "FunctionSet", "If", "Image", "Index", "Instance",
-    "Lambda", "Let", "Module", "NOWHERE", "Node", "Number", "Parameter", "Part", "Quantified",
-    "RecordLiteral", "RecordSet", "SetLiteral", "Statement", "String", "TupleLiteral", "Update",
+    "AT",
+    "NOWHERE",
+    "Apply",
+    "Case",
+    "Choose",
+    "Definition",
+    "Except",
+    "ExceptUpdate",
+    "Expr",
+    "Fairness",
+    "FieldAccess",
+    "FunctionApplication",
+    "FunctionLiteral",
+    "FunctionSet",
+    "If",
+    "Instance",
+    "Lambda",
+    "Let",
+    "Module",
+    "Node",
+    "Number",
+    "Parameter",
+    "Quantified",
+    "QuantifierBound",
+    "RecordLiteral",
+    "RecordSet",
+    "SetFilter",
+    "SetLiteral",
+    "SetMap",
+    "Statement",
+    "String",
+    "Subexpression",
+    "SubscriptedAction",
+    "TupleLiteral",
 ]  # fmt: skip
 
 
@@ -51,7 +81,7 @@ class Apply(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Part(Node):
+class Subexpression(Node):
     """A subexpression reference such as ``Inv!2``. Each step is a number, or ``:`` for all."""
 
     whole: Apply
@@ -65,7 +95,7 @@ class Lambda(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Bound(Node):
+class QuantifierBound(Node):
     """``x, y \\in S`` or, with ``tuple``, ``<<x, y>> \\in S``; without a set if unbounded."""
 
     names: tuple[str, ...]
@@ -78,13 +108,13 @@ class Quantified(Node):
     """``kind`` is ``\\A``, ``\\E``, ``\\AA`` or ``\\EE``."""
 
     kind: str
-    bounds: tuple[Bound, ...]
+    bounds: tuple[QuantifierBound, ...]
     body: Expr
 
 
 @dataclass(frozen=True, slots=True)
 class Choose(Node):
-    bound: Bound
+    bound: QuantifierBound
     body: Expr
 
 
@@ -94,24 +124,24 @@ class SetLiteral(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Filter(Node):
+class SetFilter(Node):
     """``{x \\in S : body}``"""
 
-    bound: Bound
+    bound: QuantifierBound
     body: Expr
 
 
 @dataclass(frozen=True, slots=True)
-class Image(Node):
+class SetMap(Node):
     """``{body : x \\in S}``"""
 
     body: Expr
-    bounds: tuple[Bound, ...]
+    bounds: tuple[QuantifierBound, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class FunctionLiteral(Node):
-    bounds: tuple[Bound, ...]
+    bounds: tuple[QuantifierBound, ...]
     body: Expr
 
 
@@ -137,7 +167,7 @@ class TupleLiteral(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Index(Node):
+class FunctionApplication(Node):
     """``function[args]``"""
 
     function: Expr
@@ -145,13 +175,13 @@ class Index(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Dot(Node):
+class FieldAccess(Node):
     record: Expr
     field: str
 
 
 @dataclass(frozen=True, slots=True)
-class Update(Node):
+class ExceptUpdate(Node):
     """``![path] = value``; a field is a string in the path."""
 
     path: tuple[Expr, ...]
@@ -161,7 +191,7 @@ class Update(Node):
 @dataclass(frozen=True, slots=True)
 class Except(Node):
     function: Expr
-    updates: tuple[Update, ...]
+    updates: tuple[ExceptUpdate, ...]
 
 
 AT = "@"
@@ -189,7 +219,7 @@ class Let(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Box(Node):
+class SubscriptedAction(Node):
     """``[action]_subscript``, or ``<<action>>_subscript`` if ``angle`` is true."""
 
     action: Expr
@@ -198,7 +228,7 @@ class Box(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Fair(Node):
+class Fairness(Node):
     strong: bool
     subscript: Expr
     action: Expr
@@ -213,10 +243,30 @@ class Instance(Node):
 
 
 Expr = (
-    Number | String | Apply | Part | Lambda | Quantified | Choose | SetLiteral | Filter | Image
-    | FunctionLiteral | FunctionSet | RecordLiteral | RecordSet | TupleLiteral | Index | Dot
-    | Except | If | Case | Let | Box | Fair
-)  # fmt: skip
+    Number
+    | String
+    | Apply
+    | Subexpression
+    | Lambda
+    | Quantified
+    | Choose
+    | SetLiteral
+    | SetFilter
+    | SetMap
+    | FunctionLiteral
+    | FunctionSet
+    | RecordLiteral
+    | RecordSet
+    | TupleLiteral
+    | FunctionApplication
+    | FieldAccess
+    | Except
+    | If
+    | Case
+    | Let
+    | SubscriptedAction
+    | Fairness
+)
 
 
 # ------------------------------------------------------------------------------ declarations

@@ -12,11 +12,11 @@ from ..explore.search import Path, Stopped, Why
 from ..explore.system import Notation, State, Transition
 from ..explore.temporal import Ltl
 from . import syntax as s
-from .evaluate.haste import Overdue
+from .evaluate.actions import ActionLabel
 from .evaluate.machine import Machine
 from .evaluate.registers import REGISTERS
-from .evaluate.steps import Label
-from .evaluate.values import Function, Missing, ModelValue, Value, same_kinds
+from .evaluate.values import Function, ModelValue, UndefinedValue, Value, same_kinds
+from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
 from .model import Claim, Fairness
 from .notation import TLA_NOTATION
@@ -68,7 +68,7 @@ def unwrap(state: State) -> TlaState:
 class _Arguments(tuple[Value, ...]):
     """The arguments of a step, with the definition of its action."""
 
-    label: Label
+    label: ActionLabel
 
 
 class TlaSystem:
@@ -129,7 +129,7 @@ class TlaSystem:
         """The specification's WF and SF conditions, and its other temporal conjuncts."""
         model = self.machine.model
         conditions = [
-            (s.Fair(f.strong, f.subscript, f.action, at=f.action.at), f.scope)
+            (s.Fairness(f.strong, f.subscript, f.action, at=f.action.at), f.scope)
             for f in model.fairness
         ]
         return self.reader.split_fairness([*model.behaviours, *conditions])
@@ -139,7 +139,7 @@ class TlaSystem:
         REGISTERS["level"] = level
         try:
             return function(*arguments)
-        except Overdue:
+        except DeadlineReached:
             raise Stopped(Why.TIME) from None
         except Exception:
             with self.machine.explained():
@@ -191,7 +191,7 @@ class TlaSystem:
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
         steps = []
         for number, values, target in self.machine.detailed(source.values):
-            arguments = _Arguments(NO_VALUE if type(v) is Missing else v for v in values)
+            arguments = _Arguments(NO_VALUE if type(v) is UndefinedValue else v for v in values)
             label = arguments.label = self.machine.labels[number]
             steps.append(Transition(label.name, arguments, TlaState(target, source.level + 1)))
         return steps
@@ -259,10 +259,10 @@ class TlaSystem:
         if orbits is None:
             found, images = state, [exchange(state.values) for exchange in self.formulas.exchanges]
         else:
-            found = TlaState(orbits.first(state.values))
+            found = TlaState(orbits.representative(state.values))
             if found in known:
                 return known[found]
-            images = list(orbits.alike(state.values))
+            images = list(orbits.possible_representatives(state.values))
         known[found] = found
         for image in images:
             known.setdefault(TlaState(image), found)

@@ -12,7 +12,7 @@ from dataclasses import field
 from ...spec.lang.classes import dataclass
 from ..explore.temporal import Always, Atom, Both, Either, Eventually, Ltl, negated
 from . import syntax as s
-from .errors import EvaluationError, out_of_reach
+from .errors import EvaluationError, unsupported_construct
 from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.machine import Machine
 from .evaluate.sets import LazySet
@@ -48,7 +48,7 @@ class Reader:
         return found
 
     def add_conjunct(self, e: s.Expr, scope: Scope, found: PropertyParts) -> None:
-        level = self.levels.of(e, scope)
+        level = self.levels.level_of(e, scope)
         if not level & (NEXT | TEMPORAL):
             found.initial.append((e, scope))
             return
@@ -79,7 +79,7 @@ class Reader:
             rest = [a for a in e.args if not self.add_always(a, scope, found)]
             found.long_run += [Always(self.to_ltl(a, scope)) for a in rest]
             return True
-        level = self.levels.of(e, scope)
+        level = self.levels.level_of(e, scope)
         if level & TEMPORAL:
             return False
         (found.steps if level & NEXT else found.invariants).append((e, scope))
@@ -89,11 +89,11 @@ class Reader:
         """Return the formula that a name or a LET stands for; None for anything else."""
         match e:
             case s.Apply():
-                return unfold(self.levels.find(e, scope)[0], e, scope)
-            case s.Part():
-                return self.levels.part(e, scope)
+                return unfold(self.levels.resolve_name(e, scope)[0], e, scope)
+            case s.Subexpression():
+                return self.levels.resolve_subexpression(e, scope)
             case s.Let(definitions, body):
-                return body, self.levels.let(definitions, scope)
+                return body, self.levels.let_scope(definitions, scope)
             case _:
                 pass
         return None
@@ -103,11 +103,11 @@ class Reader:
         scopes = [scope]
         for bound in e.bounds:
             if bound.domain is None or bound.tuple:
-                raise out_of_reach(
+                raise unsupported_construct(
                     "this quantifier over behaviours", "choose each name from a constant set", e.at
                 )
-            if self.levels.of(bound.domain, scope):
-                raise out_of_reach(
+            if self.levels.level_of(bound.domain, scope):
+                raise unsupported_construct(
                     "a quantifier over behaviours whose set changes",
                     "choose from a constant set",
                     bound.at,
@@ -118,7 +118,7 @@ class Reader:
             values = list(over)
             for name in bound.names:
                 scopes = [
-                    inside.inside({name: Constant(name, 0, bound.at, value, True)})
+                    inside.child_scope({name: Constant(name, 0, bound.at, value, True)})
                     for inside in scopes
                     for value in values
                 ]
@@ -126,7 +126,7 @@ class Reader:
 
     def to_ltl(self, e: s.Expr, scope: Scope) -> Ltl:
         """Translate a temporal formula to LTL."""
-        level = self.levels.of(e, scope)
+        level = self.levels.level_of(e, scope)
         if not level & TEMPORAL:
             return self.add_atom(e, scope, of_step=bool(level & NEXT))
         match e:
@@ -148,7 +148,7 @@ class Reader:
             case s.Apply("~>", (left, right)):
                 promise = Eventually(self.to_ltl(right, scope))
                 return Always(Either((negated(self.to_ltl(left, scope)), promise)))
-            case s.Fair(strong, subscript, action):
+            case s.Fairness(strong, subscript, action):
                 return self.fairness_to_ltl(Fairness(strong, action, subscript, scope))
             case s.Quantified("\\A"):
                 return Both(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
@@ -162,7 +162,7 @@ class Reader:
                 pass
         opened = self.unfold_definition(e, scope)
         if opened is None:
-            raise out_of_reach(
+            raise unsupported_construct(
                 "this claim about behaviours", "build it of [], <>, ~>, WF_ and SF_", e.at
             )
         return self.to_ltl(*opened)
@@ -170,7 +170,7 @@ class Reader:
     def fairness_to_ltl(self, fairness: Fairness) -> Ltl:
         """Translate ``WF_v(A)`` or ``SF_v(A)`` by its definition."""
         action, scope = fairness.action, fairness.scope
-        step = s.Box(action, fairness.subscript, True, at=action.at)
+        step = s.SubscriptedAction(action, fairness.subscript, True, at=action.at)
         enabled = self.add_atom(s.Apply("ENABLED", (step,), at=action.at), scope, of_step=False)
         taken = Always(Eventually(self.add_atom(step, scope, of_step=True)))
         disabled = negated(enabled)
@@ -190,7 +190,7 @@ class Reader:
         rest: list[Ltl] = []
         for e, scope in formulas:
             match e:
-                case s.Fair(strong, subscript, action):
+                case s.Fairness(strong, subscript, action):
                     found.append(Fairness(strong, action, subscript, scope))
                     continue
                 case s.Apply("/\\", args):

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from ...spec.lang.errors import Span
 from . import syntax as s
 from .comments import comment_above, comment_text
-from .errors import TlaError, out_of_reach
+from .errors import TlaError, unsupported_construct
 from .precedence import binds_tighter, is_associative_chain
 from .spellings import OPERATORS
 
@@ -231,25 +231,25 @@ class SyntaxTreeBuilder:
             return s.Apply(self.operator_name(node), at=self.span_of(node))
         return self.convert_expression(node)
 
-    def parse_bound(self, node: Node) -> s.Bound:
+    def parse_bound(self, node: Node) -> s.QuantifierBound:
         intro = node.children_by_field_name("intro")
         names = [c for c in intro if c.type == "identifier"]
         pattern = next((c for c in intro if c.type == "tuple_of_identifiers"), None)
         if pattern is not None:
             names = [c for c in self.named_children(pattern) if c.type == "identifier"]
         found = tuple(map(self.source_text, names))
-        return s.Bound(
+        return s.QuantifierBound(
             found, self.parse_child(node, "set"), pattern is not None, at=self.span_of(node)
         )
 
-    def parse_bounds(self, nodes: Iterator[Node] | list[Node]) -> tuple[s.Bound, ...]:
+    def parse_bounds(self, nodes: Iterator[Node] | list[Node]) -> tuple[s.QuantifierBound, ...]:
         return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
     def convert_expression(self, node: Node) -> s.Expr:
         read = READERS.get(node.type)
         if read is not None:
             return read(self, node)
-        raise out_of_reach(
+        raise unsupported_construct(
             f"`{self.source_text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
             "write the expression out, or define an operator for it",
             self.span_of(node),
@@ -334,10 +334,10 @@ class SyntaxTreeBuilder:
         name, args = path.pop()
         whole = s.Apply(name, args, tuple(path), at=self.span_of(prefix))
         named = {"<<": "1", ">>": "2"}
-        return s.Part(whole, tuple(named.get(x, x) for x in steps), at=self.span_of(node))
+        return s.Subexpression(whole, tuple(named.get(x, x) for x in steps), at=self.span_of(node))
 
     def reject_subexpression(self, node: Node) -> s.Expr:
-        raise out_of_reach(
+        raise unsupported_construct(
             f"the subexpression reference {self.source_text(node)}",
             "give that part a definition of its own, and use its name",
             self.span_of(node),
@@ -398,7 +398,9 @@ class SyntaxTreeBuilder:
             bounds = self.parse_bounds(node.children_by_field_name("bound"))
         else:
             names = [c for c in node.children_by_field_name("intro") if c.is_named]
-            bounds = (s.Bound(tuple(map(self.source_text, names)), None, at=self.span_of(node)),)
+            bounds = (
+                s.QuantifierBound(tuple(map(self.source_text, names)), None, at=self.span_of(node)),
+            )
         return s.Quantified(
             kind, bounds, self.parse_child(node, "expression"), at=self.span_of(node)
         )
@@ -413,7 +415,9 @@ class SyntaxTreeBuilder:
             else [intro]
         )
         where = None if domain is None else self.convert_expression(domain)
-        bound = s.Bound(tuple(map(self.source_text, names)), where, pattern, at=self.span_of(intro))
+        bound = s.QuantifierBound(
+            tuple(map(self.source_text, names)), where, pattern, at=self.span_of(intro)
+        )
         return s.Choose(bound, self.parse_child(node, "expression"), at=self.span_of(node))
 
     def parse_set_literal(self, node: Node) -> s.Expr:
@@ -428,13 +432,13 @@ class SyntaxTreeBuilder:
     def parse_set_filter(self, node: Node) -> s.Expr:
         generator = node.child_by_field_name("generator")
         assert generator is not None
-        return s.Filter(
+        return s.SetFilter(
             self.parse_bound(generator), self.parse_child(node, "filter"), at=self.span_of(node)
         )
 
     def parse_set_map(self, node: Node) -> s.Expr:
         bounds = self.parse_bounds(node.children_by_field_name("generator"))
-        return s.Image(self.parse_child(node, "map"), bounds, at=self.span_of(node))
+        return s.SetMap(self.parse_child(node, "map"), bounds, at=self.span_of(node))
 
     def parse_function_literal(self, node: Node) -> s.Expr:
         children = self.named_children(node)
@@ -462,11 +466,13 @@ class SyntaxTreeBuilder:
 
     def parse_field_access(self, node: Node) -> s.Expr:
         record, name = self.named_children(node)
-        return s.Dot(self.convert_expression(record), self.source_text(name), at=self.span_of(node))
+        return s.FieldAccess(
+            self.convert_expression(record), self.source_text(name), at=self.span_of(node)
+        )
 
     def parse_function_application(self, node: Node) -> s.Expr:
         function, *args = self.named_children(node)
-        return s.Index(
+        return s.FunctionApplication(
             self.convert_expression(function),
             tuple(map(self.convert_expression, args)),
             at=self.span_of(node),
@@ -480,7 +486,7 @@ class SyntaxTreeBuilder:
             at=self.span_of(node),
         )
 
-    def parse_except_update(self, node: Node) -> s.Update:
+    def parse_except_update(self, node: Node) -> s.ExceptUpdate:
         specifier = node.child_by_field_name("update_specifier")
         found = [c for c in self.named_children(node) if c.type == "except_update_specifier"]
         if not found:
@@ -496,7 +502,7 @@ class SyntaxTreeBuilder:
             else:
                 keys = tuple(map(self.convert_expression, inside))
                 path.append(s.TupleLiteral(keys, at=self.span_of(step)))
-        return s.Update(tuple(path), self.parse_child(node, "new_val"), at=self.span_of(node))
+        return s.ExceptUpdate(tuple(path), self.parse_child(node, "new_val"), at=self.span_of(node))
 
     def parse_at_sign(self, node: Node) -> s.Expr:
         return s.Apply(s.AT, at=self.span_of(node))
@@ -505,12 +511,12 @@ class SyntaxTreeBuilder:
         parts = [c for c in self.named_children(node) if "bracket" not in c.type]
         action, subscript = map(self.convert_expression, parts)
         angle = node.type == "step_expr_no_stutter"
-        return s.Box(action, subscript, angle, at=self.span_of(node))
+        return s.SubscriptedAction(action, subscript, angle, at=self.span_of(node))
 
     def parse_fairness(self, node: Node) -> s.Expr:
         subscript, action = map(self.convert_expression, self.named_children(node))
         strong = self.source_text(node).startswith("SF_")
-        return s.Fair(strong, subscript, action, at=self.span_of(node))
+        return s.Fairness(strong, subscript, action, at=self.span_of(node))
 
     def parse_if(self, node: Node) -> s.Expr:
         return s.If(

@@ -189,13 +189,13 @@ def _field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]
 
 def _tla_variable_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
     """Format a TLA+ variable; a function or record gets one line per entry."""
-    from ...tla.evaluate.values import Function, in_order, show  # noqa: PLC0415  # only for TLA+
+    from ...tla.evaluate.values import Function, show, sort_values  # noqa: PLC0415  # only for TLA+
     from ...tla.notation import format_selector  # noqa: PLC0415  # likewise
 
     if isinstance(value, Function):
-        yield from ((name + format_selector(key), show(value[key])) for key in in_order(value))
+        yield from ((name + format_selector(key), show(value[key])) for key in sort_values(value))
     elif isinstance(value, frozenset):
-        yield name, [show(element) for element in in_order(value)]
+        yield name, [show(element) for element in sort_values(value)]
     else:
         yield name, show(value)
 

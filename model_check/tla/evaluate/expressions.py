@@ -15,24 +15,22 @@ from types import CodeType
 from typing import Any
 
 from .. import syntax as s
-from ..errors import EvaluationError, TlaError, out_of_reach
-from ..modules import Root
+from ..errors import EvaluationError, TlaError, unsupported_construct
+from ..modules import RootModule
 from ..names import (
-    Computed,
+    BuiltInOperator,
+    CachedExpression,
     Constant,
-    Defined,
-    Local,
+    DefinedOperator,
+    LocalBinding,
     Meaning,
-    Native,
     Scope,
-    Substituted,
+    Substitution,
     Variable,
 )
+from .ast_builder import FILENAME, AstBuilder, is_trivial
 from .binders import BINDERS, compile_domain_and_rule
-from .choices import IN_ORDER, Choices
-from .code import FILENAME, Code
-from .frames import CLOSED, Frame, Parts, Whole
-from .haste import Outgrown, hastily
+from .frames import CLOSED, Frame, PartialState, WholeState
 from .levels import (
     DRAWN,
     ENABLES,
@@ -42,47 +40,61 @@ from .levels import (
     NOW,
     PRIMED,
     TEMPORAL,
-    Levels,
-    mentions,
-    strict,
+    LevelAnalysis,
+    count_uses,
+    is_strict_in,
 )
 from .library import MODULES
-from .memory import costly, counted, kept, postponed, remembered
+from .memoisation import (
+    charge_per_call,
+    is_expensive,
+    lazy_constant,
+    memoise_by_arguments,
+    memoise_by_state,
+)
 from .operators import ANY, BUILT_IN, HELPERS
-from .registers import is_register, refusal
-from .values import Missing, Value, in_order
+from .order_dependence import IN_ORDER, OrderDependence
+from .registers import is_user_register, unsupported_error
+from .values import UndefinedValue, Value, sort_values
+from .work_budget import BudgetExceeded, speculative
 
-__all__ = ["Expressions"]
+__all__ = ["ExpressionCompiler"]
 
 Given = tuple[s.Expr, Scope]
 """An argument together with the scope in which it was written."""
 
 PLAIN = (int, str, bool)
 TESTS = frozenset(
-    {"all", "any", "between", "both_ways", "equal", "member", "subset", "truth", "unchanged"}
+    {"all", "any", "between", "equivalent", "equal", "member", "subset", "truth", "unchanged"}
 )
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
 
-class Expressions:
+class ExpressionCompiler:
     """Compiles the expressions of a root module and the modules it uses. If ``choices`` is given,
     the code reports to it wherever the order of values decides a result."""
 
     def __init__(
-        self, root: Root, choices: Choices | None = None, levels: Levels | None = None
+        self,
+        root: RootModule,
+        choices: OrderDependence | None = None,
+        levels: LevelAnalysis | None = None,
     ) -> None:
         self.root, self.choices = root, choices
-        self.levels = levels or Levels(root)
-        self.code = Code()
+        self.levels = levels or LevelAnalysis(root)
+        self.code = AstBuilder()
         self.globals: dict[str, Any] = dict(HELPERS)
-        self.globals["unset"] = Missing(
+        self.globals["unset"] = UndefinedValue(
             EvaluationError(
                 "a variable is used before it has a value", "give it one in an earlier conjunct"
             )
         )
         if choices is not None:
-            self.globals |= {"chosen": choices.chosen, "watched": choices.watched}
-        self.functions: dict[tuple[int, ...], _Made] = {}
+            self.globals |= {
+                "chosen": choices.choose_and_record,
+                "watched": choices.record_traversal,
+            }
+        self.functions: dict[tuple[int, ...], _GeneratedFunction] = {}
         self.constants: dict[tuple[int, int], str | None] = {}
         self.values: dict[int, str] = {}
         self.sorted: dict[str, frozenset[Value]] = {}
@@ -94,17 +106,17 @@ class Expressions:
         self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
 
     # ------------------------------------------------------------------------ expressions
-    def expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    def compile_expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile an expression to a Python syntax tree."""
-        before = self.code.stand(e.at)
+        before = self.code.move_to(e.at)
         try:
-            return self.folded(e, scope) or self.plain(e, scope, frame)
+            return self.fold_constant(e, scope) or self.compile_unfolded(e, scope, frame)
         finally:
             self.code.where = before
 
-    def truth(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    def compile_boolean(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile an expression, and check at run time that it is TRUE or FALSE."""
-        match code := self.expression(e, scope, frame):
+        match code := self.compile_expression(e, scope, frame):
             case ast.Call(ast.Name(name)) if name in TESTS:
                 return code
             case ast.Compare() | ast.BoolOp() | ast.UnaryOp(ast.Not()) | ast.Constant(bool()):
@@ -112,131 +124,137 @@ class Expressions:
             case _:
                 return ast.copy_location(self.code.call("truth", code), code)
 
-    def number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        code = self.expression(e, scope, frame)
+    def compile_number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+        code = self.compile_expression(e, scope, frame)
         sure = isinstance(e, s.Number) or isinstance(code, ast.BinOp)
         return code if sure else self.code.call("number", code)
 
-    def plain(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    def compile_unfolded(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         match e:
             case s.Number(value) | s.String(value):
                 return self.code.constant(value)
             case s.Apply():
-                return self.apply(e, scope, frame)
-            case s.Part():
-                return self.expression(*self.levels.part(e, scope), frame)
+                return self.compile_application(e, scope, frame)
+            case s.Subexpression():
+                return self.compile_expression(*self.levels.resolve_subexpression(e, scope), frame)
             case s.Let():
-                return self.let(e, scope, frame)
-            case s.Box(action, subscript, angle):
+                return self.compile_let(e, scope, frame)
+            case s.SubscriptedAction(action, subscript, angle):
                 stays = s.Apply("UNCHANGED", (subscript,), at=e.at)
                 if angle:
                     stays = s.Apply("~", (stays,), at=e.at)
-                return self.expression(
+                return self.compile_expression(
                     s.Apply("/\\" if angle else "\\/", (action, stays), at=e.at), scope, frame
                 )
-            case s.Fair():
-                raise self.temporal(e)
+            case s.Fairness():
+                raise self.temporal_formula_error(e)
             case _:
                 pass
         return BINDERS[type(e)](self, e, scope, frame)
 
-    def temporal(self, e: s.Expr) -> TlaError:
-        return out_of_reach(
+    def temporal_formula_error(self, e: s.Expr) -> TlaError:
+        return unsupported_construct(
             "a temporal formula inside a state expression",
             "name it as a PROPERTY of its own",
             e.at,
         )
 
-    def folded(self, e: s.Expr, scope: Scope) -> ast.expr | None:
+    def fold_constant(self, e: s.Expr, scope: Scope) -> ast.expr | None:
         """Return code for an expression's value; None if it is not constant or is undefined."""
-        if isinstance(e, s.Number | s.String | s.Lambda) or self.levels.of(e, scope):
+        if isinstance(e, s.Number | s.String | s.Lambda) or self.levels.level_of(e, scope):
             return None
         key = (id(e), id(scope))
         if key not in self.constants:
             self.kept += (e, scope)
             self.constants[key] = None  # while it is being computed
             try:
-                code = self.plain(e, scope, CLOSED)
-                self.constants[key] = self.computed(code, "k")
+                code = self.compile_unfolded(e, scope, CLOSED)
+                self.constants[key] = self.define_constant(code, "k")
             except TlaError as error:
                 if not isinstance(error, EvaluationError):
                     raise
             except (ArithmeticError, LookupError, TypeError, NameError, RecursionError):
                 pass
         found = self.constants[key]
-        return None if found is None else self.held(found)
+        return None if found is None else self.load_constant(found)
 
-    def computed(self, code: ast.expr, name: str) -> str:
+    def define_constant(self, code: ast.expr, name: str) -> str:
         """Evaluate a constant and return its global name. If that takes long, return the name of a
         function that evaluates it on first use."""
         if isinstance(code, ast.Name) and code.id in self.globals and code.id not in self.sources:
             return code.id
         try:
-            with hastily():
-                return self.hold(self.run(code), name)
-        except Outgrown:
-            made = self.code.fresh(name)
-            self.define(self.code.define(made, [], [self.code.give(code)]))
-            self.globals[made] = postponed(self.globals[made])
+            with speculative():
+                return self.store_global(self.run_code(code), name)
+        except BudgetExceeded:
+            made = self.code.fresh_name(name)
+            self.define_function(
+                self.code.function_definition(made, [], [self.code.return_statement(code)])
+            )
+            self.globals[made] = lazy_constant(self.globals[made])
             return made
 
-    def held(self, name: str) -> ast.expr:
+    def load_constant(self, name: str) -> ast.expr:
         if name in self.sources:
             return self.code.call(name)
         value = self.globals[name]
         return self.code.constant(value) if type(value) in PLAIN else self.code.name(name)
 
-    def known(self, e: s.Expr, scope: Scope) -> tuple[Value] | None:
+    def known_value(self, e: s.Expr, scope: Scope) -> tuple[Value] | None:
         """Return a constant expression's value in a one-element tuple, or None."""
         if isinstance(e, s.Number | s.String):
             return (e.value,)
-        if self.folded(e, scope) is None:
+        if self.fold_constant(e, scope) is None:
             return None
         name = self.constants[id(e), id(scope)]
         return None if name is None or name in self.sources else (self.globals[name],)
 
-    def value(self, e: s.Expr, scope: Scope) -> Value:
+    def evaluate_constant(self, e: s.Expr, scope: Scope) -> Value:
         """Evaluate a constant expression. **Errors** EvaluationError and Python's own errors."""
-        known = self.known(e, scope)
-        return known[0] if known is not None else self.run(self.plain(e, scope, CLOSED))
+        known = self.known_value(e, scope)
+        return (
+            known[0]
+            if known is not None
+            else self.run_code(self.compile_unfolded(e, scope, CLOSED))
+        )
 
-    def hold(self, value: Value, name: str) -> str:
-        code = self.code.fresh(name)
+    def store_global(self, value: Value, name: str) -> str:
+        code = self.code.fresh_name(name)
         self.globals[code] = value
         return code
 
-    def ordered(self, values: frozenset[Value]) -> str:
+    def sorted_set_name(self, values: frozenset[Value]) -> str:
         """Return the name of a global that holds the elements of a constant set in order."""
         # Keyed by identity, because Python considers {0, 1} equal to BOOLEAN.
         name = f"each_of_{id(values)}"
         if name not in self.sorted:
-            self.sorted[name], self.globals[name] = values, tuple(in_order(values))
+            self.sorted[name], self.globals[name] = values, tuple(sort_values(values))
         return name
 
-    def run(self, code: ast.expr) -> Value:
+    def run_code(self, code: ast.expr) -> Value:
         if isinstance(code, ast.Constant):
             return code.value
         if isinstance(code, ast.Name) and code.id in self.globals:
             return self.globals[code.id]
-        return eval(compiled(ast.Expression(code), "eval"), self.globals)
+        return eval(compile_tree(ast.Expression(code), "eval"), self.globals)
 
-    def define(self, function: ast.stmt) -> None:
+    def define_function(self, function: ast.stmt) -> None:
         """Add a function to the generated program."""
         assert isinstance(function, ast.FunctionDef)
         self.sources[function.name] = function
-        exec(compiled(ast.Module([function], []), "exec"), self.globals)
+        exec(compile_tree(ast.Module([function], []), "exec"), self.globals)
 
     # --------------------------------------------------------------------------- operators
-    def apply(self, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
-        meaning, _ = self.levels.find(e, scope)
+    def compile_application(self, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
+        meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is not None:
-            return self.meant(meaning, [(a, scope) for a in e.args], e, frame)
+            return self.compile_meaning(meaning, [(a, scope) for a in e.args], e, frame)
         match e.name, e.args:
             case "TRUE" | "FALSE", ():
                 return self.code.constant(e.name == "TRUE")
             case "'", (inner,):
-                if frame.then is None and not self.levels.of(inner, scope) & ~LOCAL:
-                    return self.expression(inner, scope, frame)
+                if frame.then is None and not self.levels.level_of(inner, scope) & ~LOCAL:
+                    return self.compile_expression(inner, scope, frame)
                 if frame.then is None:
                     raise TlaError(
                         "there is no next state here",
@@ -244,12 +262,12 @@ class Expressions:
                         e.at,
                         "TLA201",
                     )
-                return self.expression(inner, scope, frame.next())
+                return self.compile_expression(inner, scope, frame.primed())
             case "UNCHANGED", (inner,):
-                if not self.levels.of(inner, scope):
+                if not self.levels.level_of(inner, scope):
                     return self.code.constant(True)
-                now = self.expression(inner, scope, frame)
-                then = self.expression(s.Apply("'", (inner,), at=e.at), scope, frame)
+                now = self.compile_expression(inner, scope, frame)
+                then = self.compile_expression(s.Apply("'", (inner,), at=e.at), scope, frame)
                 return self.code.call("unchanged", now, then)
             case "ENABLED", (action,):
                 assert self.enabled is not None
@@ -260,29 +278,31 @@ class Expressions:
             BUILT_IN.get((e.name, ANY)) if e.args else None
         )
         if made is None:
-            raise self.unknown(e, scope)
+            raise self.undefined_name_error(e, scope)
         return made(self, e, scope, frame)
 
-    def unknown(self, e: s.Apply, scope: Scope) -> TlaError:
+    def undefined_name_error(self, e: s.Apply, scope: Scope) -> TlaError:
         if e.name in ("[]", "<>", "~>", "-+->"):
-            return self.temporal(e)
-        names = [n for n in scope.known() if n.isidentifier()]
+            return self.temporal_formula_error(e)
+        names = [n for n in scope.visible_names() if n.isidentifier()]
         close = get_close_matches(e.name, names, n=1)
         advice = f"did you mean {close[0]}?" if close else "define it, or EXTEND a module that does"
         if home := next((name for name, has in MODULES.items() if e.name in has), None):
             advice = f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
         return TlaError(f"{e.name} is not defined here", advice, e.at, "TLA105")
 
-    def meant(self, meaning: Meaning, args: Sequence[Given], e: s.Expr, frame: Frame) -> ast.expr:
+    def compile_meaning(
+        self, meaning: Meaning, args: Sequence[Given], e: s.Expr, frame: Frame
+    ) -> ast.expr:
         """Compile what a name denotes, applied to arguments."""
         code = self.code
         match meaning:
-            case Local(name):
-                values = [self.argument(a, frame) for a in args]
+            case LocalBinding(name):
+                values = [self.compile_argument(a, frame) for a in args]
                 return code.call(name, *values) if args else code.name(name)
-            case Computed(name, expression, scope, now, later):
+            case CachedExpression(name, expression, scope, now, later):
                 if now is not frame.now:
-                    return self.expression(expression, scope, frame)
+                    return self.compile_expression(expression, scope, frame)
                 return code.call(name) if later else code.name(name)
             case Variable():
                 if frame.now is None:
@@ -294,58 +314,62 @@ class Expressions:
                     )
                 return frame.now.read(code, meaning, e.at)
             case Constant():
-                return self.given(meaning, args, e, frame)
-            case Native(name, function, arity):
+                return self.compile_declared_constant(meaning, args, e, frame)
+            case BuiltInOperator(name, function, arity):
                 if arity == 0 and not args and name not in IMPURE:
                     if id(meaning) not in self.values:
-                        self.values[id(meaning)] = self.hold(function(), name)
+                        self.values[id(meaning)] = self.store_global(function(), name)
                     return code.name(self.values[id(meaning)])
                 if arity != len(args):
-                    raise self.arity(name, arity, len(args), e)
-                known = self.known(*args[0]) if name in ("TLCGet", "TLCSet") else None
+                    raise self.arity_error(name, arity, len(args), e)
+                known = self.known_value(*args[0]) if name in ("TLCGet", "TLCSet") else None
                 if name == "TLCGet" and known == ("level",):
-                    return self.level(e, frame)
+                    return self.compile_tlc_level(e, frame)
                 if name in IMPURE:
                     self.impure = name
-                if name in ("TLCGet", "TLCSet") and (known is None or is_register(known[0])):
+                if name in ("TLCGet", "TLCSet") and (known is None or is_user_register(known[0])):
                     helper = "get_register" if name == "TLCGet" else "set_register"
-                    return code.call(helper, *[self.argument(a, frame) for a in args])
+                    return code.call(helper, *[self.compile_argument(a, frame) for a in args])
                 key = id(meaning)
                 if key not in self.values:
-                    self.values[key] = self.hold(function, "op")
-                given = [self.argument(a, frame) for a in args]
-                if self.choices is not None and name in IN_ORDER and not self.commutes(*args[0]):
+                    self.values[key] = self.store_global(function, "op")
+                given = [self.compile_argument(a, frame) for a in args]
+                if (
+                    self.choices is not None
+                    and name in IN_ORDER
+                    and not self.is_commutative(*args[0])
+                ):
                     line = code.constant(code.where["lineno"])
                     given[IN_ORDER[name]] = code.call("watched", line, given[IN_ORDER[name]])
                 if name == "AssertError":
-                    given = [code.call("attempt", code.function([], a)) for a in given]
+                    given = [code.call("defer_error", code.lambda_([], a)) for a in given]
                 return code.call(self.values[key], *given)
-            case Substituted(expression, scope):
-                return self.operate(expression, scope, args, frame)
-            case Defined():
-                return self.defined(meaning, args, e, frame)
+            case Substitution(expression, scope):
+                return self.compile_operator_call(expression, scope, args, frame)
+            case DefinedOperator():
+                return self.compile_defined_operator(meaning, args, e, frame)
             case _:
                 raise AssertionError(meaning)
 
-    def level(self, e: s.Expr, frame: Frame) -> ast.expr:
+    def compile_tlc_level(self, e: s.Expr, frame: Frame) -> ast.expr:
         """Compile ``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
         code, state = self.code, frame.now
-        if state is None or (isinstance(state, Parts) and not state.prime):
+        if state is None or (isinstance(state, PartialState) and not state.prime):
             return code.constant(0)
         if state.ahead is None:
             what = 'TLCGet("level") of the next state of ENABLED or inside \\cdot'
-            raise refusal(what, "count the steps in a variable", e.at)
+            raise unsupported_error(what, "count the steps in a variable", e.at)
         self.asks_level = True
         now = code.call("level")
         return code.binary(now, ast.Add(), code.constant(state.ahead)) if state.ahead else now
 
-    def commutes(self, e: s.Expr, scope: Scope) -> bool:
+    def is_commutative(self, e: s.Expr, scope: Scope) -> bool:
         """Whether an expression is an operator for which the order of a fold does not matter."""
         if not isinstance(e, s.Apply) or e.args or e.name not in COMMUTING:
             return False
-        return self.levels.find(e, scope)[0] is None
+        return self.levels.resolve_name(e, scope)[0] is None
 
-    def arity(self, name: str, takes: int, given: int, e: s.Expr) -> TlaError:
+    def arity_error(self, name: str, takes: int, given: int, e: s.Expr) -> TlaError:
         return TlaError(
             f"{name} takes {takes} argument{'s' * (takes != 1)}, and is given {given}",
             f"look at the definition of {name}",
@@ -353,7 +377,9 @@ class Expressions:
             "TLA106",
         )
 
-    def given(self, constant: Constant, args: Sequence[Given], e: s.Expr, frame: Frame) -> ast.expr:
+    def compile_declared_constant(
+        self, constant: Constant, args: Sequence[Given], e: s.Expr, frame: Frame
+    ) -> ast.expr:
         if not constant.bound:
             raise TlaError(
                 f"the constant {constant.name} has no value",
@@ -363,32 +389,38 @@ class Expressions:
                 "TLA111",
             )
         if id(constant) not in self.values:
-            self.values[id(constant)] = self.hold(constant.value, constant.name)
+            self.values[id(constant)] = self.store_global(constant.value, constant.name)
         name = self.values[id(constant)]
         if args:
-            return self.code.call(name, *[self.argument(a, frame) for a in args])
+            return self.code.call(name, *[self.compile_argument(a, frame) for a in args])
         return self.code.name(name)
 
-    def operate(self, e: s.Expr, scope: Scope, args: Sequence[Given], frame: Frame) -> ast.expr:
+    def compile_operator_call(
+        self, e: s.Expr, scope: Scope, args: Sequence[Given], frame: Frame
+    ) -> ast.expr:
         """Apply an expression that denotes an operator; without arguments, compile its value."""
         if not args:
-            return self.expression(e, scope, frame)
+            return self.compile_expression(e, scope, frame)
         if isinstance(e, s.Lambda):
-            names = {n: Substituted(*a) for n, a in zip(e.names, args, strict=True)}
-            return self.expression(e.body, scope.inside(names), frame)
+            names = {n: Substitution(*a) for n, a in zip(e.names, args, strict=True)}
+            return self.compile_expression(e.body, scope.child_scope(names), frame)
         assert isinstance(e, s.Apply)
-        meaning, _ = self.levels.find(e, scope)
+        meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is not None:
-            return self.meant(meaning, args, e, frame)
-        names = {f"{i}": Substituted(*a) for i, a in enumerate(args)}
+            return self.compile_meaning(meaning, args, e, frame)
+        names = {f"{i}": Substitution(*a) for i, a in enumerate(args)}
         applied = s.Apply(e.name, tuple(s.Apply(n, at=e.at) for n in names), at=e.at)
-        return self.expression(applied, scope.inside(names), frame)
+        return self.compile_expression(applied, scope.child_scope(names), frame)
 
-    def argument(self, given: Given, frame: Frame) -> ast.expr:
+    def compile_argument(self, given: Given, frame: Frame) -> ast.expr:
         """Compile an argument to a value, or to a function if it is an operator."""
         e, scope = given
         arity = self.operator_arity(e, scope)
-        return self.function(e, scope, arity, frame) if arity else self.expression(e, scope, frame)
+        return (
+            self.compile_as_function(e, scope, arity, frame)
+            if arity
+            else self.compile_expression(e, scope, frame)
+        )
 
     def operator_arity(self, e: s.Expr, scope: Scope) -> int:
         """Return the number of arguments that an expression still takes; 0 for a value."""
@@ -396,14 +428,14 @@ class Expressions:
             return len(e.names)
         if not isinstance(e, s.Apply) or e.args:
             return 0
-        match self.levels.find(e, scope)[0]:
-            case Defined(definition):
+        match self.levels.resolve_name(e, scope)[0]:
+            case DefinedOperator(definition):
                 return len(definition.parameters)
-            case Constant(_, arity) | Native(_, _, arity):
+            case Constant(_, arity) | BuiltInOperator(_, _, arity):
                 return arity
-            case Local(_, takes):
+            case LocalBinding(_, takes):
                 return -1 if takes else 0
-            case Substituted(expression, inside):
+            case Substitution(expression, inside):
                 return self.operator_arity(expression, inside)
             case None:
                 return next(
@@ -413,17 +445,21 @@ class Expressions:
                 pass
         return 0
 
-    def function(self, e: s.Expr, scope: Scope, arity: int, frame: Frame) -> ast.expr:
+    def compile_as_function(self, e: s.Expr, scope: Scope, arity: int, frame: Frame) -> ast.expr:
         """Compile an operator to a Python function."""
         if arity < 0:  # it is already a Python function
-            return self.apply(s.Apply(e.name, at=e.at), scope, frame)  # type: ignore[union-attr]  # a Local has a name
-        names = [self.code.fresh(n) for n in (e.names if isinstance(e, s.Lambda) else "abcdefgh")]
-        inside = scope.inside({n: Local(n) for n in names[:arity]})
+            return self.compile_application(s.Apply(e.name, at=e.at), scope, frame)  # type: ignore[union-attr]  # a Local has a name
+        names = [
+            self.code.fresh_name(n) for n in (e.names if isinstance(e, s.Lambda) else "abcdefgh")
+        ]
+        inside = scope.child_scope({n: LocalBinding(n) for n in names[:arity]})
         args = [(s.Apply(n, at=e.at), inside) for n in names[:arity]]
-        return self.code.function(names[:arity], self.operate(e, scope, args, frame))
+        return self.code.lambda_(names[:arity], self.compile_operator_call(e, scope, args, frame))
 
     # ------------------------------------------------------------------------- definitions
-    def defined(self, defined: Defined, args: Sequence[Given], e: s.Expr, frame: Frame) -> ast.expr:
+    def compile_defined_operator(
+        self, defined: DefinedOperator, args: Sequence[Given], e: s.Expr, frame: Frame
+    ) -> ast.expr:
         definition = defined.definition
         body = definition.body
         if isinstance(body, s.Instance):
@@ -434,63 +470,70 @@ class Expressions:
                 "TLA104",
             )
         if len(args) != len(definition.parameters):
-            raise self.arity(definition.name, len(definition.parameters), len(args), e)
-        level = self.levels.of_definition(defined)
+            raise self.arity_error(definition.name, len(definition.parameters), len(args), e)
+        level = self.levels.definition_level(defined)
         if level & TEMPORAL:
-            raise self.temporal(e)
+            raise self.temporal_formula_error(e)
         if level & DRAWN:
             self.impure = self.impure or "random values"
         if not level and not args:
-            return self.once(defined)
+            return self.compile_constant_definition(defined)
         # ENABLED may prime an argument, or use it as an action.
-        by_name = level & ENABLES and any(self.levels.of(*arg) & (NOW | NEXT) for arg in args)
-        by_name = by_name and not mentions(body, definition.name)
+        by_name = level & ENABLES and any(self.levels.level_of(*arg) & (NOW | NEXT) for arg in args)
+        by_name = by_name and not count_uses(body, definition.name)
         by_name = by_name or any(
-            p.arity and self.levels.of(*arg) & PRIMED
+            p.arity and self.levels.level_of(*arg) & PRIMED
             for p, arg in zip(definition.parameters, args, strict=True)
         )
         if by_name or level & PRIMED or (level & NEXT and frame.then is None):
             names = [p.name for p in definition.parameters]
-            given = {n: Substituted(*a) for n, a in zip(names, args, strict=True)}
-            return self.expression(body, defined.scope.inside(given), frame)
-        return self.called(defined, level, args, frame)
+            given = {n: Substitution(*a) for n, a in zip(names, args, strict=True)}
+            return self.compile_expression(body, defined.scope.child_scope(given), frame)
+        return self.compile_call(defined, level, args, frame)
 
-    def once(self, defined: Defined) -> ast.expr:
+    def compile_constant_definition(self, defined: DefinedOperator) -> ast.expr:
         """Compile a constant definition, whose value is computed once, on first use."""
         if id(defined) not in self.values:
             self.kept.append(defined)
             impure, body = self.impure, defined.definition.body
-            code = self.body(defined, CLOSED)
+            code = self.compile_body(defined, CLOSED)
             assert not isinstance(body, s.Instance)
-            if self.levels.of(body, defined.scope) & DRAWN:
-                with hastily(False):
-                    code, self.impure = self.code.name(self.hold(self.run(code), "drawn")), impure
-            self.values[id(defined)] = self.computed(code, defined.definition.name)
-        return self.held(self.values[id(defined)])
+            if self.levels.level_of(body, defined.scope) & DRAWN:
+                with speculative(False):
+                    code, self.impure = (
+                        self.code.name(self.store_global(self.run_code(code), "drawn")),
+                        impure,
+                    )
+            self.values[id(defined)] = self.define_constant(code, defined.definition.name)
+        return self.load_constant(self.values[id(defined)])
 
-    def body(self, defined: Defined, frame: Frame) -> ast.expr:
+    def compile_body(self, defined: DefinedOperator, frame: Frame) -> ast.expr:
         """Compile the body of a definition without parameters, possibly a recursive function."""
         definition = defined.definition
         assert not isinstance(definition.body, s.Instance)
-        if not definition.function or not mentions(definition.body, definition.name):
-            return self.expression(definition.body, defined.scope, frame)
+        if not definition.function or not count_uses(definition.body, definition.name):
+            return self.compile_expression(definition.body, defined.scope, frame)
         code = self.code
-        itself = code.fresh(definition.name)
-        scope = defined.scope.inside({definition.name: Local(itself)})
+        itself = code.fresh_name(definition.name)
+        scope = defined.scope.child_scope({definition.name: LocalBinding(itself)})
         assert isinstance(definition.body, s.FunctionLiteral)
         domain, rule = compile_domain_and_rule(self, definition.body, scope, frame)
-        return code.call("recursive", domain, code.function([itself], rule))
+        return code.call("recursive_function", domain, code.lambda_([itself], rule))
 
-    def called(self, defined: Defined, level: int, args: Sequence[Given], frame: Frame) -> ast.expr:
+    def compile_call(
+        self, defined: DefinedOperator, level: int, args: Sequence[Given], frame: Frame
+    ) -> ast.expr:
         """Compile a call of a definition's function, and generate that function if necessary."""
         here = level & LOCAL
         key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined),)
         made = self.functions.get(key)
         if made is None:
             self.kept += (defined, frame)
-            made = self.functions[key] = _Made(self.code.fresh(defined.definition.name))
+            made = self.functions[key] = _GeneratedFunction(
+                self.code.fresh_name(defined.definition.name)
+            )
             try:
-                self.make(defined, level, made, frame if here else None)
+                self.generate_function(defined, level, made, frame if here else None)
             except TlaError:
                 del self.functions[key]
                 raise
@@ -498,12 +541,12 @@ class Expressions:
         if not here:
             if level & NOW:
                 assert frame.now is not None
-                values.append(frame.now.all(self.code))
+                values.append(frame.now.as_tuple(self.code))
             if level & NEXT:
                 assert frame.then is not None
-                values.append(frame.then.all(self.code))
+                values.append(frame.then.as_tuple(self.code))
         for parameter, arg in zip(defined.definition.parameters, args, strict=True):
-            values.append(self.passed(defined.definition, parameter, arg, frame))
+            values.append(self.compile_call_argument(defined.definition, parameter, arg, frame))
         call = self.code.call(made.name, *values)
         assert isinstance(call, ast.Call)
         if made.captured is None:
@@ -513,50 +556,64 @@ class Expressions:
             call.args += [self.code.name(n) for n in made.captured]
         return call
 
-    def passed(
+    def compile_call_argument(
         self, definition: s.Definition, parameter: s.Parameter, arg: Given, frame: Frame
     ) -> ast.expr:
         """Compile an argument. If it may be undefined and unused, its error is deferred."""
         if parameter.arity:
-            return self.function(*arg, parameter.arity, frame)
-        value = self.argument(arg, frame)
+            return self.compile_as_function(*arg, parameter.arity, frame)
+        value = self.compile_argument(arg, frame)
         assert not isinstance(definition.body, s.Instance)
-        if simple(value) or strict(definition.body, parameter.name):
+        if is_trivial(value) or is_strict_in(definition.body, parameter.name):
             return value
-        return self.code.call("attempt", self.code.function([], value))
+        return self.code.call("defer_error", self.code.lambda_([], value))
 
-    def make(self, defined: Defined, level: int, made: _Made, here: Frame | None) -> None:
+    def generate_function(
+        self, defined: DefinedOperator, level: int, made: _GeneratedFunction, here: Frame | None
+    ) -> None:
         """Generate a definition's function. Names captured from the enclosing code become
         additional parameters (lambda lifting)."""
         definition, code = defined.definition, self.code
-        before = code.stand(definition.at)
+        before = code.move_to(definition.at)
         names, frame = [], here
         if frame is None:
-            now, then = Whole(code.state("now")), Whole(code.state("then"))
+            now, then = (
+                WholeState(code.fresh_state_name("now")),
+                WholeState(code.fresh_state_name("then")),
+            )
             frame = Frame(now, then if level & NEXT else None)
             names = [now.code] * bool(level & NOW) + [then.code] * bool(level & NEXT)
-        locals_ = {p.name: Local(code.fresh(p.name), p.arity > 0) for p in definition.parameters}
+        locals_ = {
+            p.name: LocalBinding(code.fresh_name(p.name), p.arity > 0)
+            for p in definition.parameters
+        }
         names += [p.code for p in locals_.values()]
         if locals_:
             assert not isinstance(definition.body, s.Instance)
-            body = self.expression(definition.body, defined.scope.inside(locals_), frame)
+            body = self.compile_expression(
+                definition.body, defined.scope.child_scope(locals_), frame
+            )
         else:
-            body = self.body(defined, frame)
-        made.captured = self.free(body, names) if here is not None else []
+            body = self.compile_body(defined, frame)
+        made.captured = self.free_names(body, names) if here is not None else []
         for call in made.calls:
             call.args += [code.name(n) for n in made.captured]
-        self.define(code.define(made.name, [*names, *made.captured], [code.give(body)]))
+        self.define_function(
+            code.function_definition(
+                made.name, [*names, *made.captured], [code.return_statement(body)]
+            )
+        )
         assert not isinstance(definition.body, s.Instance)
         if made.calls:
-            self.globals[made.name] = counted(self.globals[made.name])
-        if here is None and costly(definition.body):
+            self.globals[made.name] = charge_per_call(self.globals[made.name])
+        if here is None and is_expensive(definition.body):
             if not locals_ and level & (NOW | NEXT | DRAWN) == NOW:
-                self.globals[made.name] = remembered(self.globals[made.name])
+                self.globals[made.name] = memoise_by_state(self.globals[made.name])
             elif not level and not any(p.arity for p in definition.parameters):
-                self.globals[made.name] = kept(self.globals[made.name])
+                self.globals[made.name] = memoise_by_arguments(self.globals[made.name])
         code.where = before
 
-    def free(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
+    def free_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
         """List the names that a piece of code captures from the enclosing code."""
         own = set(bound)
         used: dict[str, None] = {}
@@ -574,46 +631,46 @@ class Expressions:
         return [n for n in used if n not in own and n not in self.globals and n not in functions]
 
     # --------------------------------------------------------------------------------- LET
-    def let(self, e: s.Let, scope: Scope, frame: Frame) -> ast.expr:
-        scope, values = self.bindings(e, scope, frame)
-        body = self.expression(e.body, scope, frame)
+    def compile_let(self, e: s.Let, scope: Scope, frame: Frame) -> ast.expr:
+        scope, values = self.compile_let_bindings(e, scope, frame)
+        body = self.compile_expression(e.body, scope, frame)
         for name, value in reversed(values):
-            body = self.code.call(self.code.function([name], body), value)
+            body = self.code.call(self.code.lambda_([name], body), value)
         return body
 
-    def bindings(
+    def compile_let_bindings(
         self, e: s.Let, scope: Scope, frame: Frame
     ) -> tuple[Scope, list[tuple[str, ast.expr]]]:
         """Return the scope of a LET, and the names and values that must be computed for it."""
         values = []
         for i, definition in enumerate(e.definitions):
             body = definition.body
-            inner = scope.inside({})
-            meaning: Meaning = Defined(definition, inner)
+            inner = scope.child_scope({})
+            meaning: Meaning = DefinedOperator(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                level = self.levels.of(body, scope)
+                level = self.levels.level_of(body, scope)
                 later = [
                     d.body for d in e.definitions[i + 1 :] if not isinstance(d.body, s.Instance)
                 ]
-                used = sum(mentions(x, definition.name) for x in (*later, e.body))
+                used = sum(count_uses(x, definition.name) for x in (*later, e.body))
                 if level & (NEXT | TEMPORAL | PRIMED) or (level & NOW and frame.now is None):
-                    meaning = Substituted(body, scope)
+                    meaning = Substitution(body, scope)
                 elif level and used > 1:
-                    name = self.code.fresh(definition.name)
-                    value = self.expression(body, scope, frame)
-                    needed = simple(value) or strict(e.body, definition.name)
+                    name = self.code.fresh_name(definition.name)
+                    value = self.compile_expression(body, scope, frame)
+                    needed = is_trivial(value) or is_strict_in(e.body, definition.name)
                     if not needed:
-                        value = self.code.call("Later", self.code.function([], value))
+                        value = self.code.call("Thunk", self.code.lambda_([], value))
                     values.append((name, value))
-                    meaning = Computed(name, body, scope, frame.now, not needed)
+                    meaning = CachedExpression(name, body, scope, frame.now, not needed)
                 elif level:
-                    meaning = Substituted(body, scope)
+                    meaning = Substitution(body, scope)
             inner.names[definition.name] = meaning
             scope = inner
         return scope, values
 
 
-def compiled(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
+def compile_tree(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
     """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
     errors on evaluation."""
     with warnings.catch_warnings():
@@ -621,7 +678,7 @@ def compiled(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
         return compile(tree, FILENAME, mode)
 
 
-class _Made:
+class _GeneratedFunction:
     """A generated function. While it is being generated ``captured`` is None, and the recursive
     ``calls`` are collected so that those arguments can be added later."""
 
@@ -629,16 +686,3 @@ class _Made:
         self.name = name
         self.captured: list[str] | None = None
         self.calls: list[ast.Call] = []
-
-
-def simple(code: ast.expr) -> bool:
-    """Whether code always has a value and costs nothing to evaluate."""
-    match code:
-        case ast.Constant() | ast.Name() | ast.Lambda():
-            return True
-        case ast.Subscript(ast.Name(), ast.Constant()):
-            return True
-        case ast.Tuple(items):
-            return all(map(simple, items))
-        case _:
-            return False

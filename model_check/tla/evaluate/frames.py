@@ -9,34 +9,34 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ..errors import TlaError
 from ..names import Variable
-from .code import Code
+from .ast_builder import AstBuilder
 
-__all__ = ["CLOSED", "Frame", "Parts", "Whole", "early"]
+__all__ = ["CLOSED", "Frame", "PartialState", "WholeState", "unassigned_read_message"]
 
 
-def early(name: str) -> tuple[str, str]:
+def unassigned_read_message(name: str) -> tuple[str, str]:
     """Return the message and the advice for a variable that is read before it is assigned."""
     advice = f"write `{name} = ...` in a conjunct before this one"
     return f"{name} is used before it has a value", advice
 
 
 @dataclass(eq=False, slots=True)
-class Whole:
+class WholeState:
     """A complete state, held as a tuple in the Python variable ``code``. It is ``ahead`` steps
     after the state being expanded; None if TLC gives it no level."""
 
     code: str
     ahead: int | None = 0
 
-    def read(self, code: Code, variable: Variable, at: Span) -> ast.expr:
-        return code.item(code.name(self.code), code.constant(variable.index))
+    def read(self, code: AstBuilder, variable: Variable, at: Span) -> ast.expr:
+        return code.subscript(code.name(self.code), code.constant(variable.index))
 
-    def all(self, code: Code) -> ast.expr:
+    def as_tuple(self, code: AstBuilder) -> ast.expr:
         return code.name(self.code)
 
 
 @dataclass(eq=False, slots=True)
-class Parts:
+class PartialState:
     """A state under construction: the Python name of each variable assigned so far.
 
     It is ``branched`` if other paths through the action assign other variables. This path may then
@@ -49,15 +49,15 @@ class Parts:
     branched: bool = False
     ahead: int | None = 1
 
-    def read(self, code: Code, variable: Variable, at: Span) -> ast.expr:
+    def read(self, code: AstBuilder, variable: Variable, at: Span) -> ast.expr:
         if variable.index not in self.codes:
             name = f"{variable.name}{self.prime}"
             if self.branched:
-                return code.call("too_early", code.constant(name))
-            raise TlaError(*early(name), at, "TLA201")
+                return code.call("raise_unassigned_read", code.constant(name))
+            raise TlaError(*unassigned_read_message(name), at, "TLA201")
         return code.name(self.codes[variable.index])
 
-    def all(self, code: Code, *, open_ended: bool = False) -> ast.expr:
+    def as_tuple(self, code: AstBuilder, *, open_ended: bool = False) -> ast.expr:
         """Build the state tuple. An unassigned variable is an error to read, or None if
         ``open_ended``."""
         unset = code.constant(None) if open_ended else code.name("unset")
@@ -65,7 +65,7 @@ class Parts:
             [code.name(self.codes[i]) if i in self.codes else unset for i in range(self.size)]
         )
 
-    def with_(self, index: int, name: str) -> Parts:
+    def with_variable(self, index: int, name: str) -> PartialState:
         return replace(self, codes={**self.codes, index: name})
 
 
@@ -73,10 +73,10 @@ class Parts:
 class Frame:
     """The state in which an expression is evaluated, and the next state for primed variables."""
 
-    now: Whole | Parts | None
-    then: Whole | Parts | None = None
+    now: WholeState | PartialState | None
+    then: WholeState | PartialState | None = None
 
-    def next(self) -> Frame:
+    def primed(self) -> Frame:
         return Frame(self.then)
 
 

@@ -11,23 +11,34 @@ from dataclasses import replace
 
 from .. import syntax as s
 from ..errors import TlaError
-from ..modules import Root
+from ..modules import RootModule
 from ..names import (
-    Computed,
+    BuiltInOperator,
+    CachedExpression,
     Constant,
-    Defined,
-    Local,
+    DefinedOperator,
+    FormalParameter,
+    LocalBinding,
     Meaning,
-    Native,
-    Parameterised,
     Scope,
-    Substituted,
+    Substitution,
     Variable,
 )
 
 __all__ = [
-    "ENABLES", "IMPURE", "LOCAL", "NEXT", "NOW", "PARAMETER", "PRIMED", "TEMPORAL", "Levels",
-    "DRAWN", "children", "mentions", "strict",
+    "DRAWN",
+    "ENABLES",
+    "IMPURE",
+    "LOCAL",
+    "NEXT",
+    "NOW",
+    "PARAMETER",
+    "PRIMED",
+    "TEMPORAL",
+    "LevelAnalysis",
+    "children",
+    "count_uses",
+    "is_strict_in",
 ]  # fmt: skip
 
 NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
@@ -37,91 +48,93 @@ parameter, a primed parameter, a name of the enclosing Python code, ENABLED, and
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
 
-def primed(level: int) -> int:
+def primed_level(level: int) -> int:
     """Return the level that an expression has when it is primed."""
     moved = (NEXT if level & NOW else 0) | (PRIMED if level & PARAMETER else 0)
     return level & ~(NOW | PARAMETER) | moved
 
 
-class Levels:
+class LevelAnalysis:
     """Computes and memoises the levels of expressions in their scopes."""
 
-    def __init__(self, root: Root) -> None:
+    def __init__(self, root: RootModule) -> None:
         self.root = root
         self.known: dict[tuple[int, int], int] = {}
         self.kept: list[object] = []  # keeps objects alive, so that no id is reused
         self.defined: dict[int, int] = {}
-        self.open: dict[int, Defined] = {}  # the definitions being analysed, and those inside them
+        self.open: dict[
+            int, DefinedOperator
+        ] = {}  # the definitions being analysed, and those inside them
         self.circular = False
         self.instances: dict[tuple[int, int, int], Scope] = {}
         self.parameters: dict[tuple[int, ...], Scope] = {}
 
-    def of(self, e: s.Expr, scope: Scope) -> int:
+    def level_of(self, e: s.Expr, scope: Scope) -> int:
         key = (id(e), id(scope))
         found = self.known.get(key)
         if found is None:
-            found = self.known[key] = self._find(e, scope)
+            found = self.known[key] = self._compute_level(e, scope)
             self.kept += (e, scope)
         return found
 
-    def _find(self, e: s.Expr, scope: Scope) -> int:
+    def _compute_level(self, e: s.Expr, scope: Scope) -> int:
         match e:
             case s.Apply():
-                return self._apply(e, scope)
+                return self._application_level(e, scope)
             case s.Number() | s.String():
                 return 0
-            case s.Dot():
-                return self.of(e.record, scope)
-            case s.Part():
-                return self.of(*self.part(e, scope))
+            case s.FieldAccess():
+                return self.level_of(e.record, scope)
+            case s.Subexpression():
+                return self.level_of(*self.resolve_subexpression(e, scope))
             case s.Let(definitions, body):
-                return self.of(body, self.let(definitions, scope))
-            case s.Box(action, subscript):
-                inner = self.of(action, scope) | self.of(subscript, scope)
-                return inner | primed(self.of(subscript, scope))
+                return self.level_of(body, self.let_scope(definitions, scope))
+            case s.SubscriptedAction(action, subscript):
+                inner = self.level_of(action, scope) | self.level_of(subscript, scope)
+                return inner | primed_level(self.level_of(subscript, scope))
             case s.Lambda(names, body):
-                level = self.of(body, self.with_parameters(e, scope, dict.fromkeys(names, 0)))
-                return self.of(body, self.bound(e, scope)) | level & PRIMED
-            case s.Fair():
+                level = self.level_of(body, self.operator_scope(e, scope, dict.fromkeys(names, 0)))
+                return self.level_of(body, self.binder_scope(e, scope)) | level & PRIMED
+            case s.Fairness():
                 return TEMPORAL | NOW
             case s.Quantified("\\AA" | "\\EE"):
                 return TEMPORAL
             case _:
                 pass
-        inside, level = self.bound(e, scope), 0
+        inside, level = self.binder_scope(e, scope), 0
         for child, is_inside in children(e):
-            level |= self.of(child, inside if is_inside else scope)
+            level |= self.level_of(child, inside if is_inside else scope)
         return level
 
-    def bound(self, e: s.Expr, scope: Scope) -> Scope:
+    def binder_scope(self, e: s.Expr, scope: Scope) -> Scope:
         """Return the scope inside a binder. Every call returns the same object."""
         names = bound_names(e)
         if not names:
             return scope
         key = (id(e), id(scope), 0)
         if key not in self.instances:
-            self.instances[key] = scope.inside({n: Parameterised(-1) for n in names})
+            self.instances[key] = scope.child_scope({n: FormalParameter(-1) for n in names})
         return self.instances[key]
 
-    def let(self, definitions: tuple[s.Definition, ...], scope: Scope) -> Scope:
+    def let_scope(self, definitions: tuple[s.Definition, ...], scope: Scope) -> Scope:
         key = (id(definitions), id(scope), 1)
         if key not in self.instances:
             self.instances[key] = made = Scope({}, scope)
-            made.names.update({d.name: Defined(d, made) for d in definitions})
+            made.names.update({d.name: DefinedOperator(d, made) for d in definitions})
             self.kept.append(definitions)
         return self.instances[key]
 
-    def _apply(self, e: s.Apply, scope: Scope) -> int:
+    def _application_level(self, e: s.Apply, scope: Scope) -> int:
         level = 0
         for arg in e.args:
-            level |= self.of(arg, scope)
-        meaning, _ = self.find(e, scope)
+            level |= self.level_of(arg, scope)
+        meaning, _ = self.resolve_name(e, scope)
         if meaning is None:
             match e.name:
                 case "'":
-                    return primed(level)
+                    return primed_level(level)
                 case "UNCHANGED":
-                    return level | primed(level)
+                    return level | primed_level(level)
                 case "ENABLED":
                     hidden = level & ~(NEXT | PRIMED | PARAMETER)
                     return (
@@ -132,27 +145,36 @@ class Levels:
                 case _:
                     pass
             return level | TEMPORAL if e.name in TEMPORAL_OPERATORS else level
-        own = self.of_meaning(meaning)
+        own = self.meaning_level(meaning)
         if not e.args:  # then any parameters are those of the enclosing definition
             return own
-        if isinstance(meaning, Defined) and own & ENABLES and not own & (NEXT | PRIMED | TEMPORAL):
+        if (
+            isinstance(meaning, DefinedOperator)
+            and own & ENABLES
+            and not own & (NEXT | PRIMED | TEMPORAL)
+        ):
             # An action that is only given to ENABLED does not make the result an action.
             pairs = zip(meaning.definition.parameters, e.args, strict=False)
             counted = [a for p, a in pairs if p.at not in self.root.facts.without_level]
-            if not any(self.of(a, scope) & NEXT for a in counted):
+            if not any(self.level_of(a, scope) & NEXT for a in counted):
                 level &= ~NEXT
-        if own & PRIMED or (isinstance(meaning, Defined) and self.primes(meaning, e.args, scope)):
-            level |= primed(level)
+        if own & PRIMED or (
+            isinstance(meaning, DefinedOperator)
+            and self.has_priming_argument(meaning, e.args, scope)
+        ):
+            level |= primed_level(level)
         # Unless the operator uses a parameter of an enclosing definition, PRIMED refers to its own
         # parameters.
         return (own if own & PARAMETER else own & ~PRIMED) | level
 
-    def primes(self, defined: Defined, args: tuple[s.Expr, ...], scope: Scope) -> bool:
+    def has_priming_argument(
+        self, defined: DefinedOperator, args: tuple[s.Expr, ...], scope: Scope
+    ) -> bool:
         """Whether a definition is given an operator that primes its arguments."""
         pairs = zip(defined.definition.parameters, args, strict=False)
-        return any(p.arity and self.of(arg, scope) & PRIMED for p, arg in pairs)
+        return any(p.arity and self.level_of(arg, scope) & PRIMED for p, arg in pairs)
 
-    def of_meaning(self, meaning: Meaning) -> int:
+    def meaning_level(self, meaning: Meaning) -> int:
         """Return the level of a name without its arguments. PRIMED means that it primes a
         parameter, and PARAMETER that it uses a parameter of an enclosing definition."""
         match meaning:
@@ -160,22 +182,22 @@ class Levels:
                 return NOW
             case Constant():
                 return 0
-            case Native(name) if name in RANDOM:
+            case BuiltInOperator(name) if name in RANDOM:
                 return DRAWN
-            case Native():
+            case BuiltInOperator():
                 return LOCAL if meaning.name in IMPURE else 0
-            case Substituted(expression, scope):
-                return self.of(expression, scope)
-            case Parameterised(arity):
+            case Substitution(expression, scope):
+                return self.level_of(expression, scope)
+            case FormalParameter(arity):
                 return 0 if arity < 0 else PARAMETER
-            case Local():
+            case LocalBinding():
                 return LOCAL
-            case Computed(_, expression, scope):
-                return LOCAL | self.of(expression, scope)
-            case Defined():
-                return self.of_definition(meaning)
+            case CachedExpression(_, expression, scope):
+                return LOCAL | self.level_of(expression, scope)
+            case DefinedOperator():
+                return self.definition_level(meaning)
 
-    def of_definition(self, defined: Defined) -> int:
+    def definition_level(self, defined: DefinedOperator) -> int:
         key = id(defined)
         if key in self.defined:
             self.circular = self.circular or key in self.open
@@ -183,57 +205,59 @@ class Levels:
         self.defined[key] = 0
         self.kept.append(defined)
         self.open[key] = defined
-        self.defined[key] = self._definition(defined)
+        self.defined[key] = self._compute_definition_level(defined)
         if key == next(iter(self.open)):
-            self._settle()
+            self._iterate_to_fixpoint()
         return self.defined[key]
 
-    def _settle(self) -> None:
+    def _iterate_to_fixpoint(self) -> None:
         """Recompute the levels of mutually recursive definitions, which start out as constant."""
         changed = self.circular
         while changed:
             changed = False
             self.known = {}
             for key, defined in list(self.open.items()):
-                found = self.defined[key] | self._definition(defined)
+                found = self.defined[key] | self._compute_definition_level(defined)
                 changed = changed or found != self.defined[key]
                 self.defined[key] = found
         self.open, self.circular = {}, False
 
-    def _definition(self, defined: Defined) -> int:
+    def _compute_definition_level(self, defined: DefinedOperator) -> int:
         definition = defined.definition
         if isinstance(definition.body, s.Instance):
             return 0
         arities = {p.name: p.arity for p in definition.parameters}
         if definition.function:
             arities[definition.name] = -1
-        scope = self.with_parameters(definition, defined.scope, arities)
-        level = self.of(definition.body, scope)
+        scope = self.operator_scope(definition, defined.scope, arities)
+        level = self.level_of(definition.body, scope)
         if level & (PARAMETER | PRIMED):
             outer = 0
             if defined.scope.module is None or defined.scope.context:
-                rigid = self.with_parameters(definition, defined.scope, dict.fromkeys(arities, -1))
-                outer = self.of(definition.body, rigid) & (PARAMETER | PRIMED)
+                rigid = self.operator_scope(definition, defined.scope, dict.fromkeys(arities, -1))
+                outer = self.level_of(definition.body, rigid) & (PARAMETER | PRIMED)
             level = level & ~PARAMETER | (PARAMETER if outer else 0)
         # As in TLC, a constant of a module is drawn once.
         return 0 if level == DRAWN and not arities and scope.module is not None else level
 
-    def with_parameters(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
+    def operator_scope(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
         """Return the scope inside an operator. Every call returns the same object; otherwise its
         definitions would be new in each round of the fixpoint iteration."""
         if not arities:
             return scope
         key = (id(owner), id(scope), *arities.values())
         if key not in self.parameters:
-            self.parameters[key] = scope.inside({n: Parameterised(a) for n, a in arities.items()})
+            self.parameters[key] = scope.child_scope(
+                {n: FormalParameter(a) for n, a in arities.items()}
+            )
             self.kept.append(owner)
         return self.parameters[key]
 
     # --------------------------------------------------------------------------- finding
-    def find(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
+    def resolve_name(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
         """Resolve an operator's name, also through instances. The meaning is None if built in."""
         for name, args in e.path:
-            scope = self.enter(name, args, scope, e)
+            scope = self.instance_scope(name, args, scope, e)
         found = scope.find(e.name)
         if found is None and e.path:
             raise TlaError(
@@ -242,14 +266,18 @@ class Levels:
                 e.at,
                 "TLA104",
             )
-        return (None if found is None else self.root.resolve(found)), scope
+        return (None if found is None else self.root.apply_replacement(found)), scope
 
-    def enter(self, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply) -> Scope:
+    def instance_scope(
+        self, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply
+    ) -> Scope:
         """Return the scope of an instance with these arguments."""
         meaning = scope.find(name)
         if meaning is not None:
-            meaning = self.root.resolve(meaning)
-        if not isinstance(meaning, Defined) or not isinstance(meaning.definition.body, s.Instance):
+            meaning = self.root.apply_replacement(meaning)
+        if not isinstance(meaning, DefinedOperator) or not isinstance(
+            meaning.definition.body, s.Instance
+        ):
             raise TlaError(
                 f"{name} is not an instance of a module",
                 f"write `{name} == INSTANCE Module`",
@@ -260,23 +288,25 @@ class Levels:
         key = (id(meaning), id(args) if args else 0, id(scope) if args else 0)
         if key not in self.instances:
             self.kept += (args, scope, meaning)
-            given = {p.name: Substituted(a, scope) for p, a in zip(parameters, args, strict=True)}
-            around = meaning.scope.inside(given) if given else meaning.scope
-            found = self.root.instance(meaning.definition.body, around)
+            given = {p.name: Substitution(a, scope) for p, a in zip(parameters, args, strict=True)}
+            around = meaning.scope.child_scope(given) if given else meaning.scope
+            found = self.root.instantiate(meaning.definition.body, around)
             self.instances[key] = Scope(found, None, s.Module(name))
         return self.instances[key]
 
-    def part(self, e: s.Part, scope: Scope) -> tuple[s.Expr, Scope]:
+    def resolve_subexpression(self, e: s.Subexpression, scope: Scope) -> tuple[s.Expr, Scope]:
         """Return the subexpression that a reference such as ``Inv!2`` denotes."""
-        meaning, _ = self.find(e.whole, scope)
-        if not isinstance(meaning, Defined) or isinstance(meaning.definition.body, s.Instance):
-            meaning = self.theorem(e, scope)
+        meaning, _ = self.resolve_name(e.whole, scope)
+        if not isinstance(meaning, DefinedOperator) or isinstance(
+            meaning.definition.body, s.Instance
+        ):
+            meaning = self.find_theorem(e, scope)
         body, inside = meaning.definition.body, meaning.scope
         assert not isinstance(body, s.Instance)
         if meaning.definition.parameters:
             names = [p.name for p in meaning.definition.parameters]
             given = dict(zip(names, e.whole.args, strict=True))
-            inside = inside.inside({n: Substituted(a, scope) for n, a in given.items()})
+            inside = inside.child_scope({n: Substitution(a, scope) for n, a in given.items()})
         for step in e.steps:
             if step == ":":
                 continue
@@ -284,7 +314,7 @@ class Levels:
             if isinstance(body, s.Apply) and body.infix and len(parts) > 2:
                 parts = [replace(body, args=body.args[:-1]), body.args[-1]]  # (a /\ b) /\ c
             numbered_otherwise = isinstance(body, s.Case | s.Let) or (
-                isinstance(body, s.Index) and len(body.args) > 1
+                isinstance(body, s.FunctionApplication) and len(body.args) > 1
             )
             if numbered_otherwise or bound_names(body) or not 0 < int(step) <= len(parts):
                 raise TlaError(
@@ -296,7 +326,7 @@ class Levels:
             body = parts[int(step) - 1]
         return body, inside
 
-    def theorem(self, e: s.Part, scope: Scope) -> Defined:
+    def find_theorem(self, e: s.Subexpression, scope: Scope) -> DefinedOperator:
         """Find a named assumption or theorem."""
         for module, around in self.root.scopes.items():
             read = self.root.library.read.get(module)
@@ -304,7 +334,7 @@ class Levels:
                 continue
             for name, body in (*read.assumptions, *read.theorems):
                 if name == e.whole.name:
-                    return Defined(s.Definition(name, (), body), around)
+                    return DefinedOperator(s.Definition(name, (), body), around)
         raise TlaError(f"there is no {e.whole.name}", "name a definition", e.at, "TLA104")
 
 
@@ -315,9 +345,9 @@ IMPURE = (*RANDOM, "JavaTime", "TLCGet", "TLCSet")
 def bound_names(e: s.Expr) -> tuple[str, ...]:
     """Return the names that a binder binds in its body."""
     match e:
-        case s.Quantified(_, bounds) | s.Image(_, bounds) | s.FunctionLiteral(bounds):
+        case s.Quantified(_, bounds) | s.SetMap(_, bounds) | s.FunctionLiteral(bounds):
             return tuple(n for b in bounds for n in b.names)
-        case s.Choose(bound) | s.Filter(bound):
+        case s.Choose(bound) | s.SetFilter(bound):
             return bound.names
         case s.Lambda(names):
             return names
@@ -335,11 +365,11 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
         case s.Lambda(_, body):
             yield body, True
         case (
-            s.Quantified(_, bounds, body) | s.Image(body, bounds) | s.FunctionLiteral(bounds, body)
+            s.Quantified(_, bounds, body) | s.SetMap(body, bounds) | s.FunctionLiteral(bounds, body)
         ):
             yield from ((b.domain, False) for b in bounds if b.domain is not None)
             yield body, True
-        case s.Choose(bound, body) | s.Filter(bound, body):
+        case s.Choose(bound, body) | s.SetFilter(bound, body):
             if bound.domain is not None:
                 yield bound.domain, False
             yield body, True
@@ -347,10 +377,10 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
             yield from ((a, False), (b, False))
         case s.RecordLiteral(parts) | s.RecordSet(parts):
             yield from ((value, False) for _, value in parts)
-        case s.Index(f, args):
+        case s.FunctionApplication(f, args):
             yield f, False
             yield from ((a, False) for a in args)
-        case s.Dot(record):
+        case s.FieldAccess(record):
             yield record, False
         case s.Except(f, updates):
             yield f, False
@@ -369,52 +399,56 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
                 if not isinstance(d.body, s.Instance):
                     yield d.body, True
             yield body, True
-        case s.Box(action, subscript) | s.Fair(_, subscript, action):
+        case s.SubscriptedAction(action, subscript) | s.Fairness(_, subscript, action):
             yield from ((action, False), (subscript, False))
         case _:
             pass
 
 
-def mentions(e: s.Expr, name: str, *, repeated: bool = False) -> int:
+def count_uses(e: s.Expr, name: str, *, repeated: bool = False) -> int:
     """Count the uses of a name. A use that may be evaluated repeatedly counts as many."""
     match e:
         case s.Apply(found, args, path):
             here = int(found == name and not path) * (100 if repeated else 1)
-            within = sum(mentions(a, name, repeated=repeated) for a in args)
+            within = sum(count_uses(a, name, repeated=repeated) for a in args)
             for instance, given in path:
                 here += int(instance == name)
-                within += sum(mentions(a, name, repeated=True) for a in given)
+                within += sum(count_uses(a, name, repeated=True) for a in given)
             return here + within
-        case s.Part(whole):
-            return mentions(whole, name, repeated=repeated)
+        case s.Subexpression(whole):
+            return count_uses(whole, name, repeated=repeated)
         case _:
             pass
     if name in bound_names(e):
-        return sum(mentions(c, name, repeated=repeated) for c, inside in children(e) if not inside)
+        return sum(
+            count_uses(c, name, repeated=repeated) for c, inside in children(e) if not inside
+        )
     again = bool(bound_names(e)) or isinstance(e, s.Let)
-    return sum(mentions(c, name, repeated=repeated or (again and x)) for c, x in children(e))
+    return sum(count_uses(c, name, repeated=repeated or (again and x)) for c, x in children(e))
 
 
-def strict(e: s.Expr, name: str) -> bool:
+def is_strict_in(e: s.Expr, name: str) -> bool:
     """Whether evaluating an expression always needs the value of ``name`` (strictness analysis)."""
     match e:
         case s.Apply(found, args, path):
             if found == name and not path:
                 return True
             if found in ("/\\", "\\/", "=>"):
-                return strict(args[0], name)
-            return found in EAGER and any(strict(a, name) for a in args)
+                return is_strict_in(args[0], name)
+            return found in EAGER and any(is_strict_in(a, name) for a in args)
         case s.If(test, then, orelse):
-            return strict(test, name) or (strict(then, name) and strict(orelse, name))
+            return is_strict_in(test, name) or (
+                is_strict_in(then, name) and is_strict_in(orelse, name)
+            )
         case s.Case(arms):
-            return strict(arms[0][0], name)
+            return is_strict_in(arms[0][0], name)
         case s.Let(_, body):
-            return strict(body, name)
-        case s.Part() | s.Lambda():
+            return is_strict_in(body, name)
+        case s.Subexpression() | s.Lambda():
             return False
         case _:
             pass
-    return any(strict(c, name) for c, inside in children(e) if not inside)
+    return any(is_strict_in(c, name) for c, inside in children(e) if not inside)
 
 
 EAGER = frozenset(

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from .community import folds, graphs, numbers, outside, sequences
-from .natives import MODULES as STANDARD
-from .natives import Operator
+from .community import folds, graphs, io_modules, numbers, sequences
+from .standard_modules import MODULES as STANDARD
+from .standard_modules import Operator
 
 __all__ = ["EXTENDS", "MODULES", "THEOREMS"]
 
@@ -19,19 +19,19 @@ MODULES: dict[str, dict[str, Operator]] = {
     **STANDARD,
     "Bitwise": numbers.BITWISE,
     "BagsExt": folds.BAGS_EXT,
-    "CSV": outside.CSV,
+    "CSV": io_modules.CSV,
     "Combinatorics": numbers.COMBINATORICS,
     "DyadicRationals": numbers.DYADIC,
     "FiniteSetsExt": folds.FINITE_SETS_EXT,
     "Folds": folds.FOLDS,
     "Functions": folds.FUNCTIONS,
-    "GraphViz": outside.GRAPH_VIZ,
+    "GraphViz": io_modules.GRAPH_VIZ,
     "Graphs": graphs.GRAPHS,
-    "IOUtils": outside.IO_UTILS,
-    "Json": outside.JSON,
+    "IOUtils": io_modules.IO_UTILS,
+    "Json": io_modules.JSON,
     "Randomization": numbers.RANDOMIZATION,
     "Relation": graphs.RELATION,
-    "SVG": outside.SVG,
+    "SVG": io_modules.SVG,
     "SequencesExt": sequences.SEQUENCES_EXT,
     "Statistics": numbers.STATISTICS,
     "UndirectedGraphs": graphs.UNDIRECTED,

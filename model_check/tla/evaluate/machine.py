@@ -10,13 +10,13 @@ from ....spec.lang.errors import BallotproofError, Span
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
 from ..model import Claim, Fairness, Formula, Model
-from ..names import Meaning, Scope, Substituted
-from .choices import Choices
-from .code import FILENAME, place_of
-from .expressions import Expressions
-from .frames import CLOSED, Frame, Whole
-from .steps import Label, Steps
-from .symmetry import Exchange, group
+from ..names import Meaning, Scope, Substitution
+from .actions import ActionCompiler, ActionLabel
+from .ast_builder import FILENAME, span_from_traceback
+from .expressions import ExpressionCompiler
+from .frames import CLOSED, Frame, WholeState
+from .order_dependence import OrderDependence
+from .symmetry import Exchange, generate_group
 from .values import Value, show
 
 __all__ = ["Machine", "State", "Step"]
@@ -31,14 +31,16 @@ class Machine:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.x = Expressions(model.root, Choices() if model.symmetry else None, model.levels)
-        self.steps_of = Steps(self.x)
+        self.x = ExpressionCompiler(
+            model.root, OrderDependence() if model.symmetry else None, model.levels
+        )
+        self.steps_of = ActionCompiler(self.x)
         self.names = tuple(v.name for v in model.root.variables)
         self._detailed: Callable[[State], list[Step]] | None = None
         self._starts: str | None = None
-        self._successors: tuple[str, list[Label]] | None = None
+        self._successors: tuple[str, list[ActionLabel]] | None = None
         self._claims: dict[tuple[bool, tuple[Claim, ...]], Any] = {}
-        self.labels: list[Label] = []
+        self.labels: list[ActionLabel] = []
 
     # --------------------------------------------------------------------------- behaviours
     def starts(self) -> Callable[[Callable[[State], object]], None]:
@@ -46,24 +48,24 @@ class Machine:
         if not self.model.initial:
             raise EvaluationError("nothing says how it starts", "name INIT or SPECIFICATION")
         if self._starts is None:
-            self._starts = self.steps_of.initial(*self.conjunction(self.model.initial))
+            self._starts = self.steps_of.compile_init(*self.conjunction(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
     def conjunction(self, parts: Sequence[Formula]) -> Formula:
         """Combine formulas from several scopes into one conjunction."""
         if len(parts) == 1:
             return parts[0]
-        names: dict[str, Meaning] = {f"{i}": Substituted(*p) for i, p in enumerate(parts)}
+        names: dict[str, Meaning] = {f"{i}": Substitution(*p) for i, p in enumerate(parts)}
         whole = s.Apply(
             "/\\", tuple(s.Apply(n, at=p[0].at) for n, p in zip(names, parts, strict=True))
         )
-        return whole, self.model.root.scope.inside(names)
+        return whole, self.model.root.scope.child_scope(names)
 
-    def successors(self) -> tuple[Callable[[State], list[tuple[int, State]]], list[Label]]:
+    def successors(self) -> tuple[Callable[[State], list[tuple[int, State]]], list[ActionLabel]]:
         """Return a function that lists a state's steps by action index, and the actions."""
         assert self.model.next is not None
         if self._successors is None:
-            self._successors = self.steps_of.successors(*self.model.next)
+            self._successors = self.steps_of.compile_successors(*self.model.next)
         name, labels = self._successors
         return self.x.globals[name], labels
 
@@ -72,7 +74,7 @@ class Machine:
         detailed = self._detailed
         if detailed is None:
             assert self.model.next is not None
-            name, self.labels = self.steps_of.successors(*self.model.next, detailed=True)
+            name, self.labels = self.steps_of.compile_successors(*self.model.next, detailed=True)
             detailed = self._detailed = self.x.globals[name]
         with self.explained():
             return detailed(state)
@@ -86,11 +88,15 @@ class Machine:
     def function(self, formula: Formula, *, steps: bool = False) -> Any:
         """Compile a formula to a function of a state, or with ``steps`` of a state and the next."""
         code = self.x.code
-        now, then = code.state("now"), code.state("then")
-        frame = Frame(Whole(now), Whole(then, 1) if steps else None)
-        body = self.x.expression(*formula, frame)
-        name = code.fresh("claim")
-        self.x.define(code.define(name, [now, then] if steps else [now], [code.give(body)]))
+        now, then = code.fresh_state_name("now"), code.fresh_state_name("then")
+        frame = Frame(WholeState(now), WholeState(then, 1) if steps else None)
+        body = self.x.compile_expression(*formula, frame)
+        name = code.fresh_name("claim")
+        self.x.define_function(
+            code.function_definition(
+                name, [now, then] if steps else [now], [code.return_statement(body)]
+            )
+        )
         return self.x.globals[name]
 
     def alias(self) -> Any:
@@ -110,18 +116,22 @@ class Machine:
     def value(self, e: s.Expr, scope: Scope) -> Value:
         """Evaluate a constant expression. **Errors** EvaluationError with its place."""
         with self.explained():
-            return self.x.value(e, scope)
+            return self.x.evaluate_constant(e, scope)
 
     def assumption(self, e: s.Expr, scope: Scope) -> Callable[[], Value]:
         """Compile a constant expression to a function."""
-        code, name = self.x.code, self.x.code.fresh("assumed")
-        self.x.define(code.define(name, [], [code.give(self.x.expression(e, scope, CLOSED))]))
+        code, name = self.x.code, self.x.code.fresh_name("assumed")
+        self.x.define_function(
+            code.function_definition(
+                name, [], [code.return_statement(self.x.compile_expression(e, scope, CLOSED))]
+            )
+        )
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     def action(self, fairness: Fairness) -> Callable[[State], list[State]]:
         """Compile a fair action to a function that lists the successors with another subscript."""
-        step = s.Box(fairness.action, fairness.subscript, True, at=fairness.action.at)
-        name, _ = self.steps_of.successors(step, fairness.scope, partial=True)
+        step = s.SubscriptedAction(fairness.action, fairness.subscript, True, at=fairness.action.at)
+        name, _ = self.steps_of.compile_successors(step, fairness.scope, partial=True)
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     # ----------------------------------------------------------------------------- symmetry
@@ -130,7 +140,7 @@ class Machine:
         found: list[Value] = []
         for claim in self.model.symmetry:
             found += self.value(claim.formula, claim.scope)
-        return group(found)
+        return generate_group(found)
 
     # ------------------------------------------------------------------------------- errors
     @contextmanager
@@ -140,12 +150,12 @@ class Machine:
             yield
         except TlaError as error:
             if error.span is None:
-                error.span = place_of(error.__traceback__, self.x.code.files)
+                error.span = span_from_traceback(error.__traceback__, self.x.code.files)
             raise
         except (BallotproofError, MemoryError, OSError):
             raise
         except Exception as error:
-            place = place_of(error.__traceback__, self.x.code.files)
+            place = span_from_traceback(error.__traceback__, self.x.code.files)
             if place is None or not in_code(error):
                 raise
             raise self.explanation(error, place) from error

@@ -13,7 +13,14 @@ from ....spec.lang.errors import Span
 from ..errors import EvaluationError, TlaError
 from .values import Function, Value, show
 
-__all__ = ["AT_FIRST", "REGISTERS", "get_register", "is_register", "refusal", "set_register"]
+__all__ = [
+    "AT_FIRST",
+    "REGISTERS",
+    "get_register",
+    "is_user_register",
+    "set_register",
+    "unsupported_error",
+]
 
 AT_FIRST: dict[Value, Value] = {
     "level": 1,
@@ -27,38 +34,38 @@ COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
 """The property that lets TLC evaluate ``\\cdot``, which is always evaluated here."""
 
 
-def refusal(what: str, advice: str, at: Span | None = None) -> TlaError:
+def unsupported_error(what: str, advice: str, at: Span | None = None) -> TlaError:
     return TlaError(f"{what} is not supported", advice, at, "TLA202")
 
 
-def is_register(key: Value) -> bool:
+def is_user_register(key: Value) -> bool:
     """Whether a key names one of the module's own registers, with no special meaning to TLC."""
     return (type(key) is int and key >= 0) or (type(key) is str and key.startswith("s:"))
 
 
 def get_register(key: Value) -> Value:
     """Evaluate ``TLCGet(key)``. **Errors** TlaError."""
-    if is_register(key):
+    if is_user_register(key):
         if key not in REGISTERS:
             raise EvaluationError(f"TLCGet({show(key)}): nothing was set", "call TLCSet first")
         return REGISTERS[key]
     if key == "level":
-        raise refusal('TLCGet("level") with a computed argument', 'write TLCGet("level")')
+        raise unsupported_error('TLCGet("level") with a computed argument', 'write TLCGet("level")')
     if type(key) is str and key in REGISTERS:
         return REGISTERS[key]
     if type(key) is str and key.startswith("-D"):
         return "true" if key == COMPOSITION else key
     if key in FINAL:
         advice = 'use it in a POSTCONDITION only; TLCGet("level") gives the depth of a state'
-        raise refusal(f"TLCGet({show(key)}) during the search", advice)
-    raise refusal(f"TLCGet({show(key)})", "remove it, or check this model with TLC")
+        raise unsupported_error(f"TLCGet({show(key)}) during the search", advice)
+    raise unsupported_error(f"TLCGet({show(key)})", "remove it, or check this model with TLC")
 
 
 def set_register(key: Value, value: Value) -> bool:
     """Evaluate ``TLCSet(key, value)``. **Errors** TlaError."""
-    if is_register(key):
+    if is_user_register(key):
         REGISTERS[key] = value
     elif key != COMPOSITION and not (key in ("exit", "pause") and value is False):
         advice = "remove it; --time, --depth and --max-states end a search early"
-        raise refusal(f"TLCSet({show(key)}, ...)", advice)
+        raise unsupported_error(f"TLCSet({show(key)}, ...)", advice)
     return True

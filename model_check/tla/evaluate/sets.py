@@ -12,12 +12,35 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
-from .haste import long_work, work
-from .values import Function, LazyFunction, Value, contains, domain, function, in_order, same, show
+from .values import (
+    Function,
+    LazyFunction,
+    Value,
+    contains,
+    domain,
+    function,
+    show,
+    sort_values,
+    values_equal,
+)
+from .work_budget import charge_long_work, charge_work
 
 __all__ = [
-    "BOOLEAN", "Described", "Filtered", "Functions", "Integers", "LazySet", "MANY", "Products",
-    "Records", "Sequences", "Strings", "Subsets", "Union", "interval", "is_finite",
+    "BOOLEAN",
+    "MANY",
+    "Filtered",
+    "Functions",
+    "GeneratedSet",
+    "Integers",
+    "LazySet",
+    "Products",
+    "Records",
+    "Sequences",
+    "Strings",
+    "Subsets",
+    "Union",
+    "interval",
+    "is_finite",
 ]  # fmt: skip
 
 
@@ -57,7 +80,7 @@ class LazySet:
     def __len__(self) -> int:
         return len(self.force())
 
-    def at_most(self) -> int:
+    def size_bound(self) -> int:
         """Return an upper bound on the size of a finite set, without enumerating it."""
         try:
             return len(self)
@@ -72,15 +95,15 @@ class LazySet:
             return True
         if not isinstance(other, frozenset | LazySet):
             return NotImplemented
-        if self.finite and _listable(other):
-            return self.force() == listed(other)
-        if self.finite or _listable(other):
+        if self.finite and _is_enumerable(other):
+            return self.force() == force_set(other)
+        if self.finite or _is_enumerable(other):
             return is_finite(other if self.finite else self)
-        if _alike(self, other):
+        if _is_certainly_equal(self, other):
             return True
-        mine, theirs = _form(self), _form(other)
+        mine, theirs = _normal_form(self), _normal_form(other)
         if mine is None or theirs is None:
-            raise _undecided(f"{self!r} = {other!r}")
+            raise _undecidable_error(f"{self!r} = {other!r}")
         return mine == theirs
 
     def __hash__(self) -> int:
@@ -88,9 +111,9 @@ class LazySet:
 
     def __or__(self, other: Any) -> Any:
         if all(
-            not isinstance(x, LazySet) or (x.finite and x.at_most() < 200) for x in (self, other)
+            not isinstance(x, LazySet) or (x.finite and x.size_bound() < 200) for x in (self, other)
         ):
-            return self.force() | listed(other)
+            return self.force() | force_set(other)
         return Union(self, other)
 
     def __ror__(self, other: Any) -> Any:
@@ -98,7 +121,7 @@ class LazySet:
 
     def __sub__(self, other: Any) -> Any:
         if not self.finite:
-            removed = other if _listable(other) else None
+            removed = other if _is_enumerable(other) else None
             return Filtered(self, lambda x: not contains(other, x), removed)
         return frozenset(x for x in self if not contains(other, x))
 
@@ -108,23 +131,23 @@ class LazySet:
     def __le__(self, other: Any) -> bool:
         if self.finite:
             return all(contains(other, x) for x in self)
-        if _listable(other):
+        if _is_enumerable(other):
             return is_finite(self)
         if isinstance(self, Integers) and isinstance(other, Integers):
             return other.low <= self.low
-        if _within(self, other):
+        if _is_certain_subset(self, other):
             return True
-        raise _undecided(f"{self!r} \\subseteq {other!r}")
+        raise _undecidable_error(f"{self!r} \\subseteq {other!r}")
 
     def __ge__(self, other: Any) -> bool:
         return all(x in self for x in other)
 
 
-def _listable(s: Any) -> bool:
+def _is_enumerable(s: Any) -> bool:
     return not isinstance(s, LazySet) or s.finite
 
 
-def _undecided(question: str) -> EvaluationError:
+def _undecidable_error(question: str) -> EvaluationError:
     return EvaluationError(
         f"{question} cannot be decided, since the elements cannot be listed",
         "use a finite set, or replace the set in the configuration, as in `Nat <- 0..3`",
@@ -134,9 +157,9 @@ def _undecided(question: str) -> EvaluationError:
 def is_finite(s: Any) -> bool:
     """Whether a set is finite. One that cannot be enumerated may still be finite, so this raises
     EvaluationError when in doubt."""
-    if not _listable(s) and not _infinite(s):
-        raise _undecided(f"IsFiniteSet({s!r})")
-    return _listable(s)
+    if not _is_enumerable(s) and not _is_certainly_infinite(s):
+        raise _undecidable_error(f"IsFiniteSet({s!r})")
+    return _is_enumerable(s)
 
 
 def _components(s: LazySet) -> dict[object, Any]:
@@ -153,56 +176,62 @@ def _components(s: LazySet) -> dict[object, Any]:
             return {}
 
 
-def _infinite(s: Any) -> bool:
+def _is_certainly_infinite(s: Any) -> bool:
     """Whether a set is certainly infinite."""
-    if _listable(s):
+    if _is_enumerable(s):
         return False
     if isinstance(s, Filtered):
-        return s.removed is not None and _infinite(s.of)
+        return s.removed is not None and _is_certainly_infinite(s.of)
     if isinstance(s, Union):
-        return _infinite(s.left) or _infinite(s.right)
-    if isinstance(s, Functions) and _listable(s.range) and len(s.range) < 2:
+        return _is_certainly_infinite(s.left) or _is_certainly_infinite(s.right)
+    if isinstance(s, Functions) and _is_enumerable(s.range) and len(s.range) < 2:
         return False
-    return all(bool(x) if _listable(x) else _infinite(x) for x in _components(s).values())
+    return all(
+        bool(x) if _is_enumerable(x) else _is_certainly_infinite(x) for x in _components(s).values()
+    )
 
 
-def _form(s: Any) -> object:
+def _normal_form(s: Any) -> object:
     """Return a value that is equal exactly for equal sets, or None if there is none."""
-    if _listable(s):
-        return listed(s)
-    if isinstance(s, Filtered | Union) or not _infinite(s):
+    if _is_enumerable(s):
+        return force_set(s)
+    if isinstance(s, Filtered | Union) or not _is_certainly_infinite(s):
         return None
-    forms = {name: _form(x) for name, x in _components(s).items()}
+    forms = {name: _normal_form(x) for name, x in _components(s).items()}
     if any(form is None for form in forms.values()):
         return None
     return (type(s), forms) if forms else repr(s)
 
 
-def _alike(a: Any, b: Any) -> bool:
+def _is_certainly_equal(a: Any, b: Any) -> bool:
     """Whether two sets are certainly equal, because they are built in the same way."""
-    if a is b or (_listable(a) and _listable(b)):
+    if a is b or (_is_enumerable(a) and _is_enumerable(b)):
         return bool(a == b)
     if type(a) is not type(b):
         return False
     if isinstance(a, Filtered):
         known = a.removed is not None and b.removed is not None
-        return known and _alike(a.of, b.of) and _alike(a.removed, b.removed)
+        return (
+            known and _is_certainly_equal(a.of, b.of) and _is_certainly_equal(a.removed, b.removed)
+        )
     if isinstance(a, Union):
-        return _alike(a.left, b.left) and _alike(a.right, b.right)
+        return _is_certainly_equal(a.left, b.left) and _is_certainly_equal(a.right, b.right)
     mine, theirs = _components(a), _components(b)
     if not mine:
         return repr(a) == repr(b)
-    return mine.keys() == theirs.keys() and all(_alike(x, theirs[k]) for k, x in mine.items())
+    return mine.keys() == theirs.keys() and all(
+        _is_certainly_equal(x, theirs[k]) for k, x in mine.items()
+    )
 
 
-def _within(a: LazySet, b: LazySet) -> bool:
+def _is_certain_subset(a: LazySet, b: LazySet) -> bool:
     """Whether ``a`` is certainly a subset of ``b``, where neither can be enumerated."""
     if isinstance(a, Integers) and isinstance(b, Integers):
         return b.low <= a.low
-    return _alike(a, b) or (isinstance(a, Filtered) and _within(a.of, b))
+    return _is_certainly_equal(a, b) or (isinstance(a, Filtered) and _is_certain_subset(a.of, b))
 
 
-def listed(s: Any) -> frozenset[Value]:
+def force_set(s: Any) -> frozenset[Value]:
     return s.force() if isinstance(s, LazySet) else s
 
 
@@ -234,7 +263,7 @@ class Strings(LazySet):
         return "STRING"
 
 
-class Described(LazySet):
+class GeneratedSet(LazySet):
     """A set whose elements are generated one by one. If it is small, they are cached from the
     second iteration on."""
 
@@ -242,32 +271,32 @@ class Described(LazySet):
     _seen: bool
     _made: tuple[Value, ...]
 
-    def each(self) -> Iterator[Value]:
+    def generate(self) -> Iterator[Value]:
         """Yield the elements in order."""
         raise NotImplementedError
 
     def __iter__(self) -> Iterator[Value]:
         try:
-            work(len(self._made))
+            charge_work(len(self._made))
             return iter(self._made)
         except AttributeError:
             pass
-        size = self.at_most()
+        size = self.size_bound()
         if size > MANY:
-            long_work()
+            charge_long_work()
         if size > MOST_KEPT or not hasattr(self, "_seen"):
             self._seen = True
-            return self.counted()
-        self._made = tuple(self.each())
+            return self.generate_with_budget()
+        self._made = tuple(self.generate())
         return iter(self._made)
 
-    def counted(self) -> Iterator[Value]:
-        for x in self.each():
-            work(1)
+    def generate_with_budget(self) -> Iterator[Value]:
+        for x in self.generate():
+            charge_work(1)
             yield x
 
 
-class Subsets(Described):
+class Subsets(GeneratedSet):
     """``SUBSET of``"""
 
     __slots__ = ("finite", "of")
@@ -281,8 +310,8 @@ class Subsets(Described):
             return False
         return x <= self.of if isinstance(x, LazySet) else all(contains(self.of, v) for v in x)
 
-    def each(self) -> Iterator[Value]:
-        items = in_order(self.of)
+    def generate(self) -> Iterator[Value]:
+        items = sort_values(self.of)
         for size in range(len(items) + 1):
             yield from map(frozenset, itertools.combinations(items, size))
 
@@ -293,7 +322,7 @@ class Subsets(Described):
         return f"SUBSET {show(self.of)}"
 
 
-class Functions(Described):
+class Functions(GeneratedSet):
     """``[domain -> range]``"""
 
     __slots__ = ("domain", "finite", "range")
@@ -307,7 +336,7 @@ class Functions(Described):
         if isinstance(x, LazyFunction):
             x = x.force()
         if isinstance(x, tuple):
-            return all(contains(self.range, v) for v in x) and same(domain(x), self.domain)
+            return all(contains(self.range, v) for v in x) and values_equal(domain(x), self.domain)
         if not isinstance(x, Function):
             return False
         return (
@@ -316,8 +345,8 @@ class Functions(Described):
             and all(contains(self.range, v) for v in x.values())
         )
 
-    def each(self) -> Iterator[Value]:
-        keys, values = in_order(self.domain), in_order(self.range)
+    def generate(self) -> Iterator[Value]:
+        keys, values = sort_values(self.domain), sort_values(self.range)
         for chosen in itertools.product(values, repeat=len(keys)):
             yield function(dict(zip(keys, chosen, strict=True)))
 
@@ -328,7 +357,7 @@ class Functions(Described):
         return f"[{show(self.domain)} -> {show(self.range)}]"
 
 
-class Records(Described):
+class Records(GeneratedSet):
     """``[a : S, b : T]``"""
 
     __slots__ = ("fields", "finite")
@@ -344,9 +373,9 @@ class Records(Described):
             return False
         return all(name in x and contains(of, x[name]) for name, of in self.fields.items())
 
-    def each(self) -> Iterator[Value]:
+    def generate(self) -> Iterator[Value]:
         names = sorted(self.fields)
-        for chosen in itertools.product(*[in_order(self.fields[name]) for name in names]):
+        for chosen in itertools.product(*[sort_values(self.fields[name]) for name in names]):
             made = Function(self.fields)  # shown in the order in which they were written
             made.update(zip(names, chosen, strict=True))
             yield made
@@ -358,7 +387,7 @@ class Records(Described):
         return "[" + ", ".join(f"{n} : {show(of)}" for n, of in self.fields.items()) + "]"
 
 
-class Products(Described):
+class Products(GeneratedSet):
     """``S \\X T``"""
 
     __slots__ = ("finite", "parts")
@@ -376,8 +405,8 @@ class Products(Described):
             and all(contains(of, v) for v, of in zip(x, self.parts, strict=True))
         )
 
-    def each(self) -> Iterator[Value]:
-        return itertools.product(*map(in_order, self.parts))
+    def generate(self) -> Iterator[Value]:
+        return itertools.product(*map(sort_values, self.parts))
 
     def __len__(self) -> int:
         return math.prod(map(len, self.parts))
@@ -416,9 +445,9 @@ class Union(LazySet):
     def __contains__(self, x: object) -> bool:
         return contains(self.left, x) or contains(self.right, x)
 
-    def at_most(self) -> int:
+    def size_bound(self) -> int:
         return sum(
-            x.at_most() if isinstance(x, LazySet) else len(x) for x in (self.left, self.right)
+            x.size_bound() if isinstance(x, LazySet) else len(x) for x in (self.left, self.right)
         )
 
     def __iter__(self) -> Iterator[Value]:
@@ -453,5 +482,5 @@ def interval(low: int, high: int) -> Any:
     """Compute ``low..high``."""
     if low.__class__ is not int or high.__class__ is not int:
         raise EvaluationError(f"{show(low)}..{show(high)} is not a range of numbers", "use numbers")
-    work(max(high - low, 0) // 8)
+    charge_work(max(high - low, 0) // 8)
     return frozenset(range(low, high + 1))

@@ -9,16 +9,16 @@ from collections.abc import Collection
 from typing import Any
 
 from ..errors import EvaluationError
-from .haste import long_work, work
 from .sets import Filtered, LazySet
-from .values import LazyFunction, Missing, Value, contains, same, show
+from .values import LazyFunction, UndefinedValue, Value, contains, show, values_equal
+from .work_budget import charge_long_work, charge_work
 
 __all__ = [
-    "a_set",
     "cap",
     "cup",
     "each",
     "equal",
+    "expect_set",
     "member",
     "number",
     "set_of",
@@ -29,7 +29,7 @@ __all__ = [
 ]
 
 
-class Conflated(EvaluationError):
+class BooleanIntegerClash(EvaluationError):
     """A set would have two elements that differ only as TRUE does from 1."""
 
     def __init__(self, x: Value) -> None:
@@ -39,8 +39,8 @@ class Conflated(EvaluationError):
         )
 
 
-def wrong(value: Value, wanted: str) -> Exception:
-    if isinstance(value, Missing):
+def type_error(value: Value, wanted: str) -> Exception:
+    if isinstance(value, UndefinedValue):
         return value.error
     return EvaluationError(
         f"{show(value)} is not a {wanted}",
@@ -52,27 +52,27 @@ def wrong(value: Value, wanted: str) -> Exception:
 def truth(value: Value) -> bool:
     if isinstance(value, bool):
         return value
-    raise wrong(value, "truth value")
+    raise type_error(value, "truth value")
 
 
 def number(value: Value) -> Value:
     if value.__class__ is int or value.__class__ is float:
         return value
-    raise wrong(value, "number")
+    raise type_error(value, "number")
 
 
-def a_set(value: Value) -> Any:
+def expect_set(value: Value) -> Any:
     if isinstance(value, (frozenset, LazySet)):
         return value
-    raise wrong(value, "set")
+    raise type_error(value, "set")
 
 
 def each(s: Value) -> Any:
     """Charge the work of iterating over a set, and return it. A lazy set charges for itself."""
     if isinstance(s, (frozenset, range)):
-        work(len(s) + 1)
+        charge_work(len(s) + 1)
         return s
-    return a_set(s)
+    return expect_set(s)
 
 
 def kind_of(value: Value) -> type | None:
@@ -90,61 +90,63 @@ def equal(a: Value, b: Value) -> bool:
             f"TLA+ does not say whether {show(a)} is {show(b)}",
             "write a model value for one of them: that differs from every other value",
         )
-    return same(a, b)
+    return values_equal(a, b)
 
 
 def unchanged(a: Value, b: Value) -> bool:
     """Compare a variable's values in two states, which may be of different kinds."""
-    return same(a, b)
+    return values_equal(a, b)
 
 
 def set_of(items: Collection[Value]) -> frozenset[Value]:
     made = frozenset(items)
     if len(made) < len(items):
-        apart(made, items)
+        check_distinct(made, items)
     return made
 
 
-def apart(s: frozenset[Value], items: Collection[Value]) -> None:
+def check_distinct(s: frozenset[Value], items: Collection[Value]) -> None:
     """Check that a set has not merged two items that differ only as TRUE does from 1.
 
-    **Errors** EvaluationError, or Outgrown in a speculative evaluation.
+    **Errors** EvaluationError, or BudgetExceeded in a speculative evaluation.
     """
     for x in items:
         if not contains(s, x):
-            long_work()
-            raise Conflated(x)
+            charge_long_work()
+            raise BooleanIntegerClash(x)
 
 
 def cup(a: Value, b: Value) -> Any:
-    made = a_set(a) | a_set(b)
+    made = expect_set(a) | expect_set(b)
     if isinstance(made, frozenset) and len(made) < len(a) + len(b):
-        apart(made, b if isinstance(b, frozenset) else [*a, *b])
+        check_distinct(made, b if isinstance(b, frozenset) else [*a, *b])
     return made
 
 
 def cap(a: Value, b: Value) -> Any:
-    if isinstance(a_set(a), LazySet) and (isinstance(a_set(b), frozenset) or not a.finite):
+    if isinstance(expect_set(a), LazySet) and (
+        isinstance(expect_set(b), frozenset) or not a.finite
+    ):
         a, b = b, a
-    a_set(b)
+    expect_set(b)
     if isinstance(a, LazySet) and not a.finite:
         return Filtered(a, lambda x: x in b)
     return frozenset([x for x in a if contains(b, x)])
 
 
 def without(a: Value, b: Value) -> Any:
-    a_set(b)
-    if isinstance(a_set(a), LazySet):
+    expect_set(b)
+    if isinstance(expect_set(a), LazySet):
         return a - b
     return frozenset([x for x in a if not contains(b, x)])
 
 
 def subset(a: Value, b: Value) -> bool:
-    a_set(b)
-    if isinstance(a_set(a), LazySet):
+    expect_set(b)
+    if isinstance(expect_set(a), LazySet):
         return bool(a <= b)
     return all(contains(b, x) for x in each(a))
 
 
 def member(x: Value, s: Value) -> bool:
-    return contains(a_set(s), x)
+    return contains(expect_set(s), x)

@@ -7,18 +7,18 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from .sets import LazySet
-from .values import Function, LazyFunction, ModelValue, Value, contains, function, in_order
+from .values import Function, LazyFunction, ModelValue, Value, contains, function, sort_values
 
-__all__ = ["Exchange", "Orbits", "group", "permuter"]
+__all__ = ["Exchange", "Orbits", "generate_group", "make_permuter"]
 
 Exchange = dict[ModelValue, ModelValue]
 
 
-def group(generators: Iterable[Value]) -> list[Exchange]:
+def generate_group(generators: Iterable[Value]) -> list[Exchange]:
     """Return the permutation group that the generators generate, without the identity."""
     first = [
         {k: v for k, v in dict(f).items() if k is not v}
-        for f in in_order(generators)
+        for f in sort_values(generators)
         if isinstance(f, Function)
     ]
     known: set[frozenset[tuple[ModelValue, ModelValue]]] = {frozenset()}
@@ -38,11 +38,11 @@ def group(generators: Iterable[Value]) -> list[Exchange]:
     return found[1:]
 
 
-def permuter(exchange: Exchange) -> Callable[[Value], Value]:
+def make_permuter(exchange: Exchange) -> Callable[[Value], Value]:
     """Return a memoised function that applies a permutation to a value."""
     known: dict[Value, Value] = {}
 
-    def of(value: Value) -> Value:
+    def permute(value: Value) -> Value:
         kind = value.__class__
         if kind is int or kind is str or kind is bool:
             return value
@@ -50,20 +50,20 @@ def permuter(exchange: Exchange) -> Callable[[Value], Value]:
             return exchange.get(value, value)
         if contains(known, value):
             return known[value]
-        found = inside(value)
+        found = permute_compound(value)
         known.setdefault(value, found)
         return found
 
-    def inside(value: Value) -> Value:
+    def permute_compound(value: Value) -> Value:
         if isinstance(value, tuple):
-            return tuple([of(x) for x in value])
+            return tuple([permute(x) for x in value])
         if isinstance(value, LazyFunction | LazySet):
-            return of(value.force())
+            return permute(value.force())
         if isinstance(value, Function):
-            return function({of(k): of(v) for k, v in value.items()})
-        return frozenset([of(x) for x in value])
+            return function({permute(k): permute(v) for k, v in value.items()})
+        return frozenset([permute(x) for x in value])
 
-    return of
+    return permute
 
 
 class Orbits:
@@ -81,7 +81,7 @@ class Orbits:
         self.permuters: dict[tuple[ModelValue, ...], Callable[[Value], Value]] = {}
 
     @classmethod
-    def of(cls, exchanges: Sequence[Exchange]) -> Orbits | None:
+    def from_group(cls, exchanges: Sequence[Exchange]) -> Orbits | None:
         """Return None unless the group consists of all permutations within some disjoint sets."""
         sets: list[set[ModelValue]] = []
         for exchange in exchanges:
@@ -91,37 +91,37 @@ class Orbits:
         whole = math.prod(math.factorial(len(s)) for s in sets) == len(exchanges) + 1
         return cls([list(s) for s in sets]) if whole else None
 
-    def first(self, state: Value) -> Value:
+    def representative(self, state: Value) -> Value:
         """Return a state of the same orbit, usually the same one for the whole orbit."""
-        mark = self.marks(state)[1].get
+        mark = self.signatures(state)[1].get
         order = [m for s in self.sets for m in sorted(s, key=lambda m: mark(m, 0))]
-        return self.permuted(tuple(order), state)
+        return self.permute(tuple(order), state)
 
-    def alike(self, state: Value) -> Iterator[Value]:
+    def possible_representatives(self, state: Value) -> Iterator[Value]:
         """Yield every state that :meth:`representative` may return for this orbit."""
-        marks = self.marks(state)[1]
+        marks = self.signatures(state)[1]
 
-        def mark(m: ModelValue) -> int:
+        def signature(m: ModelValue) -> int:
             return marks.get(m, 0)
 
         ways = []
         for elements in self.sets:
-            for found, tie in itertools.groupby(sorted(elements, key=mark), key=mark):
+            for found, tie in itertools.groupby(sorted(elements, key=signature), key=signature):
                 same = tuple(tie)
                 # Elements that do not occur in the state need not be permuted.
                 ways.append([*itertools.permutations(same)] if found else [same])
         for chosen in itertools.product(*ways):
-            yield self.permuted(sum(chosen, ()), state)
+            yield self.permute(sum(chosen, ()), state)
 
-    def permuted(self, order: tuple[ModelValue, ...], state: Value) -> Value:
+    def permute(self, order: tuple[ModelValue, ...], state: Value) -> Value:
         permute = self.permuters.get(order)
         if permute is None:
             to = dict(zip(order, itertools.chain(*self.sets), strict=True))
-            permute = permuter({a: b for a, b in to.items() if a is not b})
+            permute = make_permuter({a: b for a, b in to.items() if a is not b})
             self.permuters[order] = permute
         return permute(state)
 
-    def marks(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
+    def signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
         """Return a hash of a value that ignores which element is which, and each element's
         signature."""
         kind = value.__class__
@@ -132,18 +132,18 @@ class Orbits:
             return (hash(value), {}) if at is None else (at + 1, {value: 1})
         found = self.known.get(value)
         if found is None:
-            found = self.known[value] = self.inside(value)
+            found = self.known[value] = self.compound_signatures(value)
         return found
 
-    def inside(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
+    def compound_signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
         if isinstance(value, LazyFunction | LazySet):
-            return self.marks(value.force())
+            return self.signatures(value.force())
         if isinstance(value, tuple):
-            parts = [(i, *self.marks(x)) for i, x in enumerate(value)]
+            parts = [(i, *self.signatures(x)) for i, x in enumerate(value)]
         elif isinstance(value, Function):
-            parts = [(2, *self.marks((k, v))) for k, v in value.items()]
+            parts = [(2, *self.signatures((k, v))) for k, v in value.items()]
         else:
-            parts = [(3, *self.marks(x)) for x in value]
+            parts = [(3, *self.signatures(x)) for x in value]
         shape, marks = len(parts), dict[ModelValue, int]()
         for place, looks, inner in parts:  # sums: a set has no order
             shape += hash((place, looks))

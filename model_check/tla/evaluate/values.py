@@ -1,6 +1,6 @@
 """TLA+ values as Python objects, which are equal when the values are equal.
 
-Python also considers ``True`` equal to 1 and ``False`` equal to 0; :func:`same` and
+Python also considers ``True`` equal to 1 and ``False`` equal to 0; :func:`values_equal` and
 :func:`contains` do not.
 
 | TLA+ | here |
@@ -18,22 +18,22 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
-from .haste import work
+from .work_budget import charge_work
 
 __all__ = [
     "Function",
     "LazyFunction",
-    "Missing",
     "ModelValue",
+    "UndefinedValue",
     "Value",
     "apply",
     "contains",
     "domain",
     "function",
-    "in_order",
-    "same",
     "same_kinds",
     "show",
+    "sort_values",
+    "values_equal",
 ]
 
 Value = Any
@@ -95,8 +95,8 @@ class LazyFunction:
         if contains(self._known, argument):
             return self._known[argument]
         if not contains(self.domain, argument):
-            raise outside(self, argument)
-        work(1)
+            raise domain_error(self, argument)
+        charge_work(1)
         found = self._rule(argument)
         self._known.setdefault(argument, found)
         return found
@@ -116,20 +116,20 @@ class LazyFunction:
         return show(self.force())
 
 
-class Missing:
+class UndefinedValue:
     """An argument whose evaluation failed. Passing it is fine; using it raises the error."""
 
     def __init__(self, error: Exception) -> None:
         self.error = error
 
-    def _used(self, *_: object) -> Any:
+    def _raise_error(self, *_: object) -> Any:
         raise self.error
 
     __eq__ = __hash__ = __iter__ = __len__ = __contains__ = __lt__ = __le__ = __gt__ = __ge__ = (
-        _used
+        _raise_error
     )
-    __getattr__ = _used
-    __add__ = __radd__ = __sub__ = __rsub__ = __or__ = __ror__ = __and__ = __bool__ = _used
+    __getattr__ = _raise_error
+    __add__ = __radd__ = __sub__ = __rsub__ = __or__ = __ror__ = __and__ = __bool__ = _raise_error
 
 
 def same_kinds(a: Value, b: Value) -> bool:
@@ -145,11 +145,11 @@ def same_kinds(a: Value, b: Value) -> bool:
     return not isinstance(a, frozenset) or all(contains(b, x) for x in a)
 
 
-def same(a: Value, b: Value) -> bool:
+def values_equal(a: Value, b: Value) -> bool:
     return bool(a == b) and same_kinds(a, b)
 
 
-class _Exactly:
+class _ExactKey:
     """A wrapper that looks a value up in a set or a dict without confusing TRUE with 1."""
 
     __slots__ = ("value",)
@@ -161,7 +161,7 @@ class _Exactly:
         return hash(self.value)
 
     def __eq__(self, other: object) -> bool:
-        return same(self.value, other)
+        return values_equal(self.value, other)
 
 
 def contains(s: Any, x: Value) -> bool:
@@ -171,7 +171,7 @@ def contains(s: Any, x: Value) -> bool:
     kind = x.__class__
     if kind is str or kind is ModelValue or (kind is int and x > 1):
         return True
-    return not isinstance(s, (frozenset, dict, set)) or _Exactly(x) in s
+    return not isinstance(s, (frozenset, dict, set)) or _ExactKey(x) in s
 
 
 def function(entries: dict[Value, Value]) -> Value:
@@ -197,11 +197,11 @@ def apply(f: Value, argument: Value) -> Value:
     if kind is Function:
         if contains(f, argument):
             return f[argument]
-        raise outside(f, argument)
+        raise domain_error(f, argument)
     if kind is tuple:
         if argument.__class__ is int and 0 < argument <= len(f):
             return f[argument - 1]
-        raise outside(f, argument)
+        raise domain_error(f, argument)
     if kind is LazyFunction:
         return f.apply(argument)
     raise EvaluationError(
@@ -210,7 +210,7 @@ def apply(f: Value, argument: Value) -> Value:
     )
 
 
-def outside(f: Value, argument: Value) -> EvaluationError:
+def domain_error(f: Value, argument: Value) -> EvaluationError:
     shown = show(f) if not isinstance(f, LazyFunction) else f"a function on {show(f.domain)}"
     return EvaluationError(
         f"{show(argument)} is not in the domain of {shown}",
@@ -232,7 +232,7 @@ def domain(f: Value) -> Any:
 
 
 # ------------------------------------------------------------------------------------- order
-def in_order(values: Iterable[Value]) -> list[Value]:
+def sort_values(values: Iterable[Value]) -> list[Value]:
     """Sort values in TLC's order, which is the order in which CHOOSE tries them.
 
     Numbers are ordered by size, strings alphabetically and model values as declared. Sets and
@@ -241,10 +241,10 @@ def in_order(values: Iterable[Value]) -> list[Value]:
     found = list(values)
     if all(x.__class__ is int for x in found):
         return sorted(found)
-    return sorted(found, key=_key)
+    return sorted(found, key=_sort_key)
 
 
-def _key(value: Value) -> tuple[Any, ...]:
+def _sort_key(value: Value) -> tuple[Any, ...]:
     match value:
         case bool():
             return (0, value)
@@ -255,14 +255,14 @@ def _key(value: Value) -> tuple[Any, ...]:
         case ModelValue():
             return (6, value.number)
         case tuple():
-            return (4, len(value), *map(_key, value))
+            return (4, len(value), *map(_sort_key, value))
         case Function():
-            keys = in_order(value)
-            return (5, len(value), *map(_key, keys), *[_key(value[k]) for k in keys])
+            keys = sort_values(value)
+            return (5, len(value), *map(_sort_key, keys), *[_sort_key(value[k]) for k in keys])
         case LazyFunction():
-            return _key(value.force())
+            return _sort_key(value.force())
         case _:
-            return (3, len(value), *map(_key, in_order(value)))
+            return (3, len(value), *map(_sort_key, sort_values(value)))
 
 
 # ----------------------------------------------------------------------------------- showing
@@ -282,7 +282,7 @@ def show(value: Value) -> str:
         case tuple():
             return "<<" + ", ".join(map(show, value)) + ">>"
         case frozenset():
-            return "{" + ", ".join(map(show, in_order(value))) + "}"
+            return "{" + ", ".join(map(show, sort_values(value))) + "}"
         case Mapping():
             return _show_function(value)
         case _:
@@ -292,8 +292,8 @@ def show(value: Value) -> str:
 def _show_function(f: Mapping[Value, Value]) -> str:
     if all(isinstance(k, str) and k.isidentifier() for k in f):
         return "[" + ", ".join(f"{k} |-> {show(v)}" for k, v in f.items()) + "]"
-    return "(" + " @@ ".join(f"{show(k)} :> {show(f[k])}" for k in _sorted(f)) + ")"
+    return "(" + " @@ ".join(f"{show(k)} :> {show(f[k])}" for k in _sorted_keys(f)) + ")"
 
 
-def _sorted(f: Mapping[Value, Value]) -> Iterator[Value]:
-    return iter(in_order(f))
+def _sorted_keys(f: Mapping[Value, Value]) -> Iterator[Value]:
+    return iter(sort_values(f))

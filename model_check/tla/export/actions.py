@@ -43,7 +43,7 @@ class ActionWriter:
     def __init__(self, writer: ExpressionWriter) -> None:
         self.w = writer
         self.fields = [f.name for f in writer.spec.fields]
-        self.w.effects = self.effects
+        self.w.effects = self.execute_block
         self.first = False
         self.fixed: set[str] = set()
 
@@ -205,7 +205,7 @@ class ActionWriter:
             case _:
                 raise Unsupported(f"{type(statement).__name__} in a branch cannot be exported")
 
-    def effects(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
+    def execute_block(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
         tests: list[str] = []
         for statement in body:
             more, scope = self.execute_statement(statement, scope)
@@ -216,8 +216,8 @@ class ActionWriter:
         self, test: str, then: Block, orelse: Block, scope: Scope
     ) -> tuple[list[str], Scope]:
         """Execute both branches and merge them: each differing value becomes an IF on the test."""
-        yes_tests, yes = self.effects(then, scope)
-        no_tests, no = self.effects(orelse, scope)
+        yes_tests, yes = self.execute_block(then, scope)
+        no_tests, no = self.execute_block(orelse, scope)
         tests = [f"({test} => {t})" for t in yes_tests] + [f"({test} \\/ {t})" for t in no_tests]
         fields, names = dict(scope.fields), dict(scope.locals)
         for field in {**yes.fields, **no.fields}:

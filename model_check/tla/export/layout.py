@@ -72,15 +72,15 @@ def format_inline(e: s.Expr, *, last: bool = True) -> str:
             return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
         case s.Apply():
             return format_application(e, last=last)
-        case s.Part(of, steps):
+        case s.Subexpression(of, steps):
             return "!".join([format_inline(of), *steps])
         case s.Quantified(kind, over, body):
             return f"{kind} {format_bounds(over)} : {format_inline(body)}"
         case s.Choose(bound, body):
             return f"CHOOSE {format_bounds((bound,))} : {format_inline(body)}"
-        case s.Filter(bound, body):
+        case s.SetFilter(bound, body):
             return f"{{{format_bounds((bound,))} : {format_inline(body)}}}"
-        case s.Image(body, over):
+        case s.SetMap(body, over):
             return f"{{{format_inline(body)} : {format_bounds(over)}}}"
         case s.SetLiteral(items):
             return f"{{{format_list(items)}}}"
@@ -94,9 +94,9 @@ def format_inline(e: s.Expr, *, last: bool = True) -> str:
             return f"[{', '.join(f'{n} |-> {format_inline(v)}' for n, v in fields)}]"
         case s.RecordSet(fields):
             return f"[{', '.join(f'{n} : {format_inline(v)}' for n, v in fields)}]"
-        case s.Index(function, args):
+        case s.FunctionApplication(function, args):
             return f"{format_postfix_operand(function)}[{format_list(args)}]"
-        case s.Dot(record, name):
+        case s.FieldAccess(record, name):
             return f"{format_postfix_operand(record)}.{name}"
         case s.Except(function, updates):
             return f"[{format_inline(function)} EXCEPT {', '.join(map(format_update, updates))}]"
@@ -114,10 +114,10 @@ def format_inline(e: s.Expr, *, last: bool = True) -> str:
             return f"LET {inner} IN {format_inline(body)}"
         case s.Lambda(names, body):
             return f"LAMBDA {', '.join(names)} : {format_inline(body)}"
-        case s.Box(action, subscript, angle):
+        case s.SubscriptedAction(action, subscript, angle):
             left, right = ("<<", ">>") if angle else ("[", "]")
             return f"{left}{format_inline(action)}{right}_{format_subscript(subscript)}"
-        case s.Fair(strong, subscript, action):
+        case s.Fairness(strong, subscript, action):
             return (
                 f"{'SF' if strong else 'WF'}_{format_subscript(subscript)}({format_inline(action)})"
             )
@@ -127,11 +127,11 @@ def format_list(items: Sequence[s.Expr]) -> str:
     return ", ".join(map(format_inline, items))
 
 
-def format_bounds(over: Sequence[s.Bound]) -> str:
+def format_bounds(over: Sequence[s.QuantifierBound]) -> str:
     return ", ".join(map(format_bound, over))
 
 
-def format_bound(bound: s.Bound) -> str:
+def format_bound(bound: s.QuantifierBound) -> str:
     names = ", ".join(bound.names)
     if bound.tuple:
         names = f"<<{names}>>"
@@ -140,11 +140,11 @@ def format_bound(bound: s.Bound) -> str:
     )
 
 
-def format_update(u: s.Update) -> str:
+def format_update(u: s.ExceptUpdate) -> str:
     return f"!{format_update_path(u)} = {format_inline(u.value)}"
 
 
-def format_update_path(u: s.Update) -> str:
+def format_update_path(u: s.ExceptUpdate) -> str:
     found = ""
     for step in u.path:
         match step:
@@ -235,7 +235,7 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                 for line in hanging_indent(f"{sign} ", format_multiline(a, room - 3))
             ]
         case s.Apply("~" | "[]" | "<>" as sign, (inner,), ()):
-            if isinstance(inner, s.Box):
+            if isinstance(inner, s.SubscriptedAction):
                 return hanging_indent(sign, format_multiline(inner, room - 2))
             return hanging_indent(f"{sign}(", format_multiline(inner, room - 4), ")")
         case s.Apply(name, (inner,), ()) if name in WORDS:
@@ -252,12 +252,12 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                 f"CHOOSE {format_bounds((bound,))} :",
                 *indent(format_multiline(body, room - 3)),
             ]
-        case s.Filter(bound, body):
+        case s.SetFilter(bound, body):
             return wrap_binder(f"{{{format_bounds((bound,))} :", body, "}", room)
-        case s.Image(body, over):
+        case s.SetMap(body, over):
             lines = hanging_indent("{", format_multiline(body, room - 3))
             match over:
-                case (s.Bound((name,), domain, False),) if domain is not None:
+                case (s.QuantifierBound((name,), domain, False),) if domain is not None:
                     first = f" : {name} \\in "
                     return [
                         *lines,
@@ -300,7 +300,7 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
             for i, d in enumerate(definitions):
                 lines += hanging_indent("    " if i else "LET ", format_definition(d, room - 4))
             return [*lines, *hanging_indent("IN  ", format_multiline(body, room - 4))]
-        case s.Box(action, subscript, angle):
+        case s.SubscriptedAction(action, subscript, angle):
             after = f"{'>>' if angle else ']'}_{format_subscript(subscript)}"
             return hanging_indent("<<" if angle else "[", format_multiline(action, room - 2), after)
         case _:

@@ -34,7 +34,7 @@ def map_children(node: Any, change: Callable[[Any], Any]) -> Any:
     def map_field(x: Any) -> Any:
         if isinstance(x, tuple):
             return tuple([map_field(i) for i in x])
-        if isinstance(x, s.Bound | s.Update | s.Definition):
+        if isinstance(x, s.QuantifierBound | s.ExceptUpdate | s.Definition):
             return map_children(x, change)
         return change(x) if isinstance(x, s.Expr) else x
 
@@ -48,35 +48,41 @@ def simplify_node(e: s.Expr) -> s.Expr:
     match e:
         case s.Apply(name, args, ()) if args:
             return simplify_operation(e, name, args)
-        case s.Quantified(kind, (s.Bound((name,), s.Filter(inner, test)),), body):
+        case s.Quantified(kind, (s.QuantifierBound((name,), s.SetFilter(inner, test)),), body):
             asked = rename_bound_variable(test, inner, name)
             if asked is None or inner.domain is None:
                 return e
             link = "=>" if kind == "\\A" else "/\\"
-            over = s.Bound((name,), inner.domain)
+            over = s.QuantifierBound((name,), inner.domain)
             return s.Quantified(kind, (over,), s.Apply(link, (asked, body)))
         case s.Quantified(kind, over, s.Quantified(inner_kind, more, body)) if kind == inner_kind:
             taken = {n for b in over for n in b.names}
             if any(mentions_any(b.domain, taken) or taken & set(b.names) for b in more):
                 return e
             return s.Quantified(kind, merge_bounds((*over, *more)), body)
-        case s.Filter(s.Bound((name,), s.Filter(inner, test)), body):
+        case s.SetFilter(s.QuantifierBound((name,), s.SetFilter(inner, test)), body):
             asked = rename_bound_variable(test, inner, name)
             if asked is None or inner.domain is None:
                 return e
-            return s.Filter(s.Bound((name,), inner.domain), s.Apply("/\\", (asked, body)))
+            return s.SetFilter(
+                s.QuantifierBound((name,), inner.domain), s.Apply("/\\", (asked, body))
+            )
         case s.If(test, s.If(also, then, other), orelse) if other == orelse:
             return s.If(s.Apply("/\\", (test, also)), then, orelse)
-        case s.Index(s.Except(function, (s.Update((key,), value),)), args) if args == keys_of(key):
-            before = s.Index(function, args)
+        case s.FunctionApplication(s.Except(function, (s.ExceptUpdate((key,), value),)), args) if (
+            args == keys_of(key)
+        ):
+            before = s.FunctionApplication(function, args)
             return substitute(value, lambda x: before if x == s.Apply(s.AT) else None)
-        case s.Except(function, (s.Update((key,), value),)):
-            before = s.Index(function, keys_of(key))
+        case s.Except(function, (s.ExceptUpdate((key,), value),)):
+            before = s.FunctionApplication(function, keys_of(key))
             same = substitute(value, lambda x: s.Apply(s.AT) if x == before else None)
-            return e if same == value else s.Except(function, (s.Update((key,), same),))
+            return e if same == value else s.Except(function, (s.ExceptUpdate((key,), same),))
         case s.Let():
             return simplify_let(e)
-        case s.Image(s.Apply(shown), (s.Bound((name,), domain),)) if domain and shown == name:
+        case s.SetMap(s.Apply(shown), (s.QuantifierBound((name,), domain),)) if (
+            domain and shown == name
+        ):
             return domain
         case _:
             return e
@@ -159,7 +165,7 @@ def simplify_let(e: s.Let) -> s.Expr:
 
         def inline_literal(x: s.Expr, name: s.Expr = name, value: s.Expr = value) -> s.Expr | None:
             match x:
-                case s.Index(of, (s.Number(n),)) if of == name:
+                case s.FunctionApplication(of, (s.Number(n),)) if of == name:
                     return value.items[n - 1] if isinstance(value, s.TupleLiteral) else None
                 case _ if x == name and not isinstance(value, s.TupleLiteral):
                     return value
@@ -201,12 +207,12 @@ def uses_beyond_comparison(e: s.Expr, x: s.Expr) -> bool:
             return e == x or any(uses_beyond_comparison(child, x) for child, _ in children(e))
 
 
-def merge_bounds(over: tuple[s.Bound, ...]) -> tuple[s.Bound, ...]:
+def merge_bounds(over: tuple[s.QuantifierBound, ...]) -> tuple[s.QuantifierBound, ...]:
     r"""Merge ``x \in S, y \in S`` into ``x, y \in S``."""
-    found: list[s.Bound] = []
+    found: list[s.QuantifierBound] = []
     for b in over:
         if found and found[-1].domain == b.domain and not b.tuple and not found[-1].tuple:
-            found[-1] = s.Bound((*found[-1].names, *b.names), b.domain)
+            found[-1] = s.QuantifierBound((*found[-1].names, *b.names), b.domain)
         else:
             found.append(b)
     return tuple(found)
@@ -225,7 +231,7 @@ def names_in(e: s.Expr) -> Iterator[str]:
         yield from names_in(child)
 
 
-def rename_bound_variable(test: s.Expr, inner: s.Bound, name: str) -> s.Expr | None:
+def rename_bound_variable(test: s.Expr, inner: s.QuantifierBound, name: str) -> s.Expr | None:
     """Rename the variable that ``inner`` binds to ``name`` in ``test``. Return None if that would
     capture another use of ``name``."""
     if inner.tuple or len(inner.names) != 1:

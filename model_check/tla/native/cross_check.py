@@ -18,12 +18,12 @@ from typing import NamedTuple
 
 from ....spec.lang.errors import InternalError, Span
 from ..errors import EvaluationError, TlaError
-from ..evaluate.haste import Outgrown, rationed, within
 from ..evaluate.machine import State
 from ..evaluate.registers import REGISTERS
-from ..evaluate.strict import Conflated
-from ..evaluate.symmetry import permuter
-from ..evaluate.values import contains, same, show
+from ..evaluate.strict import BooleanIntegerClash
+from ..evaluate.symmetry import make_permuter
+from ..evaluate.values import contains, show, values_equal
+from ..evaluate.work_budget import BudgetExceeded, limit_time, limit_work
 from ..model import Claim
 from ..symmetry import doubt
 from ..system import TlaState
@@ -36,7 +36,7 @@ from .sample import Sample
 __all__ = ["CrossCheck", "SearchCrossCheck"]
 
 RATION, STEPS_FOR_ONE_MORE = 5, 200_000
-"""The evaluator's work for one formula, in units of :func:`.haste.rationed`. An invariant or a
+"""The evaluator's work for one formula, in units of :func:`.haste.limit_work`. An invariant or a
 property that needs more is left out. The sample ends early when all have needed twice that."""
 FIRST_RATIONS = 40
 """The steps out of the first state may need this many times the ration."""
@@ -63,7 +63,7 @@ class CrossCheck:
 
     def compare_each(self, comparisons: Iterable[tuple[State, Trail, Callable[[], None]]]) -> None:
         """Run one comparison for each state, until the evaluator has used up its work budget."""
-        with suppress(Outgrown):
+        with suppress(BudgetExceeded):
             for i, (state, trail, compare) in enumerate(comparisons):
                 if i > 1 and self._spent > 2 * self._ration:
                     break
@@ -78,10 +78,14 @@ class CrossCheck:
         """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
         value; the evaluator's error then counts, if it can follow the ``trail`` to the state."""
         try:
-            with within(None), rationed(rations * self._ration) as used, self.machine.explained():
+            with (
+                limit_time(None),
+                limit_work(rations * self._ration) as used,
+                self.machine.explained(),
+            ):
                 yield
                 self._spent += used()
-        except Conflated:
+        except BooleanIntegerClash:
             pass  # the evaluator cannot hold TRUE and 1 in one set
         except EvaluationError as error:
             if not isinstance(error.__cause__, RecursionError):
@@ -94,10 +98,10 @@ class CrossCheck:
     def _can_follow(self, trail: Trail) -> bool:
         """Whether the evaluator takes every step of a path."""
         successors = self.machine.successors()[0]
-        with suppress(EvaluationError), within(None), self.machine.explained():
+        with suppress(EvaluationError), limit_time(None), self.machine.explained():
             for state, target in pairwise(trail()):
                 REGISTERS["level"] = state.level
-                if not any(same(target.values, x) for _, x in successors(state.values)):
+                if not any(values_equal(target.values, x) for _, x in successors(state.values)):
                     return False
             return True
         return False
@@ -105,7 +109,7 @@ class CrossCheck:
     def disagreement(self, what: str, state: State, at: Span | None) -> TlaError | InternalError:
         """Return the error to raise."""
         if self.kernel.heap.conflated:
-            return Conflated(state)
+            return BooleanIntegerClash(state)
         where = "" if at is None or at.file.startswith("<") else f" at {at}"
         shown = f"\nin the state {self.format_state(state)}" if state else ""
         return InternalError(
@@ -147,10 +151,10 @@ class CrossCheck:
         if not claims:
             return
         try:
-            with rationed(self._ration) as used:
+            with limit_work(self._ration) as used:
                 true = self.machine.claims(claims, steps=steps)(*states) is True
                 self._spent += used()
-        except Outgrown:
+        except BudgetExceeded:
             if len(claims) == 1:
                 self.left_out.append(claims[0].name)
                 return
@@ -166,7 +170,7 @@ class CrossCheck:
         for who, ours, theirs in (("the evaluator", steps, native), ("native code", native, steps)):
             known = set(theirs)
             for step in ours:
-                if not contains(known, step) and not any(same(step, x) for x in theirs):
+                if not contains(known, step) and not any(values_equal(step, x) for x in theirs):
                     name = self.kernel.actions[step[0]]
                     at = next(x.at for x in self.machine.successors()[1] if x.name == name)
                     what = f"only {who} has a step of {name} to {self.format_state(step[1])}"
@@ -180,7 +184,7 @@ class CrossCheck:
         for row in targets[:: 1 + len(targets) // MOST_SUCCESSORS]:
             target = self.kernel.decode(row)
             REGISTERS["level"] = state.level
-            if not same(state.values, target):
+            if not values_equal(state.values, target):
                 self.require_true(self.kernel.step_claims, state.values, target)
             allowed = formulas.allowed is None or formulas.allowed(state.values, target) is True
             REGISTERS["level"] = state.level + 1
@@ -210,7 +214,7 @@ class SearchCrossCheck(CrossCheck):
         super().__init__(fallback, transitions)
         self.probe, self.stored, self.graph = probe, probe.stored, graph
         self.checked: list[int] = []
-        self._exchanges = [permuter(exchange) for exchange in self.formulas.group]
+        self._exchanges = [make_permuter(exchange) for exchange in self.formulas.group]
         self._lookups: list[_Lookup] = []
 
     def run(self, sample: Sample, initial: int | None) -> None:
@@ -225,12 +229,12 @@ class SearchCrossCheck(CrossCheck):
             for number in sample.inside
         )
         outside = [*map(stored.row, sample.outside)]
-        with suppress(Outgrown):
+        with suppress(BudgetExceeded):
             for row in (*outside, *self.probe.packed_outside(len(sample.inside) // 4 + 1)):
                 with self.evaluating(state := self.kernel.decode(row)):
                     self._compare_outside(state)
         if initial is not None:
-            with suppress(Outgrown), self.evaluating((), 0):
+            with suppress(BudgetExceeded), self.evaluating((), 0):
                 self._compare_initial_states(len(sample.inside), initial)
         self._look_up_all()
 
@@ -265,7 +269,7 @@ class SearchCrossCheck(CrossCheck):
                 self.kernel.decode(row),
             )
             permuted = self.kernel.decode(probe.image(step, image + 1))
-            if not same(permuted, self._exchanges[image](target)):
+            if not values_equal(permuted, self._exchanges[image](target)):
                 what = f"native code applies SYMMETRY wrongly to {self.format_state(target)}"
                 raise self.disagreement(what, state, self.machine.model.symmetry[0].at)
 
@@ -276,10 +280,10 @@ class SearchCrossCheck(CrossCheck):
         def add(state: State) -> None:
             states.append(state)
             if len(states) > MOST_INITIAL:
-                raise Outgrown
+                raise BudgetExceeded
 
         self.kernel.set_levels(1, 1)
-        with suppress(Outgrown):
+        with suppress(BudgetExceeded):
             self.machine.starts()(add)
         merged = formulas.within or formulas.view or formulas.group
         if merged or len(set(states)) <= stored:  # otherwise one is missing for sure
@@ -299,7 +303,7 @@ class SearchCrossCheck(CrossCheck):
         """Look the expected states up together, which reads the disk only once."""
         numbers = self.stored.shard.find_rows([lookup.row for lookup in self._lookups])
         for lookup, number in zip(self._lookups, numbers, strict=True):
-            with suppress(Outgrown), self.evaluating(lookup.state.values):
+            with suppress(BudgetExceeded), self.evaluating(lookup.state.values):
                 if number < 0 or self.stored.is_outside(number):
                     self._report_missing(lookup)
                 else:
@@ -338,11 +342,13 @@ class SearchCrossCheck(CrossCheck):
             REGISTERS["level"] = each.level
             seen.append(each.values if formulas.view is None else formulas.view(each.values))
         ours, theirs = seen
-        if same(ours, theirs):
+        if values_equal(ours, theirs):
             return True
         if formulas.orbits is not None:
-            return formulas.orbits.first(ours) in formulas.orbits.alike(theirs)
-        return any(same(exchange(ours), theirs) for exchange in self._exchanges)
+            return formulas.orbits.representative(ours) in formulas.orbits.possible_representatives(
+                theirs
+            )
+        return any(values_equal(exchange(ours), theirs) for exchange in self._exchanges)
 
     # ------------------------------------------------------------------------------ liveness
     def compare_marks(
@@ -350,7 +356,7 @@ class SearchCrossCheck(CrossCheck):
     ) -> None:
         """Compare what the kernel has noted in the graph for one formula ``among`` several, in a
         share of the checked states."""
-        with suppress(Outgrown):
+        with suppress(BudgetExceeded):
             for number in self.checked[: 2 + len(self.checked) // among]:
                 state = self.stored.state(number).values
                 with self.evaluating(state):

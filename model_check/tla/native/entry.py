@@ -14,8 +14,8 @@ from ...explore.search import NO_LIMITS, Exploration, Limits, Report, Sift, Stop
 from ...explore.temporal import Ltl
 from ...native.search.checkpoint import prepare_directories
 from ...native.search.memory import machine_bytes
-from ..evaluate.haste import on_time
 from ..evaluate.machine import Machine
+from ..evaluate.work_budget import check_deadline
 from ..system import TlaSystem
 from .heap import Unfit
 from .packing import PackingSearch
@@ -35,9 +35,9 @@ def memory_budget(resources: Resources) -> int:
 def confirm_natively(
     machine: Machine, assumption: Callable[[], object], resources: Resources
 ) -> bool:
-    """Whether native code finds an assumption true. **Errors** Overdue."""
+    """Whether native code finds an assumption true. **Errors** DeadlineReached."""
     with suppress(Unfit, MemoryError):
-        return Runner(machine.x, memory_budget(resources), on_time).confirms(assumption)
+        return Runner(machine.x, memory_budget(resources), check_deadline).confirms(assumption)
     return False
 
 

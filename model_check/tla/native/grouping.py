@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from functools import reduce
 from operator import or_
 
-from ..evaluate.values import in_order
+from ..evaluate.values import sort_values
 from .kernel import layout as at
 from .parts import Part, Parts, Path
 from .reads import Reads
@@ -123,7 +123,7 @@ class Grouping:
         no value if it has another."""
         t, over = self.t, loop.args[0]
         if isinstance(over.value, frozenset) and 0 < len(over.value) <= MOST_ELEMENTS:
-            return [self.round(loop, t.constant(x)) for x in in_order(over.value)]
+            return [self.round(loop, t.constant(x)) for x in sort_values(over.value)]
         part = self.reads.part(over)
         if not part or part.children or part.path in self.growing:
             return [loop]

@@ -159,5 +159,5 @@ class Heap:
 
 def listable(value: Value) -> bool:
     if isinstance(value, LazySet):
-        return value.finite and value.at_most() <= at.LONGEST
+        return value.finite and value.size_bound() <= at.LONGEST
     return isinstance(value, frozenset)

@@ -23,7 +23,7 @@ from ...native.machine.interface import ROWS, Tally
 from ...native.machine.runtime import Code
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.machine import State
-from ..evaluate.values import Value, same
+from ..evaluate.values import Value, values_equal
 from .heap import Unfit
 from .kernel import layout as at
 from .kernel.words import ld
@@ -197,7 +197,7 @@ class NativeLiveness:
 
 
 def matches_value(wanted: Value, value: Value) -> bool:
-    return wanted is None or same(wanted, value)
+    return wanted is None or values_equal(wanted, value)
 
 
 def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Mapping, Sequence
 
-from ..evaluate import natives, operators, sets, strict, values
-from ..evaluate.haste import Outgrown, hastily
+from ..evaluate import operators, sets, standard_modules, strict, values
 from ..evaluate.library import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
+from ..evaluate.work_budget import BudgetExceeded, speculative
 from .community import COMMUNITY
 from .kernel import layout as at
 from .terms import Term, Terms
@@ -28,9 +28,9 @@ def set_of(*items: Value) -> Value:
 def called(t: Terms, function: Callable[..., Value], *args: Term) -> Term:
     if all(arg.known for arg in args):
         try:
-            with hastily():
+            with speculative():
                 return t.constant(function(*[arg.value for arg in args]))
-        except Outgrown:
+        except BudgetExceeded:
             pass
         except Exception:  # the evaluator will say what it is, if a state ever leads here
             return t.bad
@@ -167,8 +167,9 @@ DIRECT: dict[object, str] = {
     operator.floordiv: "quotient", strict.cup: "cup", operators.remainder: "remainder",
     operators.put: "put", operators.union: "union", values.domain: "domain",
     sets.interval: "interval", sets.Subsets: "subsets", sets.Sequences: "sequences",
-    natives.head: "head", natives.tail: "tail", natives.concat: "concat",
-    natives.sub_seq: "sub_seq", natives.merge: "merge", natives.SEQUENCES["Append"]: "append",
+    standard_modules.head: "head", standard_modules.tail: "tail", standard_modules.concat: "concat",
+    standard_modules.sub_seq: "sub_seq", standard_modules.merge_functions: "merge",
+    standard_modules.SEQUENCES["Append"]: "append",
     MODULES["Functions"]["Range"]: "range", tuple_of: "tuple", set_of: "set",
     operators.between: "between",
 }  # fmt: skip
@@ -186,13 +187,13 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     strict.cap: cap,
     strict.without: minus,
     strict.subset: subset,
-    operators.both_ways: lambda t, a, b: t("equal", t.negated(a), t.negated(b)),
+    operators.equivalent: lambda t, a, b: t("equal", t.negated(a), t.negated(b)),
     values.apply: Terms.applied,
     sets.Functions: functions,
     sets.Products: lambda t, *parts: t("product", t("tuple", *parts)),
-    natives.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
-    natives.cardinality: lambda t, s: t("size", s, data=(at.SET,)),
-    natives.asserted: lambda t, test, _: t("if", test, t.true, t.bad),
-    natives.TLC[":>"]: lambda t, k, v: t("function", t("set", k), v, data=(t.depth,)),
-    natives.TLC["TLCEval"]: lambda _, x: x,
+    standard_modules.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
+    standard_modules.cardinality: lambda t, s: t("size", s, data=(at.SET,)),
+    standard_modules.tlc_assert: lambda t, test, _: t("if", test, t.true, t.bad),
+    standard_modules.TLC[":>"]: lambda t, k, v: t("function", t("set", k), v, data=(t.depth,)),
+    standard_modules.TLC["TLCEval"]: lambda _, x: x,
 }

@@ -11,7 +11,7 @@ from array import array
 from collections.abc import Iterator, Sequence
 from ctypes import memmove
 
-from ..evaluate.values import Value, in_order
+from ..evaluate.values import Value, sort_values
 from .heap import Heap, Unfit
 from .kernel import layout as at
 from .kernel.words import ld32, sto
@@ -232,7 +232,7 @@ class Program:
     def number(self, value: Value) -> int:
         try:
             if isinstance(value, frozenset):  # so that each run meets the elements in one order
-                for x in in_order(value):
+                for x in sort_values(value):
                     self.number(x)
             return self.heap.number(value)
         except MemoryError:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from ctypes import c_void_p, cast
 from threading import Lock
 
-from ..evaluate.expressions import Expressions
+from ..evaluate.expressions import ExpressionCompiler
 from .heap import Heap
 from .kernel import layout as at
 from .kernel.words import BINARY, ld32
@@ -23,7 +23,7 @@ class Runner:
     """``look`` is called some thirty times a second, and stops the kernel by raising. ``widen``
     gives a leaf of the packed layout another bit."""
 
-    def __init__(self, x: Expressions, room: int, look: Callable[[], None]) -> None:
+    def __init__(self, x: ExpressionCompiler, room: int, look: Callable[[], None]) -> None:
         self.look = look
         self.widen: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None

@@ -24,7 +24,7 @@ from ...native.search.checkpoint import Header, read_header
 from ...native.search.level_loop import LevelSearch
 from ...native.search.memory import process_bytes
 from ...native.search.store import Shard
-from ..evaluate.haste import Overdue
+from ..evaluate.work_budget import DeadlineReached
 from ..system import TlaState, TlaSystem
 from .cross_check import SearchCrossCheck
 from .fallback import Fallback, Trail, confirmed_path, disagreement
@@ -128,7 +128,7 @@ class TlaSearch(LevelSearch):
     def _search_levels(self) -> None:
         try:
             super()._search_levels()
-        except Overdue:
+        except DeadlineReached:
             raise Stopped(Why.TIME) from None
 
     def here(self) -> Path | None:

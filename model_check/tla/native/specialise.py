@@ -16,10 +16,10 @@ from itertools import chain, islice
 from typing import Any
 
 from ..evaluate import sets, strict, values
-from ..evaluate.expressions import Expressions
+from ..evaluate.expressions import ExpressionCompiler
 from ..evaluate.levels import IMPURE
 from ..evaluate.library import MODULES
-from ..evaluate.values import Function, Value, in_order
+from ..evaluate.values import Function, Value, sort_values
 from .community import COMMUNITY, Operator
 from .heap import Unfit
 from .kernel import layout as at
@@ -67,7 +67,7 @@ class _NoTerm(Exception):
 
 
 class Specialiser:
-    def __init__(self, x: Expressions) -> None:
+    def __init__(self, x: ExpressionCompiler) -> None:
         self.x = x
         self.width = width = len(x.root.variables)
         self.t = t = Terms(2 * width + 2)
@@ -238,7 +238,7 @@ class Specialiser:
                 return self.step(state, names)
             case "apply", [of, key] if (rule := self.closure(of, names)) is not None:
                 return t.let(self.term(key, names), lambda x: self.by_rule(rule, x))
-            case "alter", [of, ast.Tuple(path), new]:
+            case "update_path", [of, ast.Tuple(path), new]:
                 parts = [self.term(x, names) for x in (of, *path)]
                 return t.lets(parts, lambda f, *keys: self.altered(f, keys, new, names))
             case "choose", [over, test]:
@@ -316,7 +316,7 @@ class Specialiser:
     def domain(self, e: ast.expr, names: Names) -> Term:
         """The set that a loop goes through."""
         match e:
-            case ast.Call(ast.Name("each" | "listing"), [inner]):
+            case ast.Call(ast.Name("each" | "iterate_constant_set"), [inner]):
                 return self.domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
@@ -350,7 +350,7 @@ class Specialiser:
         self.copies *= len(over.value)
         try:
             before = len(t.made)
-            parts = (of(t.constant(x)) for x in in_order(over.value))
+            parts = (of(t.constant(x)) for x in sort_values(over.value))
             first = list(islice(parts, 1))
             if (
                 len(over.value) < 3
@@ -385,7 +385,7 @@ class Specialiser:
         match function:
             case ast.Lambda(ast.arguments(args=[only]), body):
                 return self.term(body, {**names, only.arg: x})
-            case ast.Call(ast.Name("spread"), [ast.Lambda(_, body) as inner]):
+            case ast.Call(ast.Name("unpack_argument"), [ast.Lambda(_, body) as inner]):
                 target = ast.Tuple([self.x.code.store(n) for n in parameters(inner)], ast.Store())
                 return self.matched(target, x, names, lambda n: self.term(body, n))
             case _:
@@ -396,7 +396,9 @@ class Specialiser:
         match e:
             case ast.Name(name) if isinstance(found := names.get(name), Closure):
                 return found
-            case ast.Lambda() | ast.Call(ast.Name("Later" | "recursive" | "spread")):
+            case ast.Lambda() | ast.Call(
+                ast.Name("Thunk" | "recursive_function" | "unpack_argument")
+            ):
                 return Closure(e, names, self.t.depth)
             case ast.Call(ast.Name(name), args) if name in self.x.sources:
                 code = self.x.sources[name]
@@ -426,7 +428,7 @@ class Specialiser:
         match e:
             case _ if name in self.x.code.states:
                 return then(self.state(e, names))
-            case ast.Call(ast.Name("attempt"), [ast.Lambda(_, value)]):
+            case ast.Call(ast.Name("defer_error"), [ast.Lambda(_, value)]):
                 return self.t.let(self.term(value, names), then, needed=False)
             case _:
                 code = self.closure(e, names)
@@ -436,7 +438,7 @@ class Specialiser:
         if not isinstance(closure, Closure):
             raise _NoTerm
         match closure.code:
-            case ast.Call(ast.Name("Later"), [ast.Lambda() as later]):
+            case ast.Call(ast.Name("Thunk"), [ast.Lambda() as later]):
                 with self.at_depth(self.t.depth if self.open else closure.depth):
                     return self.body(closure, later, [])
             case ast.Lambda() | ast.FunctionDef() as code if len(code.args.args) == len(args):
@@ -567,7 +569,7 @@ class Specialiser:
         for name, x in used.items():
             if isinstance(x, tuple):
                 used[name] = tuple(v if i in read else self.t.false for i, v in enumerate(x))
-        function = self.x.run(self.x.code.function(list(used), thing.code))
+        function = self.x.run_code(self.x.code.lambda_(list(used), thing.code))
         parts = [self.rebuilt(x, needed) for x in used.values()]
         return lambda given: function(*[part(given) for part in parts])
 
@@ -594,7 +596,11 @@ def parameters(code: ast.Lambda | ast.FunctionDef) -> list[str]:
 
 
 def is_recursive(e: ast.expr) -> bool:
-    return isinstance(e, ast.Call) and isinstance(e.func, ast.Name) and e.func.id == "recursive"
+    return (
+        isinstance(e, ast.Call)
+        and isinstance(e.func, ast.Name)
+        and e.func.id == "recursive_function"
+    )
 
 
 def depth_of(thing: Thing) -> int:

@@ -21,7 +21,7 @@ from ...explore.search import Limits, Path, Report, Search, Stopped, Walks, Why
 from ...native.machine.runtime import Compiled
 from ...native.program.batch_store import STORE_FUNCTIONS, Verdict, build_store_program
 from ...native.search.batch import Batch, BatchShard
-from ..evaluate.haste import Overdue
+from ..evaluate.work_budget import DeadlineReached
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
 from .fallback import Fallback, Trail, confirmed_path
@@ -94,7 +94,7 @@ class NativeWalks(Search):
         try:
             with self.system.machine.explained():
                 self._take_all_walks()
-        except Overdue:
+        except DeadlineReached:
             raise Stopped(Why.TIME) from None
 
     def _take_all_walks(self) -> NoReturn:

@@ -290,7 +290,7 @@ class _ModuleAnalyser:
                 return self.check_application(e)
             case s.Number() | s.String():
                 return Level()
-            case s.Part(whole):
+            case s.Subexpression(whole):
                 self.table.find(whole.path[0][0] if whole.path else whole.name, e.at)
                 return Level()  # a part may be of any level up to that of the whole
             case s.Lambda():
@@ -300,9 +300,9 @@ class _ModuleAnalyser:
                 if kind in ("\\AA", "\\EE"):
                     return self.check_temporal_quantifier(e)
                 return self.check_binder(bounds, body, TEMPORAL)
-            case s.Choose(bound, body) | s.Filter(bound, body):
+            case s.Choose(bound, body) | s.SetFilter(bound, body):
                 return self.check_binder((bound,), body, ACTION)
-            case s.Image(body, bounds):
+            case s.SetMap(body, bounds):
                 return self.check_binder(bounds, body, ACTION)
             case s.FunctionLiteral(bounds, body):
                 return self.check_binder(bounds, body, TEMPORAL)
@@ -312,10 +312,10 @@ class _ModuleAnalyser:
                 return self.check_levels(ACTION, (domain, values))
             case s.RecordLiteral() | s.RecordSet():
                 return self.check_record(e)
-            case s.Index(function, args):
+            case s.FunctionApplication(function, args):
                 self.check_index(e)
                 return self.check_levels(ACTION, (function, *args))
-            case s.Dot(record):
+            case s.FieldAccess(record):
                 return self.check_levels(ACTION, (record,))
             case s.Except():
                 return self.check_except(e)
@@ -326,15 +326,19 @@ class _ModuleAnalyser:
                 return self.check_levels(TEMPORAL, parts if other is None else [*parts, other])
             case s.Let():
                 return self.check_let(e)
-            case s.Box(action, subscript) | s.Fair(_, subscript, action):
+            case s.SubscriptedAction(action, subscript) | s.Fairness(_, subscript, action):
                 self.check_levels(ACTION, (action,), "this formula")
                 self.check_levels(STATE, (subscript,), "the subscript")
-                return Level(ACTION if isinstance(e, s.Box) else TEMPORAL)
+                return Level(ACTION if isinstance(e, s.SubscriptedAction) else TEMPORAL)
             case _:
                 assert_never(e)
 
     def check_binder(
-        self, bounds: Sequence[s.Bound], body: s.Expr, limit: int, itself: Symbol | None = None
+        self,
+        bounds: Sequence[s.QuantifierBound],
+        body: s.Expr,
+        limit: int,
+        itself: Symbol | None = None,
     ) -> Level:
         """Check a construct that binds names. ``itself`` is the function being defined, which its
         body may apply recursively."""
@@ -351,7 +355,7 @@ class _ModuleAnalyser:
             self.require_level(Level(domains.value), STATE, what, bounds[0].at)
         return highest_level((domains, inner))
 
-    def check_index(self, e: s.Index) -> None:
+    def check_index(self, e: s.FunctionApplication) -> None:
         """Check that ``f[a, b]`` has as many arguments as the definition of ``f``, if known."""
         if isinstance(e.function, s.Apply) and not e.function.path and len(e.args) > 1:
             f = self.table.visible.get(e.function.name)
@@ -485,7 +489,7 @@ class _ModuleAnalyser:
             if (found := self.resolve(e)) is None:
                 return Level(), None
             symbol, level = found
-        elif isinstance(e, s.Part):
+        elif isinstance(e, s.Subexpression):
             return self.check_expression(e), None
         else:
             symbol, level = Symbol("this expression", SymbolKind.OPERATOR), Level()
@@ -534,7 +538,7 @@ def check_temporal(e: s.Apply, levels: Sequence[Level]) -> None:
     first = e.args[0]
     if e.name in ("[]", "<>"):
         if isinstance(first, s.Let) or (
-            isinstance(first, s.Box) and first.angle == (e.name == "<>")
+            isinstance(first, s.SubscriptedAction) and first.angle == (e.name == "<>")
         ):
             return
         form = "[][A]_vars" if e.name == "[]" else "<><<A>>_vars"

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from .. import syntax as s
-from ..evaluate.levels import NEXT, NOW, mentions
-from ..names import Defined, Scope
+from ..evaluate.levels import NEXT, NOW, count_uses
+from ..names import DefinedOperator, Scope
 from .base_translator import BaseTranslator
 from .code import (
     FALSE,
@@ -73,8 +73,8 @@ class ActionTranslator:
         self.drawn: dict[str, Type] = {}  # shared by all cases of Init, which become one method
 
     def may_assign(self, e: s.Expr, scope: Scope) -> bool:
-        level = self.t.levels.of(e, scope)
-        return bool(level & NOW if self.first else level & NEXT or mentions(e, "Assert"))
+        level = self.t.levels.level_of(e, scope)
+        return bool(level & NOW if self.first else level & NEXT or count_uses(e, "Assert"))
 
     def enter_method(self, m: PartialMethod) -> None:
         t = self.t
@@ -144,15 +144,15 @@ class ActionTranslator:
             case s.Apply("Assert", (test, _)) if not self.first:
                 self.asserts = True
                 return [m.append(Assertion(t.translate_set_or_condition(test, scope)))]
-            case _ if len(m.nexts) == len(t.names) and not mentions(e, "Assert"):
+            case _ if len(m.nexts) == len(t.names) and not count_uses(e, "Assert"):
                 return None
-            case s.Box(action, subscript, angle):
+            case s.SubscriptedAction(action, subscript, angle):
                 stays = s.Apply("UNCHANGED", (subscript,))
                 if angle:
                     return self.translate_conjuncts([action, s.Apply("~", (stays,))], scope, [m])
                 return self.translate_conjunct(s.Apply("\\/", (action, stays)), scope, m)
-            case s.Part():
-                return self.translate_conjunct(*t.levels.part(e, scope), m)
+            case s.Subexpression():
+                return self.translate_conjunct(*t.levels.resolve_subexpression(e, scope), m)
             case s.Apply("\\/", parts):
                 return [
                     x
@@ -176,7 +176,9 @@ class ActionTranslator:
             case s.Let(definitions, body):
                 named: list[tuple[str, str]] = []
                 inside = (
-                    t.levels.let(definitions, scope) if m.nested else t.bind_let(e, scope, named)
+                    t.levels.let_scope(definitions, scope)
+                    if m.nested
+                    else t.bind_let(e, scope, named)
                 )
                 m = replace(m, used=t.used).append(
                     *[GuardOrLocal(TypedCode(text, NEVER), name) for name, text in named]
@@ -221,10 +223,10 @@ class ActionTranslator:
                 return self.translate_branch(test, then, s.Apply("TRUE"), scope, m)
             case _:
                 pass
-        meaning, _ = t.levels.find(e, scope)
+        meaning, _ = t.levels.resolve_name(e, scope)
         if (body := t.expand_call(e, scope)) is None:
             return None
-        if isinstance(meaning, Defined) and m.unnamed:
+        if isinstance(meaning, DefinedOperator) and m.unnamed:
             said = meaning.definition
             process = isinstance(said.body, s.Apply) and said.body.args == (s.Apply("self"),)
             m = replace(
@@ -234,7 +236,7 @@ class ActionTranslator:
 
     def assigned_variable(self, e: s.Expr, scope: Scope, m: PartialMethod) -> str:
         """Return the variable that this expression assigns, or an empty string."""
-        found = self.t.machine.steps_of.variable(e, scope, primed=not self.first)
+        found = self.t.machine.steps_of.as_variable(e, scope, primed=not self.first)
         return (
             ""
             if found is None or attribute_name(found.name) in m.nexts

@@ -10,11 +10,11 @@ from dataclasses import dataclass, field, replace
 from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import TlaError
-from ..evaluate.levels import children, mentions
+from ..evaluate.levels import children, count_uses
 from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, in_order
+from ..evaluate.values import ModelValue, Value, sort_values
 from ..model import Formula, unfold
-from ..names import Defined, Local, Meaning, Native, Scope, Substituted
+from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Meaning, Scope, Substitution
 from .code import SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
 from .library import library_definition
@@ -106,10 +106,12 @@ class BaseTranslator(ValueBuilder, ABC):
         self.state = "self"
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
         self.middle: Mapping[str, Callable[[], Thing]] = {}
-        self.recursions: Mapping[Defined, RecursiveCall] = {}
+        self.recursions: Mapping[DefinedOperator, RecursiveCall] = {}
         self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
         self.in_place: set[object] = set()  # definitions that are always inlined
-        self.operators: dict[Defined, Defined] = {}  # the operator form of each function definition
+        self.operators: dict[
+            DefinedOperator, DefinedOperator
+        ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
         self.work = 0
@@ -138,43 +140,43 @@ class BaseTranslator(ValueBuilder, ABC):
             self.state = before
 
     def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
-        names = {name: Local(name) for name in things}
+        names = {name: LocalBinding(name) for name in things}
         self.things.update({names[name]: thing for name, thing in things.items()})
-        return scope.inside(names)
+        return scope.child_scope(names)
 
     def constant_value(self, e: s.Expr, scope: Scope) -> Value:
         """Return the value of a constant expression, or None for any other expression."""
-        return (self.machine.x.known(e, scope) or (None,))[0]
+        return (self.machine.x.known_value(e, scope) or (None,))[0]
 
     def expand_aliases(self, e: s.Expr, scope: Scope) -> Formula:
         """Expand names without arguments to the expression that they stand for."""
         for _ in range(DEEPEST):
             if not isinstance(e, s.Apply) or e.args:
                 break
-            if (inner := unfold(self.levels.find(e, scope)[0], e, scope)) is None:
+            if (inner := unfold(self.levels.resolve_name(e, scope)[0], e, scope)) is None:
                 break
             e, scope = inner
         return e, scope
 
     def expand_call(self, e: s.Apply, scope: Scope) -> Formula | None:
         """Expand one operator application to its body. Return None for a recursive operator."""
-        meaning = self.levels.find(e, scope)[0]
-        if isinstance(meaning, Native):
+        meaning = self.levels.resolve_name(e, scope)[0]
+        if isinstance(meaning, BuiltInOperator):
             meaning = library_definition(e.name, meaning)
-        if isinstance(meaning, Defined) and is_recursive(meaning):
+        if isinstance(meaning, DefinedOperator) and is_recursive(meaning):
             return None
-        if not (isinstance(meaning, Substituted) and e.args):
+        if not (isinstance(meaning, Substitution) and e.args):
             return unfold(meaning, e, scope)
-        inner, args = meaning.expression, [Substituted(a, scope) for a in e.args]
+        inner, args = meaning.expression, [Substitution(a, scope) for a in e.args]
         if isinstance(inner, s.Lambda):
-            return inner.body, meaning.scope.inside(dict(zip(inner.names, args, strict=True)))
+            return inner.body, meaning.scope.child_scope(dict(zip(inner.names, args, strict=True)))
         assert isinstance(inner, s.Apply)
         given = {f"{i}": a for i, a in enumerate(args)}
-        return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.inside(given)
+        return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.child_scope(given)
 
     def apply_operator(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
         given = {f"{i}": x for i, x in enumerate(args)}
-        inside = self.bind(Scope({"op": Substituted(op, scope)}), given)
+        inside = self.bind(Scope({"op": Substitution(op, scope)}), given)
         return self.translate(s.Apply("op", tuple(map(s.Apply, given))), inside)
 
     def raise_deferred_errors(self) -> None:
@@ -199,7 +201,7 @@ class BaseTranslator(ValueBuilder, ABC):
 
     def evaluate_as_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
         """Translate a constant expression to its value in this model, if possible."""
-        if self.levels.of(e, scope):
+        if self.levels.level_of(e, scope):
             return None
         try:
             value = self.machine.value(e, scope)
@@ -230,9 +232,9 @@ class BaseTranslator(ValueBuilder, ABC):
                 return made
             if len(made.text) > LONGEST:
                 raise cannot_import("an expression that is very long when it is written out")
-            if made.type != BOOL and not self.levels.of(e, scope) and made.how != ("number",):
+            if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
-            if made.value is None and made.type != BOOL and not self.levels.of(e, scope):
+            if made.value is None and made.type != BOOL and not self.levels.level_of(e, scope):
                 value = self.constant_value(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
@@ -270,7 +272,7 @@ class BaseTranslator(ValueBuilder, ABC):
             lessons.no_nones |= values
             raise self.types.retry_without_sort(*sorts)
         self.types.join(*[make_type("label", x) for x in values])
-        return self.make_set([self.enum_member(x) for x in in_order(values)])
+        return self.make_set([self.enum_member(x) for x in sort_values(values)])
 
     # ------------------------------------------------------------------------------- names
 
@@ -360,8 +362,8 @@ class BaseTranslator(ValueBuilder, ABC):
         """Return the scope of a LET's body. A definition that is always defined becomes a local
         variable; the others are inlined."""
         for definition in e.definitions:
-            inner, body, risks = scope.inside({}), definition.body, self.risks
-            inner.names[definition.name] = Defined(definition, inner)
+            inner, body, risks = scope.child_scope({}), definition.body, self.risks
+            inner.names[definition.name] = DefinedOperator(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
                 with suppress(UnreachableCode, TlaError):
                     made = self.translate(body, scope)
@@ -390,7 +392,7 @@ class BaseTranslator(ValueBuilder, ABC):
 
 def is_primed(e: s.Expr, name: str) -> bool:
     if isinstance(e, s.Apply) and e.name in ("'", "UNCHANGED"):
-        return bool(mentions(e, name))
+        return bool(count_uses(e, name))
     return any(is_primed(inner, name) for inner, _ in children(e))
 
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from .. import syntax as s
-from ..evaluate.values import in_order
+from ..evaluate.values import sort_values
 from ..names import Scope
 from .base_translator import BaseTranslator
 from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
@@ -172,7 +172,7 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
         )
 
     ways, later = [], a.type
-    for names in in_order(groups):
+    for names in sort_values(groups):
         later -= groups[names]
         first = t.type_test(a, groups[names])
         with t.nested_scope(first.yes):
@@ -190,7 +190,7 @@ def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode
     nothing = single_form(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
     others = t.types.members(rest) or [SAMPLES.get(single_form(rest).kind, (0,))]
-    place = in_order([nothing.of, *others]).index(nothing.of) if nothing.kind == "none" else -1
+    place = sort_values([nothing.of, *others]).index(nothing.of) if nothing.kind == "none" else -1
     if place not in (0, len(others)):
         raise cannot_import("CHOOSE among values of several kinds")
     first, last = (b, a) if place else (a, b)

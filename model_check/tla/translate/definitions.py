@@ -14,7 +14,7 @@ from dataclasses import replace
 from .. import syntax as s
 from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED
 from ..model import unfold
-from ..names import Defined, Meaning, Scope, Substituted
+from ..names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
 from .base_translator import BaseTranslator, RecursiveCall
 from .choose import translate_extremum
@@ -42,7 +42,7 @@ MOST_ROUNDS = 8
 FIRST_DEPTH = 4
 
 
-def translate_call(t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope) -> Thing:
+def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope) -> Thing:
     """Translate a use of a definition to a method call, or inline its body if that is
     impossible."""
     if (found := recognise_extremum(t.machine, defined)) is not None:
@@ -61,7 +61,7 @@ def translate_call(t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope
             return t.evaluate_as_literal(e, scope) or call_recursive_helper(t, defined, e, scope)
         total = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
         return total or call_recursive_helper(t, defined, e, scope)
-    level = t.levels.of_definition(defined)
+    level = t.levels.definition_level(defined)
     if level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
@@ -88,7 +88,7 @@ def translate_call(t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope
 
 
 def build_helper(
-    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+    t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> HelperMethod | None:
     definition, risks = defined.definition, t.risks
     assert not isinstance(definition.body, s.Instance)
@@ -111,7 +111,7 @@ def build_helper(
 
 
 def call_module_helper(
-    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+    t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> TypedCode | None:
     key = (defined, *[x.type for x in args])
     if key not in t.helpers:
@@ -129,7 +129,7 @@ def call_module_helper(
 
 
 def call_local_helper(
-    t: BaseTranslator, defined: Defined, name: str, args: Sequence[TypedCode]
+    t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> TypedCode | None:
     with t.nested_scope():
         made = build_helper(t, defined, name, args)
@@ -173,7 +173,7 @@ def lambda_lift(
 
 
 def call_recursive_helper(
-    t: BaseTranslator, defined: Defined, e: s.Apply, scope: Scope
+    t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope
 ) -> TypedCode:
     definition, outer = defined.definition, t.recursions.get(defined)
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
@@ -189,7 +189,7 @@ def call_recursive_helper(
         )
     calls = [x for x in applications_in(definition.body) if x.name == definition.name and x.args]
     fixed: dict[str, Meaning] = {
-        p.name: Substituted(given[p.name], scope)
+        p.name: Substitution(given[p.name], scope)
         for i, p in enumerate(definition.parameters)
         if calls
         and all(x.args[i] == s.Apply(p.name) for x in calls)
@@ -216,7 +216,7 @@ def call_recursive_helper(
 
 
 def infer_recursive_helper(
-    t: BaseTranslator, defined: Defined, frame: RecursiveCall, around: Mapping[str, Type]
+    t: BaseTranslator, defined: DefinedOperator, frame: RecursiveCall, around: Mapping[str, Type]
 ) -> HelperMethod:
     """Generate a recursive helper repeatedly, until its recursive calls widen no type."""
     definition = defined.definition
@@ -226,7 +226,7 @@ def infer_recursive_helper(
         with t.nested_scope():
             t.used, t.facts = around, {n: x for n, x in t.facts.items() if n in around}
             given = {n: t.declare_local(n, type_) for n, type_ in frame.types.items()}
-            inside = t.bind(defined.scope.inside(frame.fixed), given)
+            inside = t.bind(defined.scope.child_scope(frame.fixed), given)
             lines, made = t.translate_body(definition.body, inside, frame.result)
         frame.result = t.types.join(frame.result, t.to_code(made).type)
         if (frame.types, frame.result) == before:

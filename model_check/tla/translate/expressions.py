@@ -8,7 +8,7 @@ from functools import partial
 
 from .. import syntax as s
 from ..evaluate.values import ModelValue
-from ..names import Defined, Local, Native, Scope, Substituted, Variable
+from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Scope, Substitution, Variable
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .code import SymbolicFunction, Thing, TypedCode, make_not
@@ -28,7 +28,7 @@ __all__ = ["ExpressionTranslator"]
 
 def describe_function(function: s.Expr) -> str:
     """Name a function whose domain is not checked, for the ``restrict`` declaration."""
-    while isinstance(function, s.Index):
+    while isinstance(function, s.FunctionApplication):
         function = function.function
     if isinstance(function, s.Apply) and function.name.isidentifier():
         return function.name
@@ -42,10 +42,10 @@ class ExpressionTranslator(BaseTranslator):
                 return self.literal(value)
             case s.Apply():
                 return self.translate_application(e, scope)
-            case s.Part():
-                return self.translate(*self.levels.part(e, scope))
+            case s.Subexpression():
+                return self.translate(*self.levels.resolve_subexpression(e, scope))
             case s.Let(definitions, body):
-                return self.translate(body, self.levels.let(definitions, scope))
+                return self.translate(body, self.levels.let_scope(definitions, scope))
             case s.If(test, then, orelse):
                 return self.translate_cases([(test, then)], orelse, scope)
             case s.Case(arms, other):
@@ -60,9 +60,9 @@ class ExpressionTranslator(BaseTranslator):
                 return self.make_tuple([self.translate(x, scope) for x in items])
             case s.RecordLiteral(fields):
                 return self.make_record({name: self.translate(x, scope) for name, x in fields})
-            case s.Dot(record, name):
+            case s.FieldAccess(record, name):
                 return self.translate_field_access(record, name, scope)
-            case s.Index():
+            case s.FunctionApplication():
                 return self.translate_function_application(e, scope)
             case s.Choose():
                 simple = isinstance(self.constant_value(e, scope), int)
@@ -76,7 +76,7 @@ class ExpressionTranslator(BaseTranslator):
                 for update in updates:
                     made = self.translate_except(made, update.path, update.value, scope)
                 return made
-            case s.Box(action, subscript, angle):
+            case s.SubscriptedAction(action, subscript, angle):
                 stays = operators.translate_unchanged(self, subscript, scope)
                 parts = [
                     lambda: self.translate_set_or_condition(action, scope),
@@ -99,7 +99,7 @@ class ExpressionTranslator(BaseTranslator):
 
     def translate_field_access(self, record: s.Expr, name: str, scope: Scope) -> Thing:
         inner, around = self.expand_aliases(record, scope)
-        if isinstance(inner, s.Choose) and self.levels.of(inner, around):
+        if isinstance(inner, s.Choose) and self.levels.level_of(inner, around):
             return choose.translate_choose(self, inner, around, name)
         of = self.translate(record, scope)
         if isinstance(of, SymbolicFunction):
@@ -108,12 +108,16 @@ class ExpressionTranslator(BaseTranslator):
             )
         return self.read_field(of, name)
 
-    def translate_function_application(self, e: s.Index, scope: Scope) -> Thing:
+    def translate_function_application(self, e: s.FunctionApplication, scope: Scope) -> Thing:
         r"""Translate ``f[x]``. A function defined as ``f[x \in S] == e`` is called like an
         operator."""
-        f = self.levels.find(e.function, scope)[0] if isinstance(e.function, s.Apply) else None
+        f = (
+            self.levels.resolve_name(e.function, scope)[0]
+            if isinstance(e.function, s.Apply)
+            else None
+        )
         if (
-            isinstance(f, Defined)
+            isinstance(f, DefinedOperator)
             and f.definition.function
             and isinstance(rule := f.definition.body, s.FunctionLiteral)
         ):
@@ -122,16 +126,16 @@ class ExpressionTranslator(BaseTranslator):
             key, args = s.TupleLiteral(e.args) if e.args[1:] else e.args[0], e.args
             if len(args) != len(names):
                 args = (
-                    tuple(s.Index(key, (s.Number(i + 1),)) for i in range(len(names)))
+                    tuple(s.FunctionApplication(key, (s.Number(i + 1),)) for i in range(len(names)))
                     if names[1:]
                     else (key,)
                 )
             self.narrowing.partial.add(made.name)  # its domain is not checked
-            operator = self.operators.setdefault(f, Defined(made, f.scope))
-            given = {f"{i}": Substituted(a, scope) for i, a in enumerate(args)}
+            operator = self.operators.setdefault(f, DefinedOperator(made, f.scope))
+            given = {f"{i}": Substitution(a, scope) for i, a in enumerate(args)}
             call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)
             return definitions.translate_call(
-                self, operator, call, scope.inside({**given, made.name: operator})
+                self, operator, call, scope.child_scope({**given, made.name: operator})
             )
         function = self.translate(e.function, scope)
         argument = self.join_key([self.translate_to_code(x, scope) for x in e.args])
@@ -181,16 +185,16 @@ class ExpressionTranslator(BaseTranslator):
         return made
 
     def translate_application(self, e: s.Apply, scope: Scope) -> Thing:
-        meaning, _ = self.levels.find(e, scope)
+        meaning, _ = self.levels.resolve_name(e, scope)
         match meaning:
-            case None | Native():
+            case None | BuiltInOperator():
                 return operators.translate_operator(self, e, scope)
-            case Local():
+            case LocalBinding():
                 thing = self.things[meaning]
                 return self.apply_narrowing(thing) if isinstance(thing, TypedCode) else thing
             case Variable(name):
                 return self.read_variable(attribute_name(name))
-            case Substituted() if found := self.expand_call(e, scope):
+            case Substitution() if found := self.expand_call(e, scope):
                 return self.translate(*found)
             case _:
                 pass
@@ -202,7 +206,7 @@ class ExpressionTranslator(BaseTranslator):
                 if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
                     self.narrowing.assume(f"{e.name} is {sort.name}")
             return self.type_as_set(make_type("sort", sort))
-        if isinstance(meaning, Defined) and not isinstance(value, ModelValue | str):
+        if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
             if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):

@@ -16,7 +16,7 @@ from dataclasses import replace
 
 from .. import syntax as s
 from ..model import Claim
-from ..names import Scope, Substituted
+from ..names import Scope, Substitution
 from ..temporal import Reader
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
@@ -53,7 +53,7 @@ class FairnessTranslator:
         assumption."""
         for f in self.model.fairness:
             self.translate_formula(
-                s.Fair(f.strong, f.subscript, f.action, at=f.action.at),
+                s.Fairness(f.strong, f.subscript, f.action, at=f.action.at),
                 f.scope,
                 PartialMethod("Step"),
             )
@@ -63,7 +63,7 @@ class FairnessTranslator:
     def translate_formula(self, e: s.Expr, scope: Scope, m: PartialMethod) -> None:
         self.methods.enter_method(m)
         match e:
-            case s.Fair():
+            case s.Fairness():
                 self.translate_condition(e, scope, m)
             case s.Apply("/\\", parts):
                 for part in parts:
@@ -81,7 +81,7 @@ class FairnessTranslator:
             case _:
                 raise cannot_import("an assumption on behaviours other than fairness")
 
-    def translate_condition(self, e: s.Fair, scope: Scope, m: PartialMethod) -> None:
+    def translate_condition(self, e: s.Fairness, scope: Scope, m: PartialMethod) -> None:
         assert self.model.next is not None
         if self.model.action_constraints:
             raise cannot_import("fairness under an ACTION_CONSTRAINT")
@@ -140,11 +140,11 @@ class FairnessTranslator:
                     return name, [names.get(n, "") for n in each]
         return "", []
 
-    def add_obligation(self, e: s.Fair, partial: bool) -> None:
+    def add_obligation(self, e: s.Fairness, partial: bool) -> None:
         assert self.model.next is not None
         for f in (*self.model.fairness, *self.reader.split_fairness(self.model.behaviours)[0]):
             if f.action is e.action:
-                step, other = s.Box(f.action, f.subscript, True), s.Apply("a step")
+                step, other = s.SubscriptedAction(f.action, f.subscript, True), s.Apply("a step")
                 claim = apply_operator(
                     "~",
                     apply_operator(
@@ -157,7 +157,7 @@ class FairnessTranslator:
                         apply_operator("ENABLED", step),
                         apply_operator("ENABLED", apply_operator("/\\", other, step)),
                     )
-                scope = f.scope.inside({other.name: Substituted(*self.model.next)})
+                scope = f.scope.child_scope({other.name: Substitution(*self.model.next)})
                 self.owed.append(Claim(f"fairness {len(self.owed)}", claim, scope, e.at))
 
 
@@ -167,7 +167,7 @@ def subscript_variables(t: BaseTranslator, e: s.Expr, scope: Scope) -> Iterator[
     if isinstance(e, s.TupleLiteral):
         for item in e.items:
             yield from subscript_variables(t, item, scope)
-    elif found := t.machine.steps_of.variable(e, scope, primed=False):
+    elif found := t.machine.steps_of.as_variable(e, scope, primed=False):
         yield attribute_name(found.name)
 
 

@@ -12,10 +12,10 @@ from functools import lru_cache
 
 from .. import syntax as s
 from ..errors import TlaError
-from ..evaluate.levels import children, mentions
+from ..evaluate.levels import children, count_uses
 from ..evaluate.machine import Machine
 from ..evaluate.values import Value, function
-from ..names import Constant, Defined, Substituted
+from ..names import Constant, DefinedOperator, Substitution
 
 __all__ = [
     "applications_in",
@@ -35,7 +35,9 @@ SETS = [
 
 
 @lru_cache(maxsize=64)
-def recognise_extremum(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
+def recognise_extremum(
+    machine: Machine, defined: DefinedOperator
+) -> tuple[str, int | None, bool] | None:
     """Recognise ``max`` or ``min``, and return None for any other operator.
 
     The result also holds the value for the empty set, and whether that value counts as an element
@@ -44,7 +46,7 @@ def recognise_extremum(machine: Machine, defined: Defined) -> tuple[str, int | N
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
         return None
-    if machine.x.levels.of_definition(defined) or not needs_choose_or_recursion(definition.body):
+    if machine.x.levels.definition_level(defined) or not needs_choose_or_recursion(definition.body):
         return None
     return None if may_read_constant(defined) else sample_extremum(machine, defined)
 
@@ -58,16 +60,16 @@ def applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
         yield from applications_in(x)
 
 
-def may_read_constant(defined: Defined) -> bool:
+def may_read_constant(defined: DefinedOperator) -> bool:
     """Whether a definition may read a constant, so that samples describe only this model."""
     found = [defined]
     for each in found:  # grows while it is read
         own = {p.name for p in each.definition.parameters}
         for use in applications_in(each.definition.body):
             meaning = None if use.name in own else each.scope.find(use.name)
-            if use.path or isinstance(meaning, Constant | Substituted):
+            if use.path or isinstance(meaning, Constant | Substitution):
                 return True
-            if isinstance(meaning, Defined) and meaning not in found:
+            if isinstance(meaning, DefinedOperator) and meaning not in found:
                 found.append(meaning)
     return False
 
@@ -83,7 +85,9 @@ def needs_choose_or_recursion(e: s.Expr) -> bool:
             return any(needs_choose_or_recursion(inner) for inner, _ in children(e))
 
 
-def sample_extremum(machine: Machine, defined: Defined) -> tuple[str, int | None, bool] | None:
+def sample_extremum(
+    machine: Machine, defined: DefinedOperator
+) -> tuple[str, int | None, bool] | None:
     found = [evaluate_at(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
     if not isinstance(empty, int | None):
@@ -97,24 +101,24 @@ def sample_extremum(machine: Machine, defined: Defined) -> tuple[str, int | None
     return None
 
 
-def evaluate_at(machine: Machine, defined: Defined, *args: Value) -> Value:
+def evaluate_at(machine: Machine, defined: DefinedOperator, *args: Value) -> Value:
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     pairs = zip(definition.parameters, args, strict=True)
     given = {p.name: Constant(p.name, 0, definition.at, x, True) for p, x in pairs}
     try:
-        return machine.value(definition.body, defined.scope.inside(given))
+        return machine.value(definition.body, defined.scope.child_scope(given))
     except TlaError:
         return None
 
 
 @lru_cache(maxsize=256)
-def recognise_bag_operator(machine: Machine, defined: Defined) -> tuple[str, int] | None:
+def recognise_bag_operator(machine: Machine, defined: DefinedOperator) -> tuple[str, int] | None:
     """Recognise ``add`` or ``remove`` and the position of the bag; None for any other operator."""
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):
         return None
-    if machine.x.levels.of_definition(defined) or not mentions(definition.body.test, "DOMAIN"):
+    if machine.x.levels.definition_level(defined) or not count_uses(definition.body.test, "DOMAIN"):
         return None
     if may_read_constant(defined):
         return None
@@ -143,27 +147,30 @@ def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
         ) if bound.domain == over:
             rest = s.Apply("\\", (over, s.SetLiteral((s.Apply(x),))))
             args = tuple(rest if p.name == name else s.Apply(p.name) for p in definition.parameters)
-            calls = s.Apply(definition.name, args), s.Index(s.Apply(definition.name), args)
+            calls = (
+                s.Apply(definition.name, args),
+                s.FunctionApplication(s.Apply(definition.name), args),
+            )
             for term, call in ((a, b), (b, a)):
-                if call in calls and not mentions(term, name) + mentions(term, definition.name):
+                if call in calls and not count_uses(term, name) + count_uses(term, definition.name):
                     return s.Lambda((x, "so far"), s.Apply("+", (term, s.Apply("so far")))), over
         case _:
             pass
     return None
 
 
-def is_recursive(defined: Defined) -> bool:
+def is_recursive(defined: DefinedOperator) -> bool:
     definition = defined.definition
     found = [defined] if definition.parameters else []
     for each in found:  # grows while it is read
         for name in {x.name for x in applications_in(each.definition.body) if not x.path}:
             other = each.scope.find(name)
-            if isinstance(other, Defined) and other.scope is defined.scope:
+            if isinstance(other, DefinedOperator) and other.scope is defined.scope:
                 if name == definition.name and (each is defined or calls_operator(each, name)):
                     return True
                 found += [other] * (other not in found and bool(other.definition.parameters))
     return False
 
 
-def calls_operator(by: Defined, name: str) -> bool:
+def calls_operator(by: DefinedOperator, name: str) -> bool:
     return any(x.name == name and x.args for x in applications_in(by.definition.body))

@@ -9,8 +9,8 @@ from __future__ import annotations
 from functools import cache
 
 from .. import syntax as s
-from ..modules import natives
-from ..names import Defined, Meaning, Scope
+from ..modules import built_in_operators
+from ..names import DefinedOperator, Meaning, Scope
 from ..parse import parse_definitions
 
 __all__ = ["library_definition"]
@@ -103,15 +103,17 @@ IsStronglyConnectedUndirected(G) ==
 """
 
 
-def library_definition(name: str, meaning: Meaning | None) -> Defined | None:
-    if meaning and meaning is natives("UndirectedGraphs").get(name):  # Graphs has the same names
+def library_definition(name: str, meaning: Meaning | None) -> DefinedOperator | None:
+    if meaning and meaning is built_in_operators("UndirectedGraphs").get(
+        name
+    ):  # Graphs has the same names
         name += "Undirected"
     return parse_library().get(SIGNS.get(name, name))
 
 
 @cache
-def parse_library() -> dict[str, Defined]:
+def parse_library() -> dict[str, DefinedOperator]:
     scope = Scope({}, None, s.Module("Library"))
     for module in ("SequencesExt", "BagsExt", "Bitwise", "Graphs"):
-        scope.names.update(natives(module))
-    return {d.name: Defined(d, scope) for d in parse_definitions(TEXT, "<library>")}
+        scope.names.update(built_in_operators(module))
+    return {d.name: DefinedOperator(d, scope) for d in parse_definitions(TEXT, "<library>")}

@@ -16,9 +16,9 @@ from ...models import TlaModel
 from .. import syntax as s
 from ..errors import TlaError
 from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, in_order
+from ..evaluate.values import ModelValue, Value, sort_values
 from ..model import Formula, Model
-from ..names import Defined, Scope
+from ..names import DefinedOperator, Scope
 from .base_translator import FieldTypes
 from .code import mentions_name
 from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module
@@ -120,7 +120,7 @@ class _ModuleTranslator:
         given = [
             n
             for n, c in root.constants.items()
-            if not c.arity and (c.bound or root.resolve(c) is not c)
+            if not c.arity and (c.bound or root.apply_replacement(c) is not c)
         ]
         values = {name: self.t.constant_value(s.Apply(name), root.scope) for name in given}
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]
@@ -272,7 +272,7 @@ class _ModuleTranslator:
                 cannot_import(rejected.reason),
                 self.root.scope.find(re.sub(r"_\d*$", "", rejected.method)),
             )
-            error.span = found.definition.at if isinstance(found, Defined) else None
+            error.span = found.definition.at if isinstance(found, DefinedOperator) else None
             raise error
 
     # -------------------------------------------------------------------------------- text
@@ -309,7 +309,7 @@ class _ModuleTranslator:
             f"class {name}(Enum):",
             *(
                 f"    {types.member_name_for(x)} = {json.dumps(x if type(x) is int else str(x))}"
-                for x in in_order(what)
+                for x in sort_values(what)
             ),
         ]
 
@@ -455,7 +455,7 @@ class _ModuleTranslator:
         """Format a constant for a ``Model``, where the elements of a sort are given by number."""
         if isinstance(value, frozenset):
             return (
-                f"{{{', '.join(self.format_constant(x, first) for x in in_order(value))}}}"
+                f"{{{', '.join(self.format_constant(x, first) for x in sort_values(value))}}}"
                 if value
                 else "set()"
             )

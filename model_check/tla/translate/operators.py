@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from .. import syntax as s
-from ..names import Scope, Substituted
+from ..names import Scope, Substitution
 from . import actions, bags, choose, definitions, sets
 from .base_translator import BaseTranslator
 from .code import (
@@ -76,12 +76,14 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return sets.translate_subset(t, t.translate_set_or_condition(a, scope), b, scope)
         case "\\cap" | "\\", (a, b) if sets.is_symbolic_set(t, b, scope):
             test = s.Apply("\\in" if e.name == "\\cap" else "\\notin", (s.Apply("an item"), b))
-            return sets.translate_binder(t, s.Filter(s.Bound(("an item",), a), test), scope)
+            return sets.translate_binder(
+                t, s.SetFilter(s.QuantifierBound(("an item",), a), test), scope
+            )
         case "\\X" | "SUBSET", _:
             return sets.translate_binder(t, e, scope)
         case "SelectSeq", (a, b):
             return translate_select_seq(
-                t, t.expect_sequence(t.translate(a, scope)), Substituted(b, scope)
+                t, t.expect_sequence(t.translate(a, scope)), Substitution(b, scope)
             )
         case "Assert", _:
             t.asserts[e.at] = None
@@ -99,7 +101,7 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case name, args if name in bags.OPERATORS and not t.types.lessons.no_bags:
             return bags.OPERATORS[name](t, *[t.translate_to_code(x, scope) for x in args])
         case name, _ if name not in OPERATORS and (
-            found := library_definition(name, t.levels.find(e, scope)[0])
+            found := library_definition(name, t.levels.resolve_name(e, scope)[0])
         ):
             return definitions.translate_call(
                 t, found, replace(e, name=found.definition.name), scope
@@ -217,7 +219,7 @@ def translate_subsequence(
     return TypedCode(f"{q.as_operand(ATOM)}[{'' if first == '0' else first}:{last}]", q.type)
 
 
-def translate_select_seq(t: BaseTranslator, q: TypedCode, test: Substituted) -> TypedCode:
+def translate_select_seq(t: BaseTranslator, q: TypedCode, test: Substitution) -> TypedCode:
     loops = sets.Comprehension(t)
     with t.nested_scope():
         try:

@@ -154,11 +154,11 @@ class PropertyTranslator:
         return e, scope
 
     def is_temporal(self, e: s.Expr, scope: Scope) -> bool:
-        return bool(self.t.levels.of(e, scope) & TEMPORAL)
+        return bool(self.t.levels.level_of(e, scope) & TEMPORAL)
 
     def translate_formula(self, e: s.Expr, scope: Scope, around: FormulaContext) -> None:
         if not self.is_temporal(e, scope):
-            of_step = self.t.levels.of(e, scope) & NEXT
+            of_step = self.t.levels.level_of(e, scope) & NEXT
             if not around.always:
                 around = replace(self.add_initial_premise(around), name=f"{around.name}_initially")
             self.add_safety_property("step_invariant" if of_step else "invariant", e, scope, around)
@@ -224,7 +224,7 @@ class PropertyTranslator:
     def omit(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
         usual = (
             "fairness as a property"
-            if isinstance(e, s.Fair)
+            if isinstance(e, s.Fairness)
             else "a temporal formula of another form"
         )
         self.left.setdefault((around.claim, why or usual), e)
@@ -250,7 +250,7 @@ class PropertyTranslator:
             self.omit(e, around)
 
     def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
-        if self.t.levels.of(e, scope) & (NOW | NEXT):
+        if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
         return replace(around, fixed=(*around.fixed, self.t.translate_set_or_condition(e, scope)))
 
@@ -270,7 +270,7 @@ class PropertyTranslator:
                 self.translate_formula(e.body, inside, inner)
         except NeedsExpansion:
             if not can_be_parameters(around) or any(
-                b.domain and self.t.levels.of(b.domain, scope) for b in e.bounds
+                b.domain and self.t.levels.level_of(b.domain, scope) for b in e.bounds
             ):
                 if around.loops:
                     raise
@@ -342,7 +342,7 @@ class PropertyTranslator:
             e, stays = e.args[0], True
         if self.is_temporal(e, scope):
             self.omit(e, around)
-        elif any(t.levels.of(*x) & NEXT for x in ((e, scope), *around.premises)):
+        elif any(t.levels.level_of(*x) & NEXT for x in ((e, scope), *around.premises)):
             self.omit(e, around, "a liveness property about steps")
         elif t.types.lessons.unfair:
             self.omit(e, around, t.types.lessons.unfair)

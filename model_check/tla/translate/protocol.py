@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..evaluate.values import Value
 from ..model import Formula
-from ..names import Defined
+from ..names import DefinedOperator
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
 from .code import mentions_name
@@ -112,7 +112,7 @@ class ProtocolWriter:
     def comment_for(self, name: str) -> str:
         """Return the module's comment on a name."""
         found = self.root.scope.find(name)
-        if isinstance(found, Defined):
+        if isinstance(found, DefinedOperator):
             return found.definition.comment
         modules = self.root.library.read.values()
         return " ".join(

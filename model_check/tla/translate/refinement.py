@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 
 from .. import syntax as s
 from ..model import Claim, Formula
-from ..modules import Root
-from ..names import Defined, Scope, Variable
+from ..modules import RootModule
+from ..names import DefinedOperator, Scope, Variable
 from ..temporal import Reader
 from .base_translator import BaseTranslator, FieldTypes
 from .expressions import ExpressionTranslator
@@ -33,7 +33,7 @@ class AbstractSpec:
     fields: FieldTypes
 
 
-def declared_variables(root: Root, name: str) -> Iterator[s.Parameter]:
+def declared_variables(root: RootModule, name: str) -> Iterator[s.Parameter]:
     if (module := root.library.read.get(name)) is not None:
         for other in module.extends:
             yield from declared_variables(root, other)
@@ -48,7 +48,7 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
     if not isinstance(e, s.Apply) or e.args or len(e.path) != 1 or e.path[0][1]:
         return None
     found = scope.find(e.path[0][0])
-    if not isinstance(found, Defined) or not isinstance(
+    if not isinstance(found, DefinedOperator) or not isinstance(
         instance := found.definition.body, s.Instance
     ):
         return None
@@ -62,12 +62,12 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
         for v in own.values()
     }
     given |= {v.name: s.Apply(name) for name, v in own.items()}
-    names = root.instance(
-        replace(instance, substitutions=tuple(given.items())), found.scope.inside(own)
+    names = root.instantiate(
+        replace(instance, substitutions=tuple(given.items())), found.scope.child_scope(own)
     )
     parts = reader.split_property(Claim(e.name, s.Apply(e.name), Scope(names), e.at))
     match parts.steps:
-        case [(s.Box(action, subscript, False), inside)] if (
+        case [(s.SubscriptedAction(action, subscript, False), inside)] if (
             own and parts.initial and not parts.invariants
         ):
             if set(subscript_variables(t, subscript, inside)) == mapping.keys():

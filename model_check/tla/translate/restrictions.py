@@ -17,7 +17,7 @@ from ..evaluate.levels import children
 from ..evaluate.machine import Machine
 from ..evaluate.values import ModelValue, Value, show
 from ..model import Formula
-from ..names import Defined, Meaning, Scope, Substituted
+from ..names import DefinedOperator, Meaning, Scope, Substitution
 
 __all__ = ["Restrictions", "format_location"]
 
@@ -58,7 +58,7 @@ class Restrictions:
     def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""
         while isinstance(e, s.Apply) and not e.args:
-            meaning, inside = self.levels.find(e, scope)
+            meaning, inside = self.levels.resolve_name(e, scope)
             if name := self.names.get(id(inside.find(e.name))):
                 return name
             if (inner := body_of(meaning)) is None:
@@ -70,18 +70,22 @@ class Restrictions:
         """Yield the root module's constants on which an expression may depend."""
         waiting, seen = [(e, scope)], set[int]()
         for part, around in waiting:  # grows while it is read
-            if isinstance(part, s.Part):
+            if isinstance(part, s.Subexpression):
                 waiting.append((part.whole, around))
             elif isinstance(part, s.Apply):
                 waiting += [(x, around) for _, args in part.path for x in args]
                 with suppress(TlaError):  # a name that is bound inside the expression
-                    meaning, inside = self.levels.find(part, around)
+                    meaning, inside = self.levels.resolve_name(part, around)
                     if name := self.names.get(id(inside.find(part.name))):
                         yield name
                     if id(meaning) not in seen and (body := body_of(meaning)):
                         seen.add(id(meaning))
                         waiting.append(body)
-            inner = self.levels.let(part.definitions, around) if isinstance(part, s.Let) else around
+            inner = (
+                self.levels.let_scope(part.definitions, around)
+                if isinstance(part, s.Let)
+                else around
+            )
             waiting += [(x, inner) for x, _ in children(part)]
 
     def sizes_and_conditions(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
@@ -121,16 +125,18 @@ class Restrictions:
     def is_placeholder(self, name: str) -> bool:
         """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value."""
         old = self.root.scope.find(name)
-        if not isinstance(old, Defined) or not isinstance(body := old.definition.body, s.Choose):
+        if not isinstance(old, DefinedOperator) or not isinstance(
+            body := old.definition.body, s.Choose
+        ):
             return False
-        known = self.machine.x.known(s.Apply(name), self.root.scope)
+        known = self.machine.x.known_value(s.Apply(name), self.root.scope)
         return body.bound.domain is None and bool(known and isinstance(known[0], ModelValue))
 
 
 def body_of(meaning: Meaning | None) -> Formula | None:
-    if isinstance(meaning, Substituted):
+    if isinstance(meaning, Substitution):
         return meaning.expression, meaning.scope
-    if isinstance(meaning, Defined) and not isinstance(meaning.definition.body, s.Instance):
+    if isinstance(meaning, DefinedOperator) and not isinstance(meaning.definition.body, s.Instance):
         return meaning.definition.body, meaning.scope
     return None
 

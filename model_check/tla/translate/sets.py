@@ -8,8 +8,8 @@ from functools import partial
 
 from .. import syntax as s
 from ..evaluate.sets import Integers, Subsets
-from ..evaluate.values import in_order
-from ..names import Native, Scope
+from ..evaluate.values import sort_values
+from ..names import BuiltInOperator, Scope
 from .base_translator import BaseTranslator
 from .code import (
     FALSE,
@@ -74,7 +74,7 @@ class Comprehension:
         self.names.append((self.t.declare_local(name, self.t.element_type(over)), over))
         return self.names[-1][0]
 
-    def bind(self, bounds: Sequence[s.Bound], scope: Scope) -> tuple[Scope, Thing]:
+    def bind(self, bounds: Sequence[s.QuantifierBound], scope: Scope) -> tuple[Scope, Thing]:
         """Add loops for quantifier bounds. Return the scope with their names, and the last
         element."""
         things: dict[str, Thing] = {}
@@ -115,7 +115,7 @@ class Comprehension:
                 return self.iterate_over(name, *found)
             case s.Apply("SUBSET", (of,)):
                 return self.iterate_over_subsets(name, t.translate_set_or_condition(of, around))
-            case s.Filter(over, test) if isinstance(over.domain, s.FunctionSet):
+            case s.SetFilter(over, test) if isinstance(over.domain, s.FunctionSet):
                 inside, item = self.bind([over], around)
                 self.add_condition(t.translate_set_or_condition(test, inside))
                 return item
@@ -151,7 +151,7 @@ class Comprehension:
         if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
             t.relies_on(over)
             entries = {
-                k: self.iterate_over(f"{name}_{k}", e.range, scope) for k in in_order(over.value)
+                k: self.iterate_over(f"{name}_{k}", e.range, scope) for k in sort_values(over.value)
             }
             return SymbolicFunction(overs, t.function_from_entries(entries).entry)
         values = self.as_storable(t.translate_set_or_condition(e.range, scope))
@@ -198,10 +198,10 @@ def translate_binder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
             match e:
                 case s.Quantified("\\A" | "\\E"):
                     return translate_quantifier(loops, e, scope)
-                case s.Filter(over, test):
+                case s.SetFilter(over, test):
                     inside, item = loops.bind([over], scope)
                     loops.add_condition(t.translate_set_or_condition(test, inside))
-                case s.Image(body, bounds):
+                case s.SetMap(body, bounds):
                     item = t.translate(body, loops.bind(bounds, scope)[0])
                 case s.RecordSet() | s.FunctionSet() | s.Apply():
                     item = loops.iterate_over("x", e, scope)
@@ -270,20 +270,24 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             return t.short_circuit(
                 "and", [partial(translate_membership, t, part, around, x) for part in parts]
             )
-        case s.Apply("UNION", (s.Image(body, bounds),)):
+        case s.Apply("UNION", (s.SetMap(body, bounds),)):
             each = s.Quantified("\\E", bounds, s.Apply("\\in", (s.Apply("the value"), body)))
             return t.translate_set_or_condition(each, t.bind(around, {"the value": x}))
         case s.Apply("UNION", (s.SetLiteral(parts),)):
             return t.short_circuit(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
-        case s.Filter(s.Bound((name,), over), body) if over and is_symbolic_set(t, over, around):
+        case s.SetFilter(s.QuantifierBound((name,), over), body) if over and is_symbolic_set(
+            t, over, around
+        ):
             tests = [
                 lambda: translate_membership(t, over, around, x),
                 lambda: t.translate_set_or_condition(body, t.bind(around, {name: x})),
             ]
             return t.short_circuit("and", tests)
-        case s.Apply("Seq", (of,)) if isinstance(t.levels.find(inner, around)[0], Native):
+        case s.Apply("Seq", (of,)) if isinstance(
+            t.levels.resolve_name(inner, around)[0], BuiltInOperator
+        ):
             return guard_by_family(t, x, "seq", partial(sequence_membership, t, of, around))
         case s.Apply("\\X", parts):
             return guard_by_family(t, x, "seq", partial(product_membership, t, parts, around))
@@ -345,7 +349,9 @@ def is_symbolic_set(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
     match e:
         case s.FunctionSet() | s.RecordSet() | s.Apply("SUBSET" | "Seq" | "Nat" | "Int" | "\\X"):
             return True
-        case s.Filter(s.Bound(_, inner)) | s.Apply("UNION", (s.Image(inner),)) if inner:
+        case s.SetFilter(s.QuantifierBound(_, inner)) | s.Apply("UNION", (s.SetMap(inner),)) if (
+            inner
+        ):
             return is_symbolic_set(t, inner, scope)
         case s.Apply("\\cup" | "\\cap" | "\\", parts):
             return any(is_symbolic_set(t, part, scope) for part in parts)

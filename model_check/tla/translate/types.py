@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from .. import syntax as s
-from ..errors import TlaError, out_of_reach
-from ..evaluate.values import ModelValue, Value, in_order
+from ..errors import TlaError, unsupported_construct
+from ..evaluate.values import ModelValue, Value, sort_values
 from .identifiers import class_name, member_name
 
 __all__ = [
@@ -78,7 +78,7 @@ class UnreachableCode(Exception):
 
 def cannot_import(what: str) -> TlaError:
     advice = "`ballotproof check` can check the module without importing it"
-    return out_of_reach(f"{what}, for a specification with types,", advice)
+    return unsupported_construct(f"{what}, for a specification with types,", advice)
 
 
 def reason_of(error: TlaError) -> str:
@@ -193,7 +193,7 @@ class TypeInference:
     # ------------------------------------------------------------------------------- sorts
     def declare_sort(self, name: str, value: frozenset[Value]) -> Sort | None:
         """Return the sort for a named set, or None if the set cannot be a sort."""
-        members = in_order(value)
+        members = sort_values(value)
         numbers = all(type(x) is int for x in members)
         key = (name, value) if numbers else value
         if key in self.sorts or not value or value in self.lessons.no_sorts:
@@ -245,7 +245,7 @@ class TypeInference:
         """List all values of a sort or an enumeration."""
         form = single_form(type_)
         if form.kind == "label":
-            return in_order(self.enumeration_of(form.of))
+            return sort_values(self.enumeration_of(form.of))
         return form.of.members if form.kind == "sort" else None
 
     # ----------------------------------------------------------------------------- joining
@@ -268,7 +268,7 @@ class TypeInference:
             kinds.setdefault(type_family(form), []).append(form)
         nones = kinds.pop("none", [])
         if len(nones) > 1:
-            other = in_order(f.of for f in nones if f.of != ())[0]
+            other = sort_values(f.of for f in nones if f.of != ())[0]
             self.lessons.nones.discard(other)
             self.lessons.no_nones.add(other)
             raise RetryTranslation
@@ -314,7 +314,7 @@ class TypeInference:
             whole = frozenset[Value]().union(*groups)
             self.changes += len(groups) > 1
             self.groups.update(dict.fromkeys(whole, whole))
-            return [TypeForm("label", in_order(whole)[0])]
+            return [TypeForm("label", sort_values(whole)[0])]
         if kind in ("set", "bag"):
             return [TypeForm(forms[0].kind, self.join(*[form.of for form in forms]))]
         if kind != "seq":
@@ -352,7 +352,7 @@ class TypeInference:
     def member_name_for(self, value: Value) -> str:
         """Return the name of a value in its enumeration."""
         name = member_name(str(value))
-        alike = [x for x in in_order(self.enumeration_of(value)) if member_name(str(x)) == name]
+        alike = [x for x in sort_values(self.enumeration_of(value)) if member_name(str(x)) == name]
         return name + "_" * alike.index(value)
 
     def annotation(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:

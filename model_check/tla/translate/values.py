@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..evaluate.sets import LazySet
-from ..evaluate.values import Function, ModelValue, Value, in_order
+from ..evaluate.values import Function, ModelValue, Value, sort_values
 from .code import (
     ADD,
     ATOM,
@@ -86,12 +86,12 @@ class ValueBuilder(TranslationContext):
                 return self.make_record({key: self.literal(x) for key, x in value.items()})
             case Function():
                 return self.function_from_entries(
-                    {key: self.literal(value[key]) for key in in_order(value)}
+                    {key: self.literal(value[key]) for key in sort_values(value)}
                 )
-            case LazySet() if value.finite and value.at_most() <= MOST_LISTED:
+            case LazySet() if value.finite and value.size_bound() <= MOST_LISTED:
                 return self.literal(value.force())
             case frozenset() if len(value) <= MOST_LISTED:
-                return self.make_set([self.literal(x) for x in in_order(value)])
+                return self.make_set([self.literal(x) for x in sort_values(value)])
             case _:
                 raise cannot_import("a very large constant")
 
@@ -214,7 +214,7 @@ class ValueBuilder(TranslationContext):
     def make_set(self, things: Sequence[Thing]) -> TypedCode:
         of, items = self.unify(*map(self.to_storable, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
-        if value and len(value) > 1 and in_order(value) == self.types.members(of):
+        if value and len(value) > 1 and sort_values(value) == self.types.members(of):
             return self.type_as_set(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
         return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))

@@ -7,10 +7,17 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..natives import Operator, bag_of, choose, fail, items_of, merge
-from ..sets import Functions, listed
-from ..strict import a_set, cap, cup, number, set_of, truth, without
-from ..values import Value, apply, contains, domain, function, in_order, show
+from ..sets import Functions, force_set
+from ..standard_modules import (
+    Operator,
+    choose,
+    copies_in,
+    evaluation_error,
+    function_entries,
+    merge_functions,
+)
+from ..strict import cap, cup, expect_set, number, set_of, truth, without
+from ..values import Value, apply, contains, domain, function, show, sort_values
 
 __all__ = [
     "BAGS_EXT",
@@ -32,7 +39,7 @@ def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
     """Fold over a set. The definition leaves the order open; this uses TLC's order."""
-    return fold(op, base, in_order(a_set(s)))
+    return fold(op, base, sort_values(expect_set(s)))
 
 
 def function_fold(op: Operator, base: Value, f: Value) -> Value:
@@ -41,11 +48,11 @@ def function_fold(op: Operator, base: Value, f: Value) -> Value:
 
 def function_fold_on(op: Operator, base: Value, f: Value, on: Any) -> Value:
     domain(f)
-    return fold(op, base, (apply(f, k) for k in in_order(a_set(on))))
+    return fold(op, base, (apply(f, k) for k in sort_values(expect_set(on))))
 
 
 def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any) -> Value:
-    left, order = listed(a_set(s)), []
+    left, order = force_set(expect_set(s)), []
     while left:
         x = pick(left)
         order.append(x)
@@ -59,7 +66,7 @@ FOLDS: dict[str, Operator] = {"MapThenFoldSet": map_then_fold}
 # ---------------------------------------------------------------------------------- functions
 def function_range(f: Value) -> frozenset[Value]:
     """Compute ``Range(f)``."""
-    return set_of([v for _, v in items_of(f)])
+    return set_of([v for _, v in function_entries(f)])
 
 
 def is_injective(f: Value) -> bool:
@@ -70,33 +77,39 @@ def functions_between(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Val
     def qualifies(f: Value) -> bool:
         return (not one or is_injective(f)) and (not onto or function_range(f) == b)
 
-    return frozenset(f for f in Functions(a_set(a), a_set(b)) if qualifies(f))
+    return frozenset(f for f in Functions(expect_set(a), expect_set(b)) if qualifies(f))
 
 
 def restrict(f: Value, s: Any) -> Value:
-    return function({x: apply(f, x) for x in a_set(s)})
+    return function({x: apply(f, x) for x in expect_set(s)})
 
 
 def inverse(f: Value, s: Any, t: Any) -> Value:
     """Invert a function. A value outside its range may map to any element of ``s``: we take the
     first."""
     from_value: dict[Value, Value] = {}
-    ordered = in_order(a_set(s))
+    ordered = sort_values(expect_set(s))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
     for y in cap(function_range(f), t):
         if y not in from_value:
-            raise fail(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
+            raise evaluation_error(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
     return function({y: from_value.get(y, ordered[0]) for y in t})
 
 
 FUNCTIONS: dict[str, Operator] = {
     "Restrict": restrict,
-    "RestrictDomain": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(x))}),
-    "RestrictValues": lambda f, test: function({x: y for x, y in items_of(f) if truth(test(y))}),
-    "IsRestriction": lambda a, b: all(x in domain(b) and apply(b, x) == y for x, y in items_of(a)),
+    "RestrictDomain": lambda f, test: function(
+        {x: y for x, y in function_entries(f) if truth(test(x))}
+    ),
+    "RestrictValues": lambda f, test: function(
+        {x: y for x, y in function_entries(f) if truth(test(y))}
+    ),
+    "IsRestriction": lambda a, b: all(
+        x in domain(b) and apply(b, x) == y for x, y in function_entries(a)
+    ),
     "Range": function_range,
-    "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in items_of(f)}),
+    "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in function_entries(f)}),
     "Inverse": inverse,
     "AntiFunction": lambda f: inverse(f, domain(f), function_range(f)),
     "IsInjective": is_injective,
@@ -105,21 +118,23 @@ FUNCTIONS: dict[str, Operator] = {
     "Injection": lambda s, t: functions_between(s, t, one=True, onto=False),
     "Surjection": lambda s, t: functions_between(s, t, one=False, onto=True),
     "Bijection": lambda s, t: functions_between(s, t, one=True, onto=True),
-    "ExistsInjection": lambda s, t: len(a_set(s)) <= len(a_set(t)),
-    "ExistsSurjection": lambda s, t: len(a_set(s)) >= len(a_set(t)) and (bool(t) or not s),
-    "ExistsBijection": lambda s, t: len(a_set(s)) == len(a_set(t)),
+    "ExistsInjection": lambda s, t: len(expect_set(s)) <= len(expect_set(t)),
+    "ExistsSurjection": lambda s, t: (
+        len(expect_set(s)) >= len(expect_set(t)) and (bool(t) or not s)
+    ),
+    "ExistsBijection": lambda s, t: len(expect_set(s)) == len(expect_set(t)),
     "FoldFunction": function_fold,
     "FoldFunctionOnSet": function_fold_on,
-    "SumFunction": lambda f: sum(number(v) for _, v in items_of(f)),
-    "SumFunctionOnSet": lambda f, s: sum(number(apply(f, x)) for x in a_set(s)),
+    "SumFunction": lambda f: sum(number(v) for _, v in function_entries(f)),
+    "SumFunctionOnSet": lambda f, s: sum(number(apply(f, x)) for x in expect_set(s)),
 }
 
 
 # --------------------------------------------------------------------------------------- sets
 def make_extremum(pick: Callable[[Any], Value]) -> Operator:
     def extremum(s: Any) -> Value:
-        if not len(a_set(s)):
-            raise fail(f"{pick.__name__} of the empty set")
+        if not len(expect_set(s)):
+            raise evaluation_error(f"{pick.__name__} of the empty set")
         return pick(map(number, s))
 
     return extremum
@@ -128,30 +143,32 @@ def make_extremum(pick: Callable[[Any], Value]) -> Operator:
 def k_subset(k: int, s: Any) -> frozenset[Value]:
     if k < 0:
         return frozenset()
-    return frozenset(map(frozenset, itertools.combinations(a_set(s), k)))
+    return frozenset(map(frozenset, itertools.combinations(expect_set(s), k)))
 
 
 def choose_unique(s: Any, test: Callable[[Value], bool]) -> Value:
-    found = [x for x in a_set(s) if truth(test(x))]
+    found = [x for x in expect_set(s) if truth(test(x))]
     return choose(frozenset(found), lambda _: len(found) == 1)
 
 
 FINITE_SETS_EXT: dict[str, Operator] = {
     "FoldSet": fold_set,
     "ReduceSet": lambda op, s, base: fold_set(op, base, s),
-    "SumSet": lambda s: sum(map(number, a_set(s))),
-    "ProductSet": lambda s: math.prod(map(number, a_set(s))),
+    "SumSet": lambda s: sum(map(number, expect_set(s))),
+    "ProductSet": lambda s: math.prod(map(number, expect_set(s))),
     "Sum": sum,
     "Product": math.prod,
     "Max": make_extremum(max),
     "Min": make_extremum(min),
-    "MapThenSumSet": lambda op, s: sum(number(op(x)) for x in a_set(s)),
-    "Quantify": lambda s, test: sum(truth(test(x)) for x in a_set(s)),
+    "MapThenSumSet": lambda op, s: sum(number(op(x)) for x in expect_set(s)),
+    "Quantify": lambda s, test: sum(truth(test(x)) for x in expect_set(s)),
     "kSubset": k_subset,
     "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
-    "FlattenSet": lambda s: frozenset().union(*map(a_set, a_set(s))),
+    "FlattenSet": lambda s: frozenset().union(*map(expect_set, expect_set(s))),
     "UnionSet": lambda s: frozenset().union(*s),
-    "Choices": lambda s: frozenset(map(frozenset, itertools.product(*map(a_set, a_set(s))))),
+    "Choices": lambda s: frozenset(
+        map(frozenset, itertools.product(*map(expect_set, expect_set(s))))
+    ),
     "ChooseUnique": choose_unique,
     "ExistsUnique": lambda s, test: sum(test(x) is True for x in s) == 1,
 }
@@ -159,10 +176,10 @@ FINITE_SETS_EXT: dict[str, Operator] = {
 
 # --------------------------------------------------------------------------------------- bags
 def expect_bag(b: Value) -> list[tuple[Value, int]]:
-    found = [(x, n) for x, n in items_of(b)]
+    found = [(x, n) for x, n in function_entries(b)]
     for x, n in found:
         if n.__class__ is not int or n < 0:
-            raise fail(f"{show(b)} is not a bag: {show(x)} is in it {show(n)} times")
+            raise evaluation_error(f"{show(b)} is not a bag: {show(x)} is in it {show(n)} times")
     return found
 
 
@@ -172,22 +189,22 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
 
     def fold_copies(x: Value) -> Value:
         value = base
-        for _ in range(bag_of(b, x)):
+        for _ in range(copies_in(b, x)):
             value = op(value, f(x))
         return value
 
-    return fold(op, base, [fold_copies(x) for x in reversed(in_order(domain(b)))])
+    return fold(op, base, [fold_copies(x) for x in reversed(sort_values(domain(b)))])
 
 
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:
-    for x in in_order(domain(b)):
-        for _ in range(bag_of(b, x)):
+    for x in sort_values(domain(b)):
+        for _ in range(copies_in(b, x)):
             base = op(base, x)
     return base
 
 
 def bag_remove_all(b: Value, x: Value) -> Value:
-    return function({y: n for y, n in items_of(b) if y != x})
+    return function({y: n for y, n in function_entries(b) if y != x})
 
 
 def bag_remove(b: Value, x: Value) -> Value:
@@ -195,11 +212,11 @@ def bag_remove(b: Value, x: Value) -> Value:
     if not contains(domain(b), x):
         return b
     count = number(apply(b, x))
-    return bag_remove_all(b, x) if count == 1 else merge(function({x: count - 1}), b)
+    return bag_remove_all(b, x) if count == 1 else merge_functions(function({x: count - 1}), b)
 
 
 BAGS_EXT: dict[str, Operator] = {
-    "BagAdd": lambda b, x: merge(function({x: number(bag_of(b, x)) + 1}), b),
+    "BagAdd": lambda b, x: merge_functions(function({x: number(copies_in(b, x)) + 1}), b),
     "BagRemove": bag_remove,
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,

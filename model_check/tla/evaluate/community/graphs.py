@@ -10,9 +10,9 @@ import itertools
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..natives import Operator, items_of
 from ..sets import Records, Subsets
-from ..strict import a_set, cap, truth
+from ..standard_modules import Operator, function_entries
+from ..strict import cap, expect_set, truth
 from ..values import Function, Value, apply, function
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
@@ -154,9 +154,9 @@ GRAPHS: dict[str, Operator] = {
     "HasCycle": has_cycle,
     "IsDag": lambda g: is_directed(g) and not has_cycle(g),
     "Successors": successors,
-    "AllSuccessors": lambda g, s: frozenset(m for n in a_set(s) for m in successors(g, n)),
+    "AllSuccessors": lambda g, s: frozenset(m for n in expect_set(s) for m in successors(g, n)),
     "Predecessors": predecessors,
-    "AllPredecessors": lambda g, s: frozenset(m for n in a_set(s) for m in predecessors(g, n)),
+    "AllPredecessors": lambda g, s: frozenset(m for n in expect_set(s) for m in predecessors(g, n)),
     "Ancestors": lambda g, n: reachable_from([n], directed_adjacency(transpose(g))),
     "Descendants": lambda g, n: reachable_from([n], directed_adjacency(g)),
     "InDegree": lambda g, n: len(predecessors(g, n)),
@@ -176,7 +176,7 @@ GRAPHS: dict[str, Operator] = {
 
 def is_undirected(graph: Value, *, loops: bool = True) -> bool:
     return set(graph) == {"node", "edge"} and all(
-        1 + (not loops) <= len(a_set(e)) <= 2 and e <= graph["node"] for e in graph["edge"]
+        1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"] for e in graph["edge"]
     )
 
 
@@ -199,11 +199,11 @@ UNDIRECTED: dict[str, Operator] = {
 # --------------------------------------------------------------------------------- relations
 def law_for_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
-    return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), a_set(s))
+    return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), expect_set(s))
 
 
 def law_for_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    return lambda op, s: test(lambda x, y: truth(op(x, y)), a_set(s))
+    return lambda op, s: test(lambda x, y: truth(op(x, y)), expect_set(s))
 
 
 def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
@@ -250,6 +250,6 @@ RELATION: dict[str, Operator] = {
     "TransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=False),
     "ReflexiveTransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=True),
     "IsConnected": lambda r, s: all(
-        v for _, v in items_of(transitive_closure(r, s, reflexive=True))
+        v for _, v in function_entries(transitive_closure(r, s, reflexive=True))
     ),
 }

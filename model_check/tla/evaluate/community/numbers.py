@@ -8,10 +8,10 @@ import random
 from collections.abc import Callable
 from typing import Any
 
-from ..natives import Operator, a_sequence, fail
 from ..sets import Integers
-from ..strict import a_set, number
-from ..values import Function, LazyFunction, Value, apply, domain, in_order
+from ..standard_modules import Operator, evaluation_error, expect_sequence
+from ..strict import expect_set, number
+from ..values import Function, LazyFunction, Value, apply, domain, sort_values
 
 __all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "STATISTICS", "VECTOR_CLOCKS"]
 
@@ -20,14 +20,16 @@ WORD_BITS = 32
 
 def expect_natural(n: Value) -> int:
     if number(n) < 0:
-        raise fail(f"{n} is negative, and this operator takes natural numbers")
+        raise evaluation_error(f"{n} is negative, and this operator takes natural numbers")
     return int(n)
 
 
 def shift_right(a: Value, n: Value) -> int:
     if expect_natural(n) >= WORD_BITS:
-        raise fail(f"shiftR by {n}: TLC departs from the definition and shifts by {n % WORD_BITS}",
-                   "shift by less than 32, or divide by a power of 2")  # fmt: skip
+        raise evaluation_error(
+            f"shiftR by {n}: TLC departs from the definition and shifts by {n % WORD_BITS}",
+            "shift by less than 32, or divide by a power of 2",
+        )
     return expect_natural(a) >> int(n)
 
 
@@ -76,12 +78,16 @@ DYADIC: dict[str, Operator] = {
 def chi_square(expected: Value, actual: Value, alpha: Value) -> bool:
     """Whether Pearson's test accepts the counts; the expected ones are scaled to the same sum."""
     wanted, seen = (
-        [expect_natural(apply(f, k)) for k in in_order(domain(f))] for f in (expected, actual)
+        [expect_natural(apply(f, k)) for k in sort_values(domain(f))] for f in (expected, actual)
     )
     if len(wanted) != len(seen) or len(seen) < 2 or 0 in wanted or not any(seen):
-        raise fail("ChiSquare takes two or more positive expected counts, and as many actual ones")
+        raise evaluation_error(
+            "ChiSquare takes two or more positive expected counts, and as many actual ones"
+        )
     if not isinstance(alpha, str) or not 0 < float(alpha) <= 0.5:
-        raise fail('the level of ChiSquare must be a string such as "0.05", at most "0.5"')
+        raise evaluation_error(
+            'the level of ChiSquare must be a string such as "0.05", at most "0.5"'
+        )
     scaled = [e * sum(seen) / sum(wanted) for e in wanted]
     half = sum((o - e) ** 2 / e for o, e in zip(seen, scaled, strict=True)) / 2
     if not half:
@@ -99,15 +105,17 @@ STATISTICS: dict[str, Operator] = {"ChiSquare": chi_square}
 
 
 def random_subset(size: int, s: Any) -> Value:
-    return frozenset(random.sample(in_order(a_set(s)), min(expect_natural(size), len(s))))
+    return frozenset(random.sample(sort_values(expect_set(s)), min(expect_natural(size), len(s))))
 
 
 def random_subsets(picks: int, size: int, s: Any) -> Value:
     """Draw random subsets of average ``size``. Elements are drawn independently, so any subset can
     occur."""
-    elements = in_order(a_set(s))
+    elements = sort_values(expect_set(s))
     if expect_natural(size) > len(elements) or expect_natural(picks) > 2 ** len(elements):
-        raise fail(f"RandomSetOfSubsets({picks}, {size}, ...) of a set of {len(elements)} elements")
+        raise evaluation_error(
+            f"RandomSetOfSubsets({picks}, {size}, ...) of a set of {len(elements)} elements"
+        )
     return frozenset(
         frozenset(x for x in elements if random.randrange(len(elements)) < size)
         for _ in range(picks)
@@ -133,7 +141,7 @@ def clock_entries(clock: Value) -> Value:
 
 
 def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
-    clocks = [clock_entries(clock(x)) for x in a_sequence(log)]
+    clocks = [clock_entries(clock(x)) for x in expect_sequence(log)]
     return all(  # equal clocks are neither ordered nor concurrent
         any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
         for early, late in itertools.combinations(clocks, 2)
@@ -142,14 +150,14 @@ def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
 
 def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator) -> Value:
     """Sort a log so that every entry follows the entries that its vector clock includes."""
-    left = list(a_sequence(log))
+    left = list(expect_sequence(log))
     found: list[Value] = []
     while left:
         clocks = [clock_entries(clock(x)) for x in left]
         ready = (i for i, c in enumerate(clocks) if not any(happens_before(d, c) for d in clocks))
         first = next(ready, None)
         if first is None:
-            raise fail("the clocks of this log contradict each other")
+            raise evaluation_error("the clocks of this log contradict each other")
         found.append(left.pop(first))
     return tuple(found)
 

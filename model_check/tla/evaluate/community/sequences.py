@@ -7,21 +7,31 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
-from ..natives import Operator, a_sequence, bag, concat, fail, items, merge, sort_seq, sub_seq
 from ..sets import Functions
-from ..strict import a_set, cup, number, truth
-from ..values import Value, apply, contains, domain, function, in_order, same
+from ..standard_modules import (
+    Operator,
+    concat,
+    evaluation_error,
+    expect_sequence,
+    expect_sequence_or_string,
+    make_bag,
+    merge_functions,
+    sort_seq,
+    sub_seq,
+)
+from ..strict import cup, expect_set, number, truth
+from ..values import Value, apply, contains, domain, function, sort_values, values_equal
 from .folds import fold, function_fold, function_range
 
 __all__ = ["SEQUENCES_EXT"]
 
 
 def is_prefix(a: Value, b: Value) -> bool:
-    return same(items(b)[: len(items(a))], a)
+    return values_equal(expect_sequence_or_string(b)[: len(expect_sequence_or_string(a))], a)
 
 
 def prefixes(q: Value) -> frozenset[Value]:
-    return frozenset(q[:i] for i in range(len(items(q)) + 1))
+    return frozenset(q[:i] for i in range(len(expect_sequence_or_string(q)) + 1))
 
 
 def common_prefix(s: Any) -> Value:
@@ -33,11 +43,13 @@ def common_prefix(s: Any) -> Value:
 
 
 def select_in(q: Value, test: Operator) -> int:
-    return next((i for i, x in enumerate(items(q), 1) if truth(test(x))), 0)
+    return next((i for i, x in enumerate(expect_sequence_or_string(q), 1) if truth(test(x))), 0)
 
 
 def select_last(q: Value, test: Operator) -> int:
-    return next((i for i in range(len(items(q)), 0, -1) if truth(test(q[i - 1]))), 0)
+    return next(
+        (i for i in range(len(expect_sequence_or_string(q)), 0, -1) if truth(test(q[i - 1]))), 0
+    )
 
 
 def select_in_range(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
@@ -48,17 +60,20 @@ def select_in_range(q: Value, low: int, high: int, select: Operator, test: Opera
 
 def splice(q: Value, i: int, removed: int, inserted: Value) -> Value:
     """Replace ``removed`` elements from position ``i`` on. Positions are checked as by SubSeq."""
-    front, back = sub_seq(q, 1, number(i) - 1), sub_seq(q, i + removed, len(items(q)))
+    front, back = (
+        sub_seq(q, 1, number(i) - 1),
+        sub_seq(q, i + removed, len(expect_sequence_or_string(q))),
+    )
     return concat(concat(front, inserted), back)
 
 
 def remove_at(q: Value, i: int) -> Value:
-    return splice(q, i, 1, items(q)[:0])
+    return splice(q, i, 1, expect_sequence_or_string(q)[:0])
 
 
 def seq_mod(a: int, b: int) -> int:
     if number(b) <= 0:
-        raise fail(f"the second argument of SeqMod must be positive, and is {b}")
+        raise evaluation_error(f"the second argument of SeqMod must be positive, and is {b}")
     return int(number(a) % b or b)
 
 
@@ -69,21 +84,21 @@ def remove_match(q: Value, test: Operator) -> Value:
 
 def replace_at(q: Value, i: int, x: Value) -> Value:
     """Compute ``[q EXCEPT ![i] = x]``, where ``q`` may be any function."""
-    return merge(function({i: x}), q) if contains(domain(q), i) else q
+    return merge_functions(function({i: x}), q) if contains(domain(q), i) else q
 
 
 def interleave(a: Value, b: Value) -> Value:
-    if len(a_sequence(a)) != len(a_sequence(b)):
-        raise fail("Interleave of sequences of different length")
+    if len(expect_sequence(a)) != len(expect_sequence(b)):
+        raise evaluation_error("Interleave of sequences of different length")
     return tuple((x,) for pair in zip(a, b, strict=True) for x in pair) or ((), ())
 
 
 def flatten(q: Value) -> Value:
-    return reduce(concat, a_sequence(q)) if items(q) else q
+    return reduce(concat, expect_sequence(q)) if expect_sequence_or_string(q) else q
 
 
 def sub_seqs(q: Value) -> frozenset[Value]:
-    size = len(items(q))
+    size = len(expect_sequence_or_string(q))
     return frozenset(q[i:j] for i in range(size + 1) for j in range(i, size + 1))
 
 
@@ -93,7 +108,7 @@ def occurrences(s: Value, t: Value) -> Iterator[int]:
 
 
 def replace_first(r: Value, s: Value, t: Value) -> Value:
-    found = next(occurrences(s, items(t)), None)
+    found = next(occurrences(s, expect_sequence_or_string(t)), None)
     return t if found is None else concat(concat(t[:found], r), t[found + len(s) :])
 
 
@@ -118,23 +133,25 @@ def bounded_sequences(s: Any, n: int) -> Any:
 
 SEQUENCES_EXT: dict[str, Operator] = {
     "ToSet": function_range,
-    "ToBag": lambda q: bag({x: q.count(x) for x in a_sequence(q)}),
-    "SetToSeq": lambda s: tuple(in_order(a_set(s))),
-    "SetToSeqs": lambda s: frozenset(itertools.permutations(a_set(s))),
-    "SetToSortSeq": lambda s, less: sort_seq(tuple(in_order(a_set(s))), less),
+    "ToBag": lambda q: make_bag({x: q.count(x) for x in expect_sequence(q)}),
+    "SetToSeq": lambda s: tuple(sort_values(expect_set(s))),
+    "SetToSeqs": lambda s: frozenset(itertools.permutations(expect_set(s))),
+    "SetToSortSeq": lambda s, less: sort_seq(tuple(sort_values(expect_set(s))), less),
     "SetToAllKPermutations": lambda s: frozenset(
-        p for k in range(len(a_set(s)) + 1) for p in itertools.permutations(s, k)
+        p for k in range(len(expect_set(s)) + 1) for p in itertools.permutations(s, k)
     ),
     "TupleOf": tuples_of_length,
     "SeqOf": bounded_sequences,
     "BoundedSeq": bounded_sequences,
-    "Contains": lambda q, x: any(same(x, y) for y in a_sequence(q)),
+    "Contains": lambda q, x: any(values_equal(x, y) for y in expect_sequence(q)),
     "IsSorted": lambda q, op: all(
-        truth(op(a, b)) for a, b in itertools.combinations(a_sequence(q), 2)
+        truth(op(a, b)) for a, b in itertools.combinations(expect_sequence(q), 2)
     ),
-    "Reverse": lambda q: items(q)[::-1],
-    "Remove": lambda q, x: tuple(y for y in a_sequence(q) if not same(x, y)),
-    "ReplaceAll": lambda q, old, new: tuple(new if same(x, old) else x for x in a_sequence(q)),
+    "Reverse": lambda q: expect_sequence_or_string(q)[::-1],
+    "Remove": lambda q, x: tuple(y for y in expect_sequence(q) if not values_equal(x, y)),
+    "ReplaceAll": lambda q, old, new: tuple(
+        new if values_equal(x, old) else x for x in expect_sequence(q)
+    ),
     "SelectInSeq": select_in,
     "SelectLastInSeq": select_last,
     "SelectInSubSeq": lambda q, low, high, test: select_in_range(q, low, high, select_in, test),
@@ -144,36 +161,40 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "InsertAt": lambda q, i, x: splice(q, i, 0, (x,)),
     "ReplaceAt": replace_at,
     "RemoveAt": remove_at,
-    "RemoveFirst": lambda q, x: remove_match(q, lambda y: same(x, y)),
+    "RemoveFirst": lambda q, x: remove_match(q, lambda y: values_equal(x, y)),
     "RemoveFirstMatch": remove_match,
-    "Cons": lambda x, q: (x, *a_sequence(q)),
-    "Snoc": lambda x, q: (*a_sequence(q), x),
-    "Front": lambda q: items(q)[:-1],
-    "Last": lambda q: apply(q, len(a_sequence(q))),
+    "Cons": lambda x, q: (x, *expect_sequence(q)),
+    "Snoc": lambda x, q: (*expect_sequence(q), x),
+    "Front": lambda q: expect_sequence_or_string(q)[:-1],
+    "Last": lambda q: apply(q, len(expect_sequence(q))),
     "IsPrefix": is_prefix,
     "IsStrictPrefix": lambda a, b: is_prefix(a, b) and a != b,
-    "IsSuffix": lambda a, b: is_prefix(items(a)[::-1], items(b)[::-1]),
-    "IsStrictSuffix": lambda a, b: is_prefix(items(a)[::-1], items(b)[::-1]) and a != b,
+    "IsSuffix": lambda a, b: is_prefix(
+        expect_sequence_or_string(a)[::-1], expect_sequence_or_string(b)[::-1]
+    ),
+    "IsStrictSuffix": lambda a, b: (
+        is_prefix(expect_sequence_or_string(a)[::-1], expect_sequence_or_string(b)[::-1]) and a != b
+    ),
     "Prefixes": prefixes,
-    "Suffixes": lambda q: frozenset(q[i:] for i in range(len(items(q)) + 1)),
+    "Suffixes": lambda q: frozenset(q[i:] for i in range(len(expect_sequence_or_string(q)) + 1)),
     "CommonPrefixes": lambda s: prefixes(common_prefix(s)) if s else frozenset(),
     "LongestCommonPrefix": common_prefix,
     "SeqMod": seq_mod,
     "FoldSeq": function_fold,
-    "FoldLeft": lambda op, base, q: reduce(op, a_sequence(q), base),
-    "FoldRight": lambda op, q, base: fold(op, base, reversed(a_sequence(q))),
-    "FoldLeftDomain": lambda op, base, q: reduce(op, in_order(domain(q)), base),
-    "FoldRightDomain": lambda op, q, base: fold(op, base, reversed(in_order(domain(q)))),
+    "FoldLeft": lambda op, base, q: reduce(op, expect_sequence(q), base),
+    "FoldRight": lambda op, q, base: fold(op, base, reversed(expect_sequence(q))),
+    "FoldLeftDomain": lambda op, base, q: reduce(op, sort_values(domain(q)), base),
+    "FoldRightDomain": lambda op, q, base: fold(op, base, reversed(sort_values(domain(q)))),
     "FlattenSeq": flatten,
-    "Zip": lambda a, b: tuple(zip(a_sequence(a), a_sequence(b), strict=False)),
+    "Zip": lambda a, b: tuple(zip(expect_sequence(a), expect_sequence(b), strict=False)),
     "Interleave": interleave,
-    "Indexed": lambda q: tuple(enumerate(a_sequence(q), 1)),
+    "Indexed": lambda q: tuple(enumerate(expect_sequence(q), 1)),
     "SubSeqs": sub_seqs,
     "AllSubSeqs": lambda q: frozenset(
-        tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(a_sequence(q), k)
+        tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(expect_sequence(q), k)
     ),
-    "IndexFirstSubSeq": lambda s, t: next(occurrences(s, items(t))) + 1,
-    "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(items(s)), r),
+    "IndexFirstSubSeq": lambda s, t: next(occurrences(s, expect_sequence_or_string(t))) + 1,
+    "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(expect_sequence_or_string(s)), r),
     "ReplaceFirstSubSeq": replace_first,
     "ReplaceAllSubSeqs": replace_every,
 }

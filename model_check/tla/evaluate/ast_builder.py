@@ -12,14 +12,14 @@ from typing import Any, TypedDict
 
 from ....spec.lang.errors import Span
 
-__all__ = ["FILENAME", "Code", "place_of"]
+__all__ = ["FILENAME", "AstBuilder", "is_trivial", "span_from_traceback"]
 
 FILENAME = "<tla>"
 FILE = 1_000_000
 """A Python line number is the file's index times this, plus the TLA+ line."""
 
 
-class Where(TypedDict):
+class AstLocation(TypedDict):
     """A source location, in the attributes that Python's ``ast`` nodes use."""
 
     lineno: int
@@ -28,21 +28,26 @@ class Where(TypedDict):
     end_col_offset: int
 
 
-class Code:
+class AstBuilder:
     """Creates Python ``ast`` nodes at ``where``, the location of the text being compiled."""
 
     def __init__(self) -> None:
         self.files: list[str] = []
-        self.where: Where = {"lineno": 1, "col_offset": 0, "end_lineno": 1, "end_col_offset": 0}
+        self.where: AstLocation = {
+            "lineno": 1,
+            "col_offset": 0,
+            "end_lineno": 1,
+            "end_col_offset": 0,
+        }
         self.made = 0
         self.states: set[str] = set()
 
-    def span(self, line: int) -> Span:
+    def span_of_line(self, line: int) -> Span:
         """Return the TLA+ line from which a line of generated code was compiled."""
         file, row = divmod(line, FILE)
         return Span(self.files[file], row, 0, row, 0)
 
-    def stand(self, at: Span) -> Where:
+    def move_to(self, at: Span) -> AstLocation:
         """Set the current location, and return the previous one so that it can be restored."""
         before = self.where
         if at.file.startswith("<"):
@@ -58,15 +63,15 @@ class Code:
         }
         return before
 
-    def fresh(self, name: str) -> str:
+    def fresh_name(self, name: str) -> str:
         """Return a name that no other generated code uses."""
         self.made += 1
         plain = "".join(c if c.isalnum() else "_" for c in name)
         return f"{plain}_{self.made}"
 
-    def state(self, name: str) -> str:
+    def fresh_state_name(self, name: str) -> str:
         """Return a fresh name for a variable that holds a whole state."""
-        made = self.fresh(name)
+        made = self.fresh_name(name)
         self.states.add(made)
         return made
 
@@ -84,7 +89,7 @@ class Code:
         called = self.name(function) if isinstance(function, str) else function
         return ast.Call(called, list(args), [], **self.where)
 
-    def function(self, names: Sequence[str], body: ast.expr) -> ast.expr:
+    def lambda_(self, names: Sequence[str], body: ast.expr) -> ast.expr:
         """Build ``lambda names: body``."""
         return ast.Lambda(self.arguments(names), body, **self.where)
 
@@ -94,7 +99,7 @@ class Code:
     def tuple(self, items: Sequence[ast.expr]) -> ast.expr:
         return ast.Tuple(list(items), ast.Load(), **self.where)
 
-    def item(self, of: ast.expr, index: ast.expr) -> ast.expr:
+    def subscript(self, of: ast.expr, index: ast.expr) -> ast.expr:
         return ast.Subscript(of, index, ast.Load(), **self.where)
 
     def compare(self, left: ast.expr, op: ast.cmpop, right: ast.expr) -> ast.expr:
@@ -106,12 +111,12 @@ class Code:
     def unary(self, op: ast.unaryop, of: ast.expr) -> ast.expr:
         return ast.UnaryOp(op, of, **self.where)
 
-    def both(self, parts: Sequence[ast.expr]) -> ast.expr:
+    def and_(self, parts: Sequence[ast.expr]) -> ast.expr:
         if not parts:
             return self.constant(True)
         return parts[0] if len(parts) == 1 else ast.BoolOp(ast.And(), list(parts), **self.where)
 
-    def either(self, parts: Sequence[ast.expr]) -> ast.expr:
+    def or_(self, parts: Sequence[ast.expr]) -> ast.expr:
         return ast.BoolOp(ast.Or(), list(parts), **self.where)
 
     def conditional(self, test: ast.expr, then: ast.expr, orelse: ast.expr) -> ast.expr:
@@ -123,7 +128,7 @@ class Code:
     def generator(self, body: ast.expr, generators: list[ast.comprehension]) -> ast.expr:
         return ast.GeneratorExp(body, generators, **self.where)
 
-    def entries(
+    def dict_comprehension(
         self, key: ast.expr, value: ast.expr, generators: list[ast.comprehension]
     ) -> ast.expr:
         return ast.DictComp(key, value, generators, **self.where)
@@ -132,27 +137,29 @@ class Code:
     def assign(self, name: str, value: ast.expr) -> ast.stmt:
         return ast.Assign([self.store(name)], value, **self.where)
 
-    def when(
+    def if_statement(
         self, test: ast.expr, then: list[ast.stmt], orelse: list[ast.stmt] | None = None
     ) -> ast.stmt:
         return ast.If(test, then or [ast.Pass(**self.where)], orelse or [], **self.where)
 
-    def loop(self, target: ast.expr, over: ast.expr, body: list[ast.stmt]) -> ast.stmt:
+    def for_statement(self, target: ast.expr, over: ast.expr, body: list[ast.stmt]) -> ast.stmt:
         return ast.For(target, over, body or [ast.Pass(**self.where)], [], **self.where)
 
-    def do(self, value: ast.expr) -> ast.stmt:
+    def expression_statement(self, value: ast.expr) -> ast.stmt:
         return ast.Expr(value, **self.where)
 
-    def give(self, value: ast.expr) -> ast.stmt:
+    def return_statement(self, value: ast.expr) -> ast.stmt:
         return ast.Return(value, **self.where)
 
-    def define(self, name: str, names: Sequence[str], body: list[ast.stmt]) -> ast.stmt:
+    def function_definition(
+        self, name: str, names: Sequence[str], body: list[ast.stmt]
+    ) -> ast.stmt:
         made = ast.FunctionDef(name, self.arguments(names), body, [], **self.where)
         setattr(made, "type_params", [])  # noqa: B010  # required since Python 3.12
         return made
 
 
-def place_of(trace: TracebackType | None, files: Sequence[str]) -> Span | None:
+def span_from_traceback(trace: TracebackType | None, files: Sequence[str]) -> Span | None:
     """Return the location of the innermost TLA+ expression in a traceback."""
     found = None
     while trace is not None:
@@ -167,3 +174,16 @@ def place_of(trace: TracebackType | None, files: Sequence[str]) -> Span | None:
                 )
         trace = trace.tb_next
     return found
+
+
+def is_trivial(code: ast.expr) -> bool:
+    """Whether code always has a value and costs nothing to evaluate."""
+    match code:
+        case ast.Constant() | ast.Name() | ast.Lambda():
+            return True
+        case ast.Subscript(ast.Name(), ast.Constant()):
+            return True
+        case ast.Tuple(items):
+            return all(map(is_trivial, items))
+        case _:
+            return False

@@ -16,136 +16,144 @@ from typing import Any
 
 from ..errors import EvaluationError
 from .registers import get_register, set_register
-from .sets import BOOLEAN, Described, Integers, LazySet, Sequences, Strings, Subsets, is_finite
-from .strict import a_set, cup, each, equal, number, truth
+from .sets import BOOLEAN, GeneratedSet, Integers, LazySet, Sequences, Strings, Subsets, is_finite
+from .strict import cup, each, equal, expect_set, number, truth
 from .values import (
     Function,
     LazyFunction,
-    Missing,
     ModelValue,
+    UndefinedValue,
     Value,
     apply,
     contains,
     domain,
     function,
-    in_order,
     show,
+    sort_values,
 )
 
-__all__ = ["MODULES", "OPERATORS", "choose", "merge"]
+__all__ = ["MODULES", "OPERATORS", "choose", "merge_functions"]
 
 Operator = Callable[..., Any]
 
 
-def fail(message: str, advice: str = "guard the expression with a condition") -> EvaluationError:
+def evaluation_error(
+    message: str, advice: str = "guard the expression with a condition"
+) -> EvaluationError:
     return EvaluationError(message, advice)
 
 
 # --------------------------------------------------------------------------------- Sequences
-def a_sequence(q: Value) -> tuple[Value, ...]:
+def expect_sequence(q: Value) -> tuple[Value, ...]:
     if isinstance(q, LazyFunction):
         q = q.force()
     if q.__class__ is not tuple:
-        raise fail(f"{show(q)} is not a sequence")
+        raise evaluation_error(f"{show(q)} is not a sequence")
     return q
 
 
-def items(q: Value) -> Any:
+def expect_sequence_or_string(q: Value) -> Any:
     """Return a sequence, or a string, which TLC treats as a sequence of characters."""
     if q.__class__ is not str:
-        return a_sequence(q)
+        return expect_sequence(q)
     if not q.isascii() and max(q) > "\uffff":
-        raise fail(f"TLC counts the character {max(q)} of {show(q)} as two",
-                   "use characters up to U+FFFF in a string that is measured or cut")  # fmt: skip
+        raise evaluation_error(
+            f"TLC counts the character {max(q)} of {show(q)} as two",
+            "use characters up to U+FFFF in a string that is measured or cut",
+        )
     return q
 
 
 def head(q: Value) -> Value:
-    if not a_sequence(q):
-        raise fail("Head of the empty sequence")
-    return a_sequence(q)[0]
+    if not expect_sequence(q):
+        raise evaluation_error("Head of the empty sequence")
+    return expect_sequence(q)[0]
 
 
 def tail(q: Value) -> Value:
-    if not items(q):
-        raise fail("Tail of the empty sequence")
-    return items(q)[1:]
+    if not expect_sequence_or_string(q):
+        raise evaluation_error("Tail of the empty sequence")
+    return expect_sequence_or_string(q)[1:]
 
 
 def length(q: Value) -> int:
-    return len(q) if q.__class__ is tuple else len(items(q))
+    return len(q) if q.__class__ is tuple else len(expect_sequence_or_string(q))
 
 
 def sub_seq(q: Value, low: int, high: int) -> Value:
     if number(low) > number(high):
-        return items(q)[:0]
-    if low < 1 or high > len(items(q)):
-        raise fail(f"SubSeq({show(q)}, {low}, {high}) reaches beyond the sequence")
-    return items(q)[low - 1 : high]
+        return expect_sequence_or_string(q)[:0]
+    if low < 1 or high > len(expect_sequence_or_string(q)):
+        raise evaluation_error(f"SubSeq({show(q)}, {low}, {high}) reaches beyond the sequence")
+    return expect_sequence_or_string(q)[low - 1 : high]
 
 
 def concat(a: Value, b: Value) -> Value:
-    return a + b if a.__class__ is b.__class__ is str else a_sequence(a) + a_sequence(b)
+    return a + b if a.__class__ is b.__class__ is str else expect_sequence(a) + expect_sequence(b)
 
 
 SEQUENCES: dict[str, Operator] = {
     "Seq": Sequences,
     "Len": length,
     "\\o": concat,
-    "Append": lambda q, x: (*a_sequence(q), x),
+    "Append": lambda q, x: (*expect_sequence(q), x),
     "Head": head,
     "Tail": tail,
     "SubSeq": sub_seq,
-    "SelectSeq": lambda q, test: tuple(x for x in a_sequence(q) if truth(test(x))),
+    "SelectSeq": lambda q, test: tuple(x for x in expect_sequence(q) if truth(test(x))),
 }
 
 
 # -------------------------------------------------------------------------------- FiniteSets
 def cardinality(s: Any) -> int:
-    return len(a_set(s))
+    return len(expect_set(s))
 
 
 FINITE_SETS: dict[str, Operator] = {
     "Cardinality": cardinality,
-    "IsFiniteSet": lambda s: is_finite(a_set(s)),
+    "IsFiniteSet": lambda s: is_finite(expect_set(s)),
 }
 
 
 # --------------------------------------------------------------------------------------- TLC
-def merge(f: Value, g: Value) -> Value:
+def merge_functions(f: Value, g: Value) -> Value:
     """Compute ``f @@ g``. Where both are defined, ``f`` wins."""
-    entries = dict(items_of(g))
-    entries.update(items_of(f))
+    entries = dict(function_entries(g))
+    entries.update(function_entries(f))
     cup(domain(f), domain(g))  # raises if the domains confuse TRUE with 1
     return function(entries)
 
 
-def items_of(f: Value) -> Iterable[tuple[Value, Value]]:
+def function_entries(f: Value) -> Iterable[tuple[Value, Value]]:
     if isinstance(f, LazyFunction):
         f = f.force()
     if f.__class__ is tuple:
         return enumerate(f, 1)
     if f.__class__ is Function:
         return f.items()
-    raise fail(f"{show(f)} is not a function")
+    raise evaluation_error(f"{show(f)} is not a function")
 
 
-def asserted(test: bool, message: Value) -> bool:
+def tlc_assert(test: bool, message: Value) -> bool:
     if test is not True:
-        raise fail(f"Assert failed: {message if isinstance(message, str) else show(message)}",
-                   "the module itself demands it: look at what leads here")  # fmt: skip
+        raise evaluation_error(
+            f"Assert failed: {message if isinstance(message, str) else show(message)}",
+            "the module itself demands it: look at what leads here",
+        )
     return True
 
 
 def assert_error(_: Value, x: Value) -> bool:
-    if isinstance(x, Missing):
-        raise fail("AssertError compares with the text of TLC's error message, which is not known",
-                   "check this formula with TLC, or leave it out")  # fmt: skip
+    if isinstance(x, UndefinedValue):
+        raise evaluation_error(
+            "AssertError compares with the text of TLC's error message, which is not known",
+            "check this formula with TLC, or leave it out",
+        )
     return False
 
 
 def permutations(s: Any) -> frozenset[Value]:
-    items = in_order(a_set(s))
+    items = sort_values(expect_set(s))
     return frozenset(
         function(dict(zip(items, image, strict=True))) for image in itertools.permutations(items)
     )
@@ -154,7 +162,7 @@ def permutations(s: Any) -> frozenset[Value]:
 def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
     """Sort by insertion from the right, as TLC does. That matters if the order is not total."""
     found: list[Value] = []
-    for x in a_sequence(q):
+    for x in expect_sequence(q):
         place = len(found)
         while place and truth(less(x, found[place - 1])):
             place -= 1
@@ -162,18 +170,20 @@ def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
     return tuple(found)
 
 
-def canonical(value: Value) -> Value:
+def sort_record_fields(value: Value) -> Value:
     """Sort the fields of all records in a value, so that equal values print the same."""
     match value:
         case Function():
-            return Function({canonical(k): canonical(value[k]) for k in in_order(value)})
+            return Function(
+                {sort_record_fields(k): sort_record_fields(value[k]) for k in sort_values(value)}
+            )
         case tuple() | frozenset():
-            return type(value)(map(canonical, value))
+            return type(value)(map(sort_record_fields, value))
         case _:
             return value
 
 
-class Anything(LazySet):
+class UniversalSet(LazySet):
     finite = False
     __slots__ = ()
 
@@ -187,15 +197,15 @@ class Anything(LazySet):
 TLC: dict[str, Operator] = {
     "Print": lambda _, value: value,
     "PrintT": lambda _: True,
-    "Assert": asserted,
+    "Assert": tlc_assert,
     ":>": lambda k, v: function({k: v}),
-    "@@": merge,
+    "@@": merge_functions,
     "Permutations": permutations,
     "SortSeq": sort_seq,
-    "RandomElement": lambda s: random.choice(in_order(a_set(s))),
-    "ToString": lambda value: show(canonical(value)),
+    "RandomElement": lambda s: random.choice(sort_values(expect_set(s))),
+    "ToString": lambda value: show(sort_record_fields(value)),
     "TLCEval": lambda x: x,
-    "Any": Anything,
+    "Any": UniversalSet,
     "JavaTime": lambda: int(time.time()) & 0x7FFFFFFF,
     "TLCGet": get_register,
     "TLCSet": set_register,
@@ -203,57 +213,57 @@ TLC: dict[str, Operator] = {
 
 
 # -------------------------------------------------------------------------------------- Bags
-def bag(counts: dict[Value, int]) -> Value:
+def make_bag(counts: dict[Value, int]) -> Value:
     return function({x: n for x, n in counts.items() if n > 0})
 
 
-def bag_of(b: Value, x: Value) -> int:
+def copies_in(b: Value, x: Value) -> int:
     return apply(b, x) if contains(domain(b), x) else 0
 
 
 def bag_sum(a: Value, b: Value) -> Value:
-    counts = dict(items_of(a))
+    counts = dict(function_entries(a))
     cup(domain(a), domain(b))  # raises if the domains confuse TRUE with 1
-    for x, n in items_of(b):
+    for x, n in function_entries(b):
         counts[x] = counts.get(x, 0) + n
     return function(counts)
 
 
 def sub_bags(b: Value) -> Any:
-    items = list(items_of(b))
+    items = list(function_entries(b))
     return frozenset(
-        bag({x: n for (x, _), n in zip(items, chosen, strict=True)})
+        make_bag({x: n for (x, _), n in zip(items, chosen, strict=True)})
         for chosen in itertools.product(*(range(n + 1) for _, n in items))
     )
 
 
 def bag_union(s: Any) -> Value:
-    return reduce(bag_sum, a_set(s), ())
+    return reduce(bag_sum, expect_set(s), ())
 
 
 def bag_map(op: Operator, b: Value) -> Value:
     counts: dict[Value, int] = {}
-    for x, n in items_of(b):
+    for x, n in function_entries(b):
         counts[op(x)] = counts.get(op(x), 0) + n
     return function(counts)
 
 
 BAGS: dict[str, Operator] = {
-    "IsABag": lambda b: all(n.__class__ is int and n > 0 for _, n in items_of(b)),
+    "IsABag": lambda b: all(n.__class__ is int and n > 0 for _, n in function_entries(b)),
     "BagToSet": domain,
-    "SetToBag": lambda s: function(dict.fromkeys(a_set(s), 1)),
-    "BagIn": lambda x, b: number(bag_of(b, x)) > 0,
+    "SetToBag": lambda s: function(dict.fromkeys(expect_set(s), 1)),
+    "BagIn": lambda x, b: number(copies_in(b, x)) > 0,
     "EmptyBag": lambda: (),
-    "CopiesIn": lambda x, b: bag_of(b, x),
+    "CopiesIn": lambda x, b: copies_in(b, x),
     "\\oplus": bag_sum,
-    "\\ominus": lambda a, b: bag({x: n - bag_of(b, x) for x, n in items_of(a)}),
+    "\\ominus": lambda a, b: make_bag({x: n - copies_in(b, x) for x, n in function_entries(a)}),
     "BagUnion": bag_union,
-    "\\sqsubseteq": lambda a, b: all(n <= bag_of(b, x) for x, n in items_of(a)),
+    "\\sqsubseteq": lambda a, b: all(n <= copies_in(b, x) for x, n in function_entries(a)),
     "SubBag": sub_bags,
     "BagOfAll": bag_map,
-    "BagCardinality": lambda b: sum(n for _, n in items_of(b)),
-    "SumBag": lambda b: sum(x * n for x, n in items_of(b)),
-    "ProductBag": lambda b: math.prod(x**n for x, n in items_of(b)),
+    "BagCardinality": lambda b: sum(n for _, n in function_entries(b)),
+    "SumBag": lambda b: sum(x * n for x, n in function_entries(b)),
+    "ProductBag": lambda b: math.prod(x**n for x, n in function_entries(b)),
 }
 
 
@@ -266,11 +276,13 @@ def choose(s: Any, test: Callable[[Value], bool]) -> Value:
             return found
     else:
         # Such a set iterates in that order.
-        for x in s if isinstance(s, Described) else in_order(s):
+        for x in s if isinstance(s, GeneratedSet) else sort_values(s):
             if test(x):
                 return x
-    raise fail("nothing to CHOOSE: no element has the property",
-               "make sure that there is one, or test for it first")  # fmt: skip
+    raise evaluation_error(
+        "nothing to CHOOSE: no element has the property",
+        "make sure that there is one, or test for it first",
+    )
 
 
 MODULES: dict[str, dict[str, Operator]] = {
@@ -286,7 +298,9 @@ MODULES: dict[str, dict[str, Operator]] = {
         "AssertError": assert_error,
         "TLCModelValue": ModelValue.named,
         "TLCCache": lambda x, _: x,
-        "Trace": lambda: Missing(fail("Trace of TLCExt is not supported", "leave it out")),
+        "Trace": lambda: UndefinedValue(
+            evaluation_error("Trace of TLCExt is not supported", "leave it out")
+        ),
     },
     "TLAPS": {},
     "Toolbox": {},

@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from ...errors import EvaluationError
-from ..natives import Operator, items_of, merge
-from ..values import Function, ModelValue, Value, in_order, show
+from ..standard_modules import Operator, function_entries, merge_functions
+from ..values import Function, ModelValue, Value, show, sort_values
 
 __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
 
@@ -50,7 +50,7 @@ def to_json(value: Value) -> str:
         case int():
             return str(value)
         case tuple() | frozenset():
-            items = value if isinstance(value, tuple) else in_order(value)
+            items = value if isinstance(value, tuple) else sort_values(value)
             return "[" + ",".join(map(to_json, items)) + "]"
         case Function():
             return to_json_object(value)
@@ -68,12 +68,14 @@ def to_json_object(value: Value) -> str:
         )
     if not isinstance(value, Function):
         return to_json(value)
-    return "{" + ",".join(f"{to_json_string(k)}:{to_json(value[k])}" for k in in_order(value)) + "}"
+    return (
+        "{" + ",".join(f"{to_json_string(k)}:{to_json(value[k])}" for k in sort_values(value)) + "}"
+    )
 
 
 def to_json_array(value: Value) -> str:
     if isinstance(value, Function):
-        return "[" + ",".join(to_json(value[k]) for k in in_order(value)) + "]"
+        return "[" + ",".join(to_json(value[k]) for k in sort_values(value)) + "]"
     return to_json(value)
 
 
@@ -168,15 +170,15 @@ def svg_element(name: str, attributes: Value, children: Value, inner: Value) -> 
 
 def svg_shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "") -> Value:
     said = Function({k: v if k == "xlink:href" else show(v) for k, v in attributes.items()})
-    return svg_element(name, merge(said, more), (), inner)
+    return svg_element(name, merge_functions(said, more), (), inner)
 
 
 def svg_to_string(e: Value) -> str:
     """Format an SVG element as text."""
     given = e["attrs"] or {}
     attributes = "".join(f" {k.replace('_', '-')}='{v}'" for k, v in given.items())
-    children = dict(items_of(e["children"]))
-    inside = "".join(svg_to_string(children[k]) for k in in_order(frozenset(children)))
+    children = dict(function_entries(e["children"]))
+    inside = "".join(svg_to_string(children[k]) for k in sort_values(frozenset(children)))
     inner = e["innerText"].replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
     return f"<{e['name']}{attributes}>{inner}{inside}</{e['name']}>"
 
@@ -203,7 +205,10 @@ SVG: dict[str, Operator] = {
     "Group": lambda children, more: svg_element("g", more, children, ""),
     "Svg": lambda children, more: svg_element("svg", more, children, ""),
     "SVGDoc": lambda children, x, y, w, h, more: svg_element(
-        "svg", merge(Function({**NAMESPACES, "viewBox": f"{x} {y} {w} {h}"}), more), (children,), ""
+        "svg",
+        merge_functions(Function({**NAMESPACES, "viewBox": f"{x} {y} {w} {h}"}), more),
+        (children,),
+        "",
     ),
     "SVGElemToString": svg_to_string,
     "SVGSerialize": lambda _, __, ___: Function(DONE),

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from .natives import choose
-from .operators import attempt
+from .operators import defer_error
 from .sets import LazySet
+from .standard_modules import choose
 from .strict import set_of
-from .values import Function, LazyFunction, Missing, ModelValue, Value, apply
+from .values import Function, LazyFunction, ModelValue, UndefinedValue, Value, apply
 
-__all__ = ["IN_ORDER", "Choices"]
+__all__ = ["IN_ORDER", "OrderDependence"]
 
 IN_ORDER = {
     "SetToSeq": 0, "SetToSortSeq": 0, "ReduceSet": 1, "FoldSet": 2, "FoldFunction": 2, "FoldSeq": 2,
@@ -19,29 +19,33 @@ IN_ORDER = {
 """Operators that traverse a set or a domain in order, with the position of that argument."""
 
 
-class Choices:
+class OrderDependence:
     """Records order-dependent choices. ``among`` maps each source line to the model values in the
     elements between which the order decided."""
 
     def __init__(self) -> None:
         self.among: dict[int, set[ModelValue]] = {}
 
-    def watched(self, line: int, s: Value) -> Value:
+    def record_traversal(self, line: int, s: Value) -> Value:
         """Record that a set or a function is traversed in order, and return it."""
         elements = s.domain if isinstance(s, LazyFunction) else s
         if isinstance(elements, frozenset | LazySet | Function) and len(elements) > 1:
             self.among.setdefault(line, set()).update(*map(model_values, elements))
         return s
 
-    def chosen(self, line: int, s: Value, test: Callable[[Value], bool], field: str) -> Value:
+    def choose_and_record(
+        self, line: int, s: Value, test: Callable[[Value], bool], field: str
+    ) -> Value:
         """Evaluate CHOOSE, and record it if several elements fit. If only a ``field`` of the result
         is used, elements that agree in that field count as one."""
         found = choose(s, test)
-        fitting = attempt(lambda: set_of([apply(x, field) if field else x for x in s if test(x)]))
-        if isinstance(fitting, Missing):
-            self.watched(line, s)
+        fitting = defer_error(
+            lambda: set_of([apply(x, field) if field else x for x in s if test(x)])
+        )
+        if isinstance(fitting, UndefinedValue):
+            self.record_traversal(line, s)
         elif len(fitting) > 1:
-            self.watched(line, frozenset(filter(test, s)) if field else fitting)
+            self.record_traversal(line, frozenset(filter(test, s)) if field else fitting)
         return found
 
 

@@ -7,25 +7,31 @@ from functools import cache
 
 from .. import syntax as s
 from ..errors import EvaluationError
-from .haste import long_work, work
 from .levels import bound_names, children
 from .values import Value, same_kinds
+from .work_budget import charge_long_work, charge_work
 
-__all__ = ["costly", "counted", "kept", "postponed", "remembered"]
+__all__ = [
+    "charge_per_call",
+    "is_expensive",
+    "lazy_constant",
+    "memoise_by_arguments",
+    "memoise_by_state",
+]
 
 MOST = 10_000
 
 Of = Callable[[tuple[Value, ...]], Value]
 
 
-def remembered(function: Of) -> Of:
+def memoise_by_state(function: Of) -> Of:
     """Cache a state function's values for the last two states, because a step needs both."""
     first: object = None
     second: object = None
     in_first: Value = None
     in_second: Value = None
 
-    def of(state: tuple[Value, ...]) -> Value:
+    def memoised(state: tuple[Value, ...]) -> Value:
         nonlocal first, second, in_first, in_second
         if state is first:
             return in_first
@@ -35,14 +41,14 @@ def remembered(function: Of) -> Of:
         first, second, in_first, in_second = state, first, value, in_first
         return value
 
-    return of
+    return memoised
 
 
-def kept(function: Callable[..., Value]) -> Callable[..., Value]:
+def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]:
     """Cache the results of a constant operator, up to a limit."""
     known: dict[tuple[Value, ...], tuple[tuple[Value, ...], Value]] = {}
 
-    def of(*args: Value) -> Value:
+    def memoised(*args: Value) -> Value:
         try:
             asked, value = known[args]
             if same_kinds(asked, args):
@@ -56,34 +62,34 @@ def kept(function: Callable[..., Value]) -> Callable[..., Value]:
             known[args] = args, value
         return value
 
-    return of
+    return memoised
 
 
-def counted(function: Callable[..., Value]) -> Callable[..., Value]:
+def charge_per_call(function: Callable[..., Value]) -> Callable[..., Value]:
     """Count each call of a recursive function as work."""
 
-    def of(*args: Value) -> Value:
-        work(1)
+    def charged(*args: Value) -> Value:
+        charge_work(1)
         return function(*args)
 
-    return of
+    return charged
 
 
-def postponed(function: Callable[[], Value]) -> Callable[[], Value]:
+def lazy_constant(function: Callable[[], Value]) -> Callable[[], Value]:
     """Defer an expensive constant until it is needed and the work budget allows it."""
 
     @cache
     def value() -> Value:
-        long_work()
+        charge_long_work()
         return function()
 
     return value
 
 
-def costly(e: s.Expr) -> bool:
+def is_expensive(e: s.Expr) -> bool:
     """Whether an expression iterates over a set or constructs a lazy set."""
     described = isinstance(e, s.FunctionSet | s.RecordSet)
     powerset = isinstance(e, s.Apply) and e.name == "SUBSET"
     if described or powerset or bound_names(e):
         return True
-    return any(costly(child) for child, _ in children(e))
+    return any(is_expensive(child) for child, _ in children(e))

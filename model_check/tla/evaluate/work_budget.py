@@ -12,7 +12,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 
-__all__ = ["Outgrown", "Overdue", "hastily", "long_work", "on_time", "rationed", "within", "work"]
+__all__ = [
+    "BudgetExceeded",
+    "DeadlineReached",
+    "charge_long_work",
+    "charge_work",
+    "check_deadline",
+    "limit_time",
+    "limit_work",
+    "speculative",
+]
 
 BRIEF = 10_000
 """The number of elements that a speculative evaluation may visit; also the number between two
@@ -24,17 +33,17 @@ RATION = ContextVar("ration", default=math.inf)
 DEADLINE = ContextVar("deadline", default=math.inf)
 
 
-class Outgrown(BaseException):
+class BudgetExceeded(BaseException):
     """An evaluation exceeded its work budget. This is not an error, so it bypasses handlers of
     ``Exception``."""
 
 
-class Overdue(BaseException):
+class DeadlineReached(BaseException):
     """The time limit was reached. This also bypasses handlers of ``Exception``."""
 
 
 @contextmanager
-def hastily(on: bool = True) -> Iterator[None]:
+def speculative(on: bool = True) -> Iterator[None]:
     """Evaluate speculatively: give up as soon as the work becomes expensive."""
     before, left = HASTE.set(on), LEFT.set(BRIEF)
     try:
@@ -45,19 +54,19 @@ def hastily(on: bool = True) -> Iterator[None]:
 
 
 @contextmanager
-def rationed(units: int) -> Iterator[Callable[[], float]]:
+def limit_work(units: int) -> Iterator[Callable[[], float]]:
     """Limit the work to about ``units`` times BRIEF elements, a limit that needs no clock. Yields a
     function that returns the number of units used."""
     before = RATION.set(units)
     try:
-        with hastily(False):
+        with speculative(False):
             yield lambda: units - RATION.get()
     finally:
         RATION.reset(before)
 
 
 @contextmanager
-def within(seconds: float | None) -> Iterator[None]:
+def limit_time(seconds: float | None) -> Iterator[None]:
     before = DEADLINE.set(math.inf if seconds is None else time.monotonic() + seconds)
     try:
         yield
@@ -65,26 +74,26 @@ def within(seconds: float | None) -> Iterator[None]:
         DEADLINE.reset(before)
 
 
-def on_time() -> None:
-    """Check the clock. **Errors** Overdue."""
+def check_deadline() -> None:
+    """Check the clock. **Errors** DeadlineReached."""
     if time.monotonic() >= DEADLINE.get():
-        raise Overdue
+        raise DeadlineReached
 
 
-def long_work() -> None:
-    """Call this before starting expensive work. **Errors** Outgrown if the evaluation is
-    speculative or out of budget; Overdue."""
+def charge_long_work() -> None:
+    """Call this before starting expensive work. **Errors** BudgetExceeded if the evaluation is
+    speculative or out of budget; DeadlineReached."""
     RATION.set(RATION.get() - 1)
     if HASTE.get() or RATION.get() < 0:
-        raise Outgrown
-    on_time()
+        raise BudgetExceeded
+    check_deadline()
 
 
-def work(elements: int) -> None:
+def charge_work(elements: int) -> None:
     """Call this before visiting ``elements`` elements. **Errors** as for expensive work, once the
     counts add up to it."""
     left = LEFT.get() - elements
     LEFT.set(BRIEF if left < 0 else left)
     if left < 0:
         RATION.set(RATION.get() - -left // BRIEF)
-        long_work()
+        charge_long_work()

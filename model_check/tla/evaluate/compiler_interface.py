@@ -1,0 +1,40 @@
+"""The interface of the expression compiler that the rules for operators and binders use."""
+
+from __future__ import annotations
+
+import ast
+from typing import Protocol
+
+from .. import syntax as s
+from ..errors import TlaError
+from ..names import (
+    Scope,
+)
+from .ast_builder import AstBuilder
+from .frames import Frame
+from .levels import (
+    LevelAnalysis,
+)
+from .values import Value
+
+__all__ = ["Compiler"]
+
+
+class Compiler(Protocol):
+    """See :class:`.expressions.ExpressionEncoder`."""
+
+    code: AstBuilder
+    levels: LevelAnalysis
+
+    @property
+    def choices(self) -> object: ...
+    def compile_expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr: ...
+    def compile_boolean(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr: ...
+    def compile_number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr: ...
+    def compile_as_function(
+        self, e: s.Expr, scope: Scope, arity: int, frame: Frame
+    ) -> ast.expr: ...
+    def fold_constant(self, e: s.Expr, scope: Scope) -> ast.expr | None: ...
+    def known_value(self, e: s.Expr, scope: Scope) -> tuple[Value] | None: ...
+    def sorted_set_name(self, values: frozenset[Value]) -> str: ...
+    def temporal_formula_error(self, e: s.Expr) -> TlaError: ...
