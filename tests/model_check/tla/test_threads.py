@@ -83,7 +83,7 @@ def test_initial_states_are_divided(most, tmp_path):
     start = rf"x = 0 \/ \E a \in 1..100 : \E b \in a..100 : b < {most} /\ x = 100 * a + b % 3"
     plain, wide = both(counter(tmp_path, "x' = x", start=start))
     assert plain == wide
-    assert wide[1] == (3 * min(most - 1, 100) - 2,)
+    assert wide[1] == [3 * min(most - 1, 100) - 2]
 
 
 def test_symmetry(tmp_path):
