@@ -77,7 +77,7 @@ def forward_interrupt(thread: threading.Thread) -> None:
     raises it itself, at a point where it can save a checkpoint."""
     import ctypes  # noqa: PLC0415  # only after Ctrl-C
 
-    from ..native.search.interruption import defer_interrupt  # noqa: PLC0415  # likewise
+    from ..explore.interruption import defer_interrupt  # noqa: PLC0415  # likewise
 
     if thread.ident is not None and not defer_interrupt(thread):
         error = ctypes.py_object(KeyboardInterrupt)

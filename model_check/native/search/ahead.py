@@ -8,7 +8,8 @@ from ..machine.interface import Meta
 from ..program.rank import rank_of
 from ..program.sorting import SHORT_KEY
 from .checkpoint import Archive
-from .store import Shard, to_come
+from .extrapolation import estimate_remaining_states
+from .store import Shard
 from .team import Team
 
 __all__ = ["Ahead", "forecast", "is_large"]
@@ -30,7 +31,7 @@ def forecast(levels: Sequence[int], found: int, most: int | None) -> float:
     (0.5, 0.1)
     """
     *_, first, second, third = 0, 0, 0, *levels[-3:]
-    done, coming = found - third, to_come(first, second, third, HORIZON)
+    done, coming = found - third, estimate_remaining_states(first, second, third, HORIZON)
     return (coming if most is None else min(coming, most - done)) / max(1, done)
 
 

@@ -7,7 +7,8 @@ from itertools import pairwise
 from typing import Any
 
 from ..machine.interface import NEVER, Meta
-from .store import Part, Shard, shards_of
+from .sharding import create_shards
+from .store import Part, Shard
 from .team import Team
 
 __all__ = ["Dealer", "dealt"]
@@ -35,7 +36,7 @@ def dealt(
     the one before is expanded as far as the shards say.
     """
     first, team = shards[0], team or Team(1)
-    made = shards_of(first.code, first.source, number, box, first.marks, home)
+    made = create_shards(first.code, first.source, number, box, first.marks, home)
     done = [int(s.meta[Meta.NEXT]) for s in shards] if halfway else None
     begin = Dealer(shards, made, team).deal([*starts, [s.count for s in shards]], done)
     for i in range(3 * first.source.actions):

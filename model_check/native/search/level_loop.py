@@ -14,6 +14,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ...explore.fingerprint import Fingerprint
+from ...explore.interruption import interruptions
 from ...explore.resources import Resources
 from ...explore.search import Search, Stopped, Why
 from ..machine.interface import Meta, Status
@@ -21,7 +22,6 @@ from . import rounds
 from .checkpoint import Header, read_header
 from .checkpointer import Checkpointer
 from .disk import Disk
-from .interruption import interruptions
 from .memory import Budget, process_bytes
 from .store import Shard
 from .stored_levels import StoredLevels

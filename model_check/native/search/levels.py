@@ -37,8 +37,9 @@ from .probe import ActionWitnesses, SearchProbe
 from .reached import Reached, Rewriter
 from .recognise import compare, identity, is_known, program_name
 from .room import TooNarrow
+from .sharding import create_shards
 from .states import States
-from .store import Shard, shards_of
+from .store import Shard
 from .team import Team
 
 __all__ = ["Native"]
@@ -173,7 +174,9 @@ class Native(LevelSearch):
                 with reached.disk.refusals():
                     keys = sampled(reached.stored, rewriter.key, -2)
                 self._home = home_bits(stored, threads, keys)
-            stored.shards = shards_of(self.code, self.source, threads, self._box, home=self._home)
+            stored.shards = create_shards(
+                self.code, self.source, threads, self._box, home=self._home
+            )
             self.team = Team(self.resources.threads or threads)
             self.checkpointer.start_new_files()
             reached.give(stored, rewriter, self.disk, self.budget, self.team)
@@ -283,7 +286,7 @@ class Native(LevelSearch):
         number = len(header.shards)
         self._home = int(header.home, 16)
         self._divided = (number > 1 and sum(header.levels) >= STATES_TO_DIVIDE) or bool(self._home)
-        stored.shards = shards_of(self.code, self.source, number, self._box, home=self._home)
+        stored.shards = create_shards(self.code, self.source, number, self._box, home=self._home)
         into_memory = self.checkpointer.load(header, self.budget)
         if not known:
             compare(header, archive, self.system, self.claims, stored)

@@ -21,13 +21,14 @@ from ....spec.lang.errors import InternalError
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.runtime import Code
+from .extrapolation import estimate_remaining_states
 from .freezer import Freezer
 
 if TYPE_CHECKING:
     from ..lower.packing import Packing
     from ..program.source import Source
 
-__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "shards_of", "to_come"]
+__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "ShardLayout"]
 
 OUTSIDE = 1 << 31
 """Added to the parent of a state outside the constraint, with the sign reversed."""
@@ -42,6 +43,9 @@ BRIM = 0.98
 GROWTH = 2.0
 SLOW_GROWTH = 1.25
 """How much larger the next table is as a rule and at least; one that will be the last, by both."""
+NEARLY = 0.95
+FEWEST = 1.1
+"""A table that is not at least so much larger is not worth making."""
 MARGIN = 1.1
 """For so many times the states that are foretold."""
 SMALL = 1 << 20
@@ -299,7 +303,7 @@ class Shard:
         # Single levels go up and down, so several count as one.
         sizes, n = [*self._before, self.size], 1 + len(self._before) // 8
         first, second, third = (sum(sizes[-k * n :][:n]) for k in (3, 2, 1))
-        coming = MARGIN * (to_come(first, second, third) - third)
+        coming = MARGIN * (estimate_remaining_states(first, second, third) - third)
         wanted = (self.first + self.size - self.base + coming + self.batch) / FULL / self.places
         return max(SLOW_GROWTH, wanted) if wanted <= GROWTH * SLOW_GROWTH else GROWTH
 
@@ -670,49 +674,3 @@ class Shard:
             keys, parents, self.meta, self.counts, self.scratch, end
         )
         self.meta[Meta.NEXT] = end
-
-
-def to_come(first: int, second: int, third: int, levels: int = 100) -> float:
-    """About how many states there are from the third of three levels on, if the ratio of one level
-    to the one before goes on falling as it did: the sizes of levels mostly make a bell.
-
-    >>> round(to_come(400, 400, 200))
-    257
-    """
-    ratio = third / max(1, second)
-    fall = min(1.0, ratio * first / max(1, second)) if first else 1.0
-    total = size = float(third)
-    for _ in range(levels):
-        ratio *= fall
-        size *= ratio
-        total += size
-    return total
-
-
-def shards_of(
-    code: Code,
-    source: ShardLayout,
-    number: int,
-    box: int,
-    marks: Fingerprinter | None = None,
-    home: int = 0,
-) -> list[Shard]:
-    """Shards of one process, which share their boxes. Each sends up to ``box`` records a round,
-    to all others together. ``home`` says which bits of a key decide (:mod:`.home`)."""
-    made = [Shard(code, source, i, number, box // max(1, number - 1), marks) for i in range(number)]
-    boxes = code.memory(number * len(made[0].boxes))
-    sent = code.memory(number * (number + APART))
-    width = 64 * source.packing.words
-    data = home.to_bytes(2 * width // 8, "little")
-    for shard in made:
-        shard.boxes, shard.sent, shard.meta[Meta.ROW] = boxes, sent, shard.number
-        shard.meta[Meta.HOMED] = int(home % (1 << width) != 0)
-        shard.meta[Meta.HALVED] = int(number == 2 and home >> width != 0)
-        for k, bits in enumerate(array("q", data)):
-            code.function("set_partition_mask")(shard.scratch, k, bits)
-    return made
-
-
-NEARLY = 0.95
-FEWEST = 1.1
-"""A table that is not at least so much larger is not worth making."""

@@ -18,6 +18,7 @@ from dataclasses import replace
 from ....spec.lang.errors import InternalError, SpecError
 from ...backends.interpret import Interpreter
 from ...explore.claims import Claims, Kind
+from ...explore.interruption import interruptions
 from ...explore.search import (
     NO_LIMITS,
     Exploration,
@@ -36,7 +37,6 @@ from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
 from ..machine.runtime import Code, Compiled
 from ..program.programs import build_program, selected_properties
-from .interruption import interruptions
 from .probe import WalkProbe
 from .room import TooNarrow, cells_of, sample
 

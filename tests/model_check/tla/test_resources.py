@@ -18,10 +18,10 @@ import pytest
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import Mistake, check
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore.interruption import defer_interrupt
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.native.search.interruption import defer_interrupt
 from ballotproof.model_check.tla.native import operators
 from ballotproof.model_check.tla.native.search import TlaSearch
 from ballotproof.spec.lang.errors import CheckpointError, InternalError

@@ -1,4 +1,4 @@
-"""Ctrl-C while machine code runs."""
+"""Defer Ctrl-C until a search reaches a point at which it can stop and save a checkpoint."""
 
 from __future__ import annotations
 
