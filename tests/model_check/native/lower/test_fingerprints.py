@@ -414,7 +414,7 @@ def test_a_seed_alone() -> None:
     assert "add it" in output
 
 
-def test_the_long_run_needs_states() -> None:
+def test_liveness_needs_whole_states() -> None:
     code, output = run("check", "commit.blocking/everybody-goes-on", *LARGE[2:], "--fingerprint")
     assert code == 64, output
-    assert "long run" in output
+    assert "liveness property, which needs whole states" in output
