@@ -8,7 +8,7 @@ from typing import get_args
 import pytest
 
 from ballotproof import check_history, read_history
-from ballotproof.asking import Consistency
+from ballotproof.api import Consistency
 from ballotproof.model_check.observed.history.weak_consistency import WEAK_MODELS
 from ballotproof.spec.lang.errors import UsageError
 

@@ -106,7 +106,10 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
     modules = imported("--help")
     assert not modules & (HEAVY | {"msgspec"})
     ours = {name.removeprefix("ballotproof.model_check") for name in modules}
-    declared = "arguments", "group", "options", "proofs", "running", "searches", "shell", "texts"
+    declared = (
+        "arguments", "authoring_commands", "checking_commands", "group", "options", "proofs",
+        "shell", "validation_commands",
+    )  # fmt: skip
     assert {name for name in ours if name.startswith(("ballotproof.", "."))} == {
         "ballotproof.spec",
         "ballotproof.spec.lang",

@@ -47,6 +47,7 @@ Slow == rounds' <= 1
 @pytest.fixture(autouse=True)
 def elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("COLUMNS", "1000")  # so that a headline is one line
 
 
 def write(configuration: str, name: str = "Lock", more: str = "", **changes: str) -> str:

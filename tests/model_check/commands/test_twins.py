@@ -26,7 +26,7 @@ CHECK = [
     "", "--all", "--const Capacity=4", "--property Sane", "--deadlock", "--no-deadlock",
     "--engine interpret", "--engine native", "--no-cache", "--keep-going", "--symmetry",
     "--no-symmetry", "--search dfs", "--depth 2", "--depth 4", "--depth 4 --engine native",
-    "--max-states 2", "--time 1h", "--threads 2", "--memory 1GiB", "--disk OUT",
+    "--max-states 2", "--time 1h", "--threads 2", "--memory 64GiB", "--disk OUT",
     "--checkpoint OUT --every 1h", "--fingerprint --fingerprint-seed 1f", "--hash-only 64",
     "--strict", "--strict --no-deadlock", "--coverage", "--itf OUT", "--html OUT", "--json",
     "--quiet", "--no-diagram", "--debug", "--engine python --no-symmetry",
@@ -289,7 +289,7 @@ def test_the_python_api(twin: Twin, files) -> None:
     expected = summarise(run("check", files[twin.name][0], "--json"))
     result = ballotproof.check(files[twin.name][1])
     assert result.ok == (twin.exit_code == 0)
-    assert result.headline in str(result)
+    assert result.headline in " ".join(str(result).split())  # it may be wrapped
     if result.counterexample is None:
         assert ballotproof.verify(Path(files[twin.name][1])).states == expected["states"]
         return
