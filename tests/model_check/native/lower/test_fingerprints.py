@@ -200,7 +200,9 @@ def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("always")
-@pytest.mark.parametrize("found", [f for f in shipped_models() if not f.model.slow], ids=str)
+@pytest.mark.parametrize(
+    "found", [f for f in shipped_models() if not f.model.slow], ids=lambda f: f.identity
+)
 def test_all_shipped_models_agree_with_the_interpreter(found: Any) -> None:
     agree(found.model, Limits(states=1_000), Compiled, None, Resources(fingerprint=SEED))
 
