@@ -19,6 +19,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof
+from ....spec.lang.protocol import fields_of
 from ...answers.phrases import count
 from ...backends.plain_python import make_execution
 from ...backends.z3.circuit import FALSE
@@ -266,7 +267,8 @@ class LemmaSuggester:
 
     def fresh_name(self, candidate: Candidate, taken: set[str]) -> str:
         name, number = candidate.name, 2
-        while name in taken or hasattr(self.proof.protocol, name):
+        protocol = self.proof.protocol
+        while name in taken or name in fields_of(protocol) or hasattr(protocol, name):
             name, number = f"{candidate.name}_{number}", number + 1
         return name
 
