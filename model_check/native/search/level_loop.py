@@ -11,7 +11,7 @@ from __future__ import annotations
 import weakref
 from abc import abstractmethod
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ...explore.fingerprint import Fingerprint
 from ...explore.interruption import interruptions
@@ -33,14 +33,16 @@ if TYPE_CHECKING:
 
 __all__ = ["LevelSearch"]
 
+S = TypeVar("S", bound=StoredLevels)
 
-class LevelSearch(Search):
+
+class LevelSearch(Search, Generic[S]):
     """A breadth-first search over shards. A subclass calls :meth:`_open_store` before it runs."""
 
-    stored: StoredLevels
+    stored: S
 
     def _open_store(
-        self, code: Code, stored: StoredLevels, marks: Fingerprinter | None, resources: Resources
+        self, code: Code, stored: S, marks: Fingerprinter | None, resources: Resources
     ) -> None:
         self.code, self.stored, self.marks, self.resources = code, stored, marks, resources
         self.key_bytes = stored.shards[0].source.packing.size

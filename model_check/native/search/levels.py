@@ -57,11 +57,10 @@ STATES_TO_DIVIDE = 300_000
 """From so many states on several threads are worth it, see :func:`.ahead.is_large`."""
 
 
-class Native(LevelSearch):
+class Native(LevelSearch[States]):
     """One search with bounds that may turn out to be too narrow."""
 
     system: Interpreter
-    stored: States
 
     def __init__(
         self,

@@ -46,7 +46,7 @@ REKEYED = 64
 """A resumed search computes the keys of this many stored states again."""
 
 
-class TlaSearch(LevelSearch):
+class TlaSearch(LevelSearch[StoredStates]):
     """``room`` is the kernel's memory in bytes. With ``keeps_graph`` the steps between states are
     kept for liveness checking, for as long as all states are in memory.
 
@@ -56,7 +56,6 @@ class TlaSearch(LevelSearch):
     """
 
     system: TlaSystem
-    stored: StoredStates
     may_use_disk = True
 
     def __init__(
