@@ -79,13 +79,9 @@ def test_pytest_searches_every_folder_with_tests() -> None:
 
 def test_a_workflow_runs_each_job() -> None:
     assert "- run: .ci/run\n" in read(".github/workflows/ci.yml")
-    assert read(".ci/run").split("exec make ")[1].split() == [
-        "player",
-        "test",
-        "check",
-        "test-long",
-    ]
+    assert read(".ci/run").split("exec make ")[1].split() == ["player", "test", "check"]
     assert re.search(r"^test:.*(\n\t.*)* pytest\b", read("Makefile"), re.MULTILINE)
     nightly = read(".github/workflows/nightly.yml")
     assert "schedule:" in nightly
+    assert "make test-long\n" in nightly
     assert "make test-nightly\n" in nightly
