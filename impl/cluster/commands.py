@@ -15,8 +15,8 @@ from .api import Compaction, Delete, Int, KeyValue, Message, Put, Txn
 from .directory import Change, Move
 
 __all__ = [
-    "Adopt", "Command", "Drop", "Expire", "Freeze", "Grant", "Install", "Proposal", "Release",
-    "Renew", "Revoke",
+    "Adopt", "Command", "Drop", "Expire", "Freeze", "Grant", "Install", "Invoke", "Proposal",
+    "Release", "Renew", "Revoke",
 ]  # fmt: skip
 
 
@@ -82,7 +82,14 @@ class Drop(Message, frozen=True):
     epoch: int
 
 
+# ---------------------------------------------------------------------- ballotproof.raft
+class Invoke(Message, frozen=True):
+    """Call a method of a replicated object. Only that object's state machine decodes ``call``."""
+
+    call: bytes
+
+
 Command = (
     Put | Delete | Txn | Compaction | Grant | Renew | Revoke | Expire | Release
-    | Freeze | Install | Adopt | Drop | Manage | Change
+    | Freeze | Install | Adopt | Drop | Manage | Change | Invoke
 )  # fmt: skip

@@ -33,7 +33,7 @@ from .errors import EtcdError
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
-from .state_machine import GroupState
+from .state_machine import GroupState, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
 from .watches import Watch, notify
@@ -64,9 +64,11 @@ class Node:
         chance: Random,
         now: int,
         tracer: Tracer | None = None,
+        create_machine: MachineFactory = StateMachine,
     ) -> None:
         self.me, self.tuning, self.limits, self.chance, self.now = me, tuning, limits, chance, now
         self.tracer, self.founders, self.disk = tracer, disk.founders, disk.disk
+        self.create_machine = create_machine
         self.inbox: list[tuple[NodeId, list[Letter]]] = []
         self.records: list[tuple[int, Record]] = []
         self.tasks: dict[Waiter, None] = {}

@@ -29,7 +29,7 @@ from .commands import Command, Proposal
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .state_machine import StateMachine
+from .state_machine import MachineFactory
 from .tasks import Waiter, suspend
 from .trace import Tracer
 
@@ -56,6 +56,7 @@ class ReplicaHost(Protocol):
     now: int
     tuning: Tuning
     tracer: Tracer | None
+    create_machine: MachineFactory
     records: list[tuple[int, Record]]
 
     def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
@@ -81,7 +82,7 @@ class Replica:
         self, home: ReplicaHost, group: int, voters: tuple[NodeId, ...], disk: Durable, origin: int
     ) -> None:
         self.home, self.group, self.origin = home, group, origin
-        self.machine = StateMachine(group)
+        self.machine = home.create_machine(group, 0, None)
         self.timers: dict[Timer, int] = {}
         self.committed: deque[Applied | Restored] = deque()
         self.log_bytes = 0
@@ -321,7 +322,8 @@ class Replica:
                 self.home.tracer.record_applied(self.group, x)
             if isinstance(x, Restored):
                 before = self.machine.keys.revision
-                self.machine, self.log_bytes = StateMachine(self.group, index, x.snapshot.data), 0
+                self.machine = self.home.create_machine(self.group, index, x.snapshot.data)
+                self.log_bytes = 0
                 self.home.on_applied(self, before)
             else:
                 self.machine.index = index
@@ -340,7 +342,7 @@ class Replica:
         self.log_bytes += len(data)
         tracer, before = self.home.tracer, self.machine.keys.revision
         if tracer is None:
-            done = self.machine.apply(data, StateMachine.execute_command)
+            done = self.machine.apply(data, type(self.machine).execute_command)
         else:
             done = tracer.apply_and_record(self.machine, data)
         self.home.on_applied(self, before)

@@ -26,13 +26,14 @@ from .commands import (
     Freeze,
     Grant,
     Install,
+    Invoke,
     Proposal,
     Release,
     Renew,
     Revoke,
 )
 from .directory import Announce, Directory, Move
-from .errors import EtcdError, RequestError, RetryRequest
+from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .keys import KeyStore, SavedKeys
 from .spans import ALL, Span, intersect, is_covered, span_of, subtract
 from .transactions import Request, execute_request, key_span
@@ -42,6 +43,7 @@ __all__ = [
     "GroupState",
     "HeldRange",
     "Lease",
+    "MachineFactory",
     "Result",
     "StateMachine",
     "announced_disks",
@@ -49,6 +51,8 @@ __all__ = [
 
 Result = Answer | RequestError | RetryRequest
 Run = Callable[["StateMachine", Command], Answer]
+MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
+"""Creates a group's state machine from the group's number, a log index and the snapshot there."""
 
 
 class HeldRange(Struct, frozen=True):
@@ -242,6 +246,8 @@ class StateMachine:
                     self._delete_lease_keys(name)
             case Freeze() | Install() | Adopt() | Drop():
                 self._apply_move_step(command)
+            case Invoke():
+                raise RequestError(GrpcCode.UNIMPLEMENTED, "this server has no replicated object")
             case Manage():
                 state.access.apply_command(command)
             case _:

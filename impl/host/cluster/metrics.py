@@ -3,8 +3,6 @@ scrape."""
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections import defaultdict
 from collections.abc import Iterator
 from itertools import accumulate
 
@@ -12,46 +10,17 @@ from prometheus_client import CollectorRegistry, Metric, ProcessCollector, gener
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from ...cluster.gateway.routes import PATHS, Gateway
-from ...cluster.messages import Letter
-from ...raft.messages import AppendEntries
+from ...cluster.gateway.routes import Gateway
 from ..transport.address import format_server_name
 from ..transport.security import TlsContexts
+from .counters import BOUNDS_S, Counters, DurationHistogram
 
-__all__ = ["Counters", "Metrics"]
-
-BOUNDS_S = [0.00025 * 2**n for n in range(16)]
-
-
-class DurationHistogram:
-    def __init__(self) -> None:
-        self.counts, self.total = [0] * (len(BOUNDS_S) + 1), 0.0
-
-    def add(self, seconds: float) -> None:
-        self.counts[bisect_left(BOUNDS_S, seconds)] += 1
-        self.total += seconds
-
-    def to_metric(self, name: str, text: str) -> Metric:
-        buckets = zip([*map(str, BOUNDS_S), "+Inf"], accumulate(self.counts), strict=True)
-        return HistogramMetricFamily(f"ballotproof_{name}", text, list(buckets), self.total)
+__all__ = ["Metrics"]
 
 
-class Counters:
-    def __init__(self) -> None:
-        self.requests: defaultdict[tuple[str, int], int] = defaultdict(int)
-        self.messages: defaultdict[str, int] = defaultdict(int)
-        self.answers, self.syncs = DurationHistogram(), DurationHistogram()
-        self.sent_bytes = self.elections = 0
-
-    def record_response(self, path: str, status: int, seconds: float) -> None:
-        self.requests[path if path in PATHS else "other", status] += 1
-        self.answers.add(seconds)
-
-    def record_sent_messages(self, letters: list[Letter], size: int) -> None:
-        self.sent_bytes += size
-        for _, note in letters:
-            empty = isinstance(note, AppendEntries) and not note.entries
-            self.messages["Heartbeat" if empty else type(note).__name__] += 1
+def _histogram(durations: DurationHistogram, name: str, text: str) -> Metric:
+    buckets = zip([*map(str, BOUNDS_S), "+Inf"], accumulate(durations.counts), strict=True)
+    return HistogramMetricFamily(f"ballotproof_{name}", text, list(buckets), durations.total)
 
 
 class Metrics(Collector):
@@ -66,8 +35,8 @@ class Metrics(Collector):
 
     def collect(self) -> Iterator[Metric]:
         node, counts = self.gateway.node, self.counts
-        yield counts.answers.to_metric("request_seconds", "From a request to its answer.")
-        yield counts.syncs.to_metric("sync_seconds", "Writing and syncing one turn.")
+        yield _histogram(counts.answers, "request_seconds", "From a request to its answer.")
+        yield _histogram(counts.syncs, "sync_seconds", "Writing and syncing one turn.")
         answers = CounterMetricFamily("ballotproof_requests", "Answers.", labels=["path", "status"])
         for (path, status), n in counts.requests.items():
             answers.add_metric([path, str(status)], n)

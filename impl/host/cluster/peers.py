@@ -37,7 +37,7 @@ from ..transport.link import Link, PeerRefused, send_refusal_on_error
 from ..transport.security import TlsContexts
 from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
-from .metrics import Counters
+from .counters import Counters
 
 __all__ = ["READY", "REMOVED", "VERSION", "PeerConnections"]
 

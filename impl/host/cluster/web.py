@@ -24,7 +24,7 @@ from ...cluster.settings import Limits
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.rate_limited_log import RateLimitedLog
 from ..transport.security import Credentials, TlsContexts, get_peer_dns_names
-from .metrics import Counters
+from .counters import Counters
 from .requests import RequestHead, RequestParser
 
 __all__ = ["HttpExchange", "HttpServer", "OptionalClientCertificates"]

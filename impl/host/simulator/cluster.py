@@ -24,6 +24,7 @@ from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
 from ...cluster.node import Node, TurnOutput
 from ...cluster.settings import Limits, Tuning
+from ...cluster.state_machine import MachineFactory, StateMachine
 from ...cluster.trace import TracePage, Tracer
 from ...core import NodeId
 from .event_loop import EventLoop
@@ -97,9 +98,11 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         limits: Limits | None = None,
         *,
         traced: bool = False,
+        create_machine: MachineFactory = StateMachine,
     ) -> None:
         super().__init__()
         self.chance, self.traced = Random(seed), traced
+        self.create_machine = create_machine
         self.tuning, self.limits = tuning or Tuning(), limits or Limits()
         self.delay, self.sync, self.loss = (1, 1), (2, 2), 0.0
         self.cuts: set[tuple[NodeId, NodeId]] = set()
@@ -141,7 +144,8 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
             Random(self.chance.random()),
         )
         tracer = Tracer() if self.traced else None
-        node = Node(n, disk, self.tuning, self.limits, chance, int(self.now * rate), tracer)
+        now = int(self.now * rate)
+        node = Node(n, disk, self.tuning, self.limits, chance, now, tracer, self.create_machine)
 
         def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
             self.schedule_after(1, partial(self._run_on_server, process, lambda: done(work())))

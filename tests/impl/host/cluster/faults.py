@@ -29,7 +29,7 @@ from pathlib import Path
 from random import Random
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.host.cluster import server, serving
+from ballotproof.impl.host.cluster import node_host, server, serving
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.storage.failures import DiskFull
 from ballotproof.impl.host.transport.address import Address
@@ -69,9 +69,9 @@ def serve(namespace, file, log, new, crowd):
     if ctypes.CDLL(None).setns(os.open(f"/run/netns/{namespace}", os.O_RDONLY), CLONE_NEWNET):
         raise OSError(f"cannot enter {namespace}")
     steady, day, jumps = server.now_ms, time.time, os.open(file.with_suffix(".jumps"), os.O_CREAT)
-    server.now_ms = lambda: steady() + 60_000 * os.fstat(jumps).st_size
+    server.now_ms = node_host.now_ms = lambda: steady() + 60_000 * os.fstat(jumps).st_size
     time.time = lambda: day() - 3600 * os.fstat(jumps).st_size
-    server.CROWD = crowd
+    node_host.CROWD = crowd
     quick_handshakes(setattr)
     try:
         serving.run(read_config(file), new=new)
@@ -88,7 +88,7 @@ class Run(Ours):
         tables = TABLES.format(leases=str(leases).lower(), split=20 * (seed % 2))
         super().__init__(folder, 3, tables, trace=True, addresses=addresses)
         self.network, self.chance, self.counts = network, Random(seed), Counter()
-        self.crowd = server.CROWD if seed % 4 < 2 else 1  # else few clients never see the thread
+        self.crowd = node_host.CROWD if seed % 4 < 2 else 1  # else few clients never see the thread
         self.clients = Clients(self, seed)
 
     def start(self, n, *options):

@@ -24,7 +24,7 @@ from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.api import Put
 from ballotproof.impl.cluster.backup import encode_backup
 from ballotproof.impl.cluster.state_machine import StateMachine
-from ballotproof.impl.host.cluster import disk, server
+from ballotproof.impl.host.cluster import disk, node_host
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
 from ballotproof.impl.host.cluster.serving import JsonLogFormatter
 from ballotproof.impl.host.live import wire
@@ -412,12 +412,12 @@ def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_p
     def fails(*_):
         raise StorageFailure(threading.current_thread().name)
 
-    monkeypatch.setattr(server, "CROWD", 0)
+    monkeypatch.setattr(node_host, "CROWD", 0)
     with Threaded(tmp_path, 1) as one:
         one.client(0).ask("/health")
         one.client(0).ask("kv/put", key=b"a", value=b"1")
         eventually(lambda: "clientURLs" in one.client(0).ask("cluster/member/list")["members"][0])
-        monkeypatch.setattr(server, "persist_records", fails)
+        monkeypatch.setattr(node_host, "persist_records", fails)
         with pytest.raises(RequestFailed, match="server stopped"):
             one.client(0).ask("kv/put", key=b"a", value=b"2")
         with pytest.raises(StorageFailure, match="ThreadPoolExecutor"):

@@ -1,0 +1,227 @@
+"""The host of a node: it drives the node in batches, and connects it to its disk and its peers.
+
+``ballotproof serve`` adds an HTTP interface to it (:mod:`.server`), and ``ballotproof.raft`` a
+replicated Python object.
+
+Input that arrives during a sync forms the next batch (group commit), so a slower disk or a higher
+load makes each sync carry more. Everything runs on one thread, except that under high load a second
+thread syncs while the first keeps serving clients.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import socket
+import time
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from typing import BinaryIO
+
+import msgspec
+
+from ...cluster.node import Node, TurnOutput
+from ..storage.failures import StorageFailure
+from ..transport.address import format_server_name
+from ..transport.listener import Listener
+from ..transport.security import TlsContexts
+from ..transport.sockets import compute_connection_limit
+from .config import Config
+from .counters import Counters
+from .disk import Disk, persist_records
+from .peers import REMOVED, PeerConnections
+
+__all__ = ["NodeHost", "now_ms"]
+
+log = logging.getLogger(__name__)
+
+CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+"""A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
+LOOK_S = 0.1
+CROWD = 16
+"""With fewer waiting requests, passing a sync to a thread costs more than it gains."""
+
+
+def now_ms() -> int:
+    return time.clock_gettime_ns(CLOCK) // 1_000_000
+
+
+class NodeHost(ABC):
+    """Runs a node on the current event loop. A subclass passes its clients' requests to the node,
+    and calls :meth:`wake` after each."""
+
+    def __init__(
+        self,
+        config: Config,
+        disk: Disk,
+        security: TlsContexts,
+        node: Node,
+        trace: BinaryIO | None = None,
+    ) -> None:
+        self.config, self.disk, self.security, self.trace = config, disk, security, trace
+        self.node = node
+        self.loop = asyncio.get_running_loop()
+        self.ended: asyncio.Future[None] = self.loop.create_future()
+        self.counts = Counters()
+        self.peers = PeerConnections(
+            node, config, security, self.counts, self.wake, self._on_rejected_by_peers
+        )
+        self._syncer = ThreadPoolExecutor(1)
+        self._awake = self._draining = False
+        self._alarm: tuple[int, asyncio.TimerHandle] | None = None
+        self._stop_by: int | None = None
+        self._told: dict[tuple[str, int], object] = {}
+
+    @property
+    @abstractmethod
+    def waiting_requests(self) -> int:
+        """The number of clients' requests that are not answered yet."""
+
+    def _on_batch_started(self, *, crowded: bool) -> None:  # noqa: B027 - an optional hook
+        """Called before each turn. If it is ``crowded``, a second thread will sync it."""
+
+    def _on_batch_sent(self) -> None:  # noqa: B027 - an optional hook
+        """Called when the early messages of a turn have left."""
+
+    async def run_node(self, peers: Sequence[socket.socket]) -> None:
+        """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
+        most = compute_connection_limit() // 8
+        listener = Listener(self.config.name, self.security, self.peers.handle_connection, most)
+        try:
+            listener.open(peers)
+            while not self.ended.done():
+                self._run_periodic_tasks()
+                pause = LOOK_S if self._stop_by is None else LOOK_S / 10
+                await asyncio.wait([self.ended], timeout=pause)
+            await self.ended
+        finally:
+            self.ended.cancel()
+            self._syncer.shutdown()
+            self.node.close()
+            await asyncio.gather(listener.close(), self.peers.close())
+
+    def stop(self) -> None:
+        """Begin a graceful shutdown: transfer leadership, answer waiting requests, then exit."""
+        if self._stop_by is None:
+            log.info("stopping")
+            self._stop_by = now_ms() + 3 * self.config.tuning.election_ms
+            self.node.stopping.add(self.node.me)
+
+    def _finish(self, error: Exception | None = None) -> None:
+        if self.ended.done():
+            return
+        if error is None:
+            self.ended.set_result(None)
+        else:
+            self.ended.set_exception(error)
+
+    def _on_rejected_by_peers(self, why: str) -> None:
+        log.warning("%s ends: %s", self.config.name, why)
+        if why == REMOVED:
+            with suppress(OSError):
+                self.config.removal_marker.touch()
+        self._finish(None if why == REMOVED else StorageFailure(why))
+
+    # ------------------------------------------------------------------------------ batches
+    def wake(self) -> None:
+        if not self._awake:
+            self._awake = True
+            self.loop.call_soon(self._process_batch)
+
+    def _process_batch(self) -> None:
+        if self.ended.done():
+            return
+        node, crowded = self.node, self.waiting_requests >= CROWD
+        self._on_batch_started(crowded=crowded)
+        try:
+            output = node.run_turn(now_ms())
+            if self.trace is not None and node.tracer is not None:
+                said = node.tracer.take_page(
+                    node.me, self.disk.store.last, stores=bool(output.records)
+                )
+                if said is not None:
+                    self.trace.write(msgspec.json.encode(said) + b"\n")
+                    self.trace.flush()
+            self.peers.send(output.early)
+            if output.records and crowded:
+                syncing = self.loop.run_in_executor(self._syncer, self._persist, output)
+                syncing.add_done_callback(lambda _: self._on_persisted(output, syncing))
+                return
+            if output.records:
+                self._persist(output)
+        except Exception as error:
+            self._finish(error)
+            return
+        finally:
+            self._on_batch_sent()
+        self._on_persisted(output)
+
+    def _persist(self, output: TurnOutput) -> None:
+        began = time.monotonic()
+        persist_records(self.disk, output.records)
+        self.counts.syncs.add(time.monotonic() - began)
+
+    def _on_persisted(
+        self, output: TurnOutput, syncing: asyncio.Future[None] | None = None
+    ) -> None:
+        try:
+            if syncing is not None:
+                syncing.result()
+            if self.ended.done():
+                return
+            self.peers.send(output.late)
+            self.node.on_records_synced()
+        except Exception as error:
+            self._finish(error)
+            return
+        self._awake = False
+        if self.node.busy:
+            self.wake()
+        else:
+            self._schedule_wakeup(self.node.due)
+
+    def _schedule_wakeup(self, due: int) -> None:
+        if self._alarm is not None:
+            if self._alarm[0] <= due:
+                return
+            self._alarm[1].cancel()
+        self._alarm = due, self.loop.call_later(max(due - now_ms(), 1) / 1000, self._on_wakeup)
+
+    def _on_wakeup(self) -> None:
+        self._alarm = None
+        self.wake()
+
+    def _run_periodic_tasks(self) -> None:
+        """Update links, log changes, and advance a shutdown."""
+        node = self.node
+        self.peers.update_links()
+        for group, replica in node.replicas.items():
+            core = replica.core
+            if core.leader is not None:
+                leader = format_server_name(core.leader)
+                self.counts.elections += self._log_if_changed(
+                    "leader", group, leader=leader, term=core.term
+                )
+            voters = [format_server_name(n) for n in core.configuration.voters]
+            learners = [format_server_name(n) for n in core.configuration.learners]
+            self._log_if_changed("members", group, voters=voters, learners=learners)
+            if core.snapshot is not None:
+                self._log_if_changed(
+                    "snapshot", group, index=core.snapshot.index, bytes=len(core.snapshot.data)
+                )
+        if self._stop_by is not None:
+            handing = [r for r in node.replicas.values() if node.transfer_leadership(r)]
+            if now_ms() > self._stop_by or (self._draining and not self.waiting_requests):
+                self._finish()
+            self._draining = not handing
+        self.wake()
+
+    def _log_if_changed(self, what: str, group: int, **fields: object) -> bool:
+        """Log the fields if they differ from those last logged, and return whether they did."""
+        if self._told.get((what, group)) == fields:
+            return False
+        self._told[what, group] = fields
+        log.info(what, extra={"fields": {"group": group, **fields}})
+        return True
