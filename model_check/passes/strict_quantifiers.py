@@ -2,13 +2,15 @@
 
 Python iterates over a sort in index order, and stops at the first element that decides the result.
 So one state of an orbit can raise an error that another does not. A strict quantifier evaluates all
-elements, and therefore raises in every state of an orbit if Python raises in one of them.
+elements, and therefore raises in every state of an orbit if Python raises in one of them. A loop
+with a guard in its body is a quantifier too: it stops at the first element that fails the guard.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import count
 
 from ..ir import nodes as n
 from ..ir import sorts as s
@@ -18,6 +20,9 @@ from .memoise import memoise_per_spec
 __all__ = ["strict_quantifiers"]
 
 ZERO, ONE = n.Literal(0, s.INT), n.Literal(1, s.INT)
+FALSE, TRUE = n.Literal(False, s.BOOL), n.Literal(True, s.BOOL)
+
+Block = tuple[n.Stmt, ...]
 
 Fact = tuple[n.Expr, bool]
 """A test for None or for a record class, and its known value."""
@@ -25,7 +30,8 @@ Fact = tuple[n.Expr, bool]
 
 @memoise_per_spec
 def strict_quantifiers(spec: n.Spec) -> n.Spec | None:
-    """Replace each quantifier over interchangeable elements that can raise an error by a count.
+    """Replace each quantifier over interchangeable elements that can raise an error by a count,
+    and postpone the guards of each such loop to its end.
 
     **In** a specification after ``inline``. **Out** None if there is no such quantifier. **Keeps**
     every value and every error; it adds the errors of the elements that Python would skip.
@@ -38,7 +44,9 @@ def strict_quantifiers(spec: n.Spec) -> n.Spec | None:
             return replace(p, body=tuple(walk.map_statement(_rewrite, x) for x in p.body))
         return p
 
-    made = walk.map_spec(_rewrite, replace(spec, properties=()))
+    flags = (n.Var(f"enabled!{i}", s.BOOL) for i in count())
+    actions = tuple(replace(a, body=_make_loops_strict(a.body, flags)) for a in spec.actions)
+    made = walk.map_spec(_rewrite, replace(spec, actions=actions, properties=()))
     made = replace(made, init=spec.init, properties=tuple(map(rewrite_property, spec.properties)))
     if made == spec:
         return None
@@ -90,7 +98,64 @@ def _count_witnesses(e: n.Fold) -> n.Expr:
     return some if exists else n.Not(some, span=e.span)
 
 
-def _is_permutable(g: n.Generator) -> bool:
+def _make_loops_strict(body: Block, flags: Iterator[n.Var]) -> Block:
+    """Let each loop over interchangeable elements that can raise an error run all iterations."""
+    result: list[n.Stmt] = []
+    for x in body:
+        if isinstance(x, n.Loop) and _is_permutable(x) and _has_guard(x) and _loop_may_raise(x):
+            result += _postpone_guards(x, flags)
+        elif isinstance(x, n.Loop):
+            result.append(replace(x, body=_make_loops_strict(x.body, flags)))
+        elif isinstance(x, n.Branch):
+            then, orelse = _make_loops_strict(x.then, flags), _make_loops_strict(x.orelse, flags)
+            result.append(replace(x, then=then, orelse=orelse))
+        else:
+            result.append(x)
+    return tuple(result)
+
+
+def _postpone_guards(x: n.Loop | n.Branch, flags: Iterator[n.Var]) -> Block:
+    """Replace the guards inside a statement by one after it, on a flag that they clear.
+
+    A false guard ends its iteration, and a loop whose order no permutation changes.
+    """
+    flag = next(flags)
+    if isinstance(x, n.Branch):
+        then, orelse = (_guards_to_branches(b, flag, flags) for b in (x.then, x.orelse))
+        x = replace(x, then=then, orelse=orelse)
+    else:
+        body = _guards_to_branches(x.body, flag, flags)
+        x = replace(x, body=body if _is_permutable(x) else (n.Branch(flag, body, (), span=x.span),))
+    return n.Let(flag.name, TRUE, span=x.span), x, n.Require(flag, span=x.span)
+
+
+def _guards_to_branches(body: Block, flag: n.Var, flags: Iterator[n.Var]) -> Block:
+    """Make each false guard of a block clear the flag and skip the rest of the block."""
+    at = next((i for i, x in enumerate(body) if _has_guard(x)), None)
+    if at is None:
+        return body
+    before, x, rest = body[:at], body[at], body[at + 1 :]
+    if isinstance(x, n.Require):
+        then, orelse = _guards_to_branches(rest, flag, flags), (n.Let(flag.name, FALSE),)
+        return *before, n.Branch(x.condition, then, orelse, span=x.span)
+    if isinstance(x, n.Branch) and any(isinstance(y, n.Let) for y in walk.statements_in((x,))):
+        # The rest may read a local that is assigned after a guard, so it moves into both branches.
+        taken, other = (_guards_to_branches((*b, *rest), flag, flags) for b in (x.then, x.orelse))
+        return *before, replace(x, then=taken, orelse=other)
+    assert isinstance(x, n.Loop | n.Branch), "a Choose is at the top level"
+    return *before, *_guards_to_branches((*_postpone_guards(x, flags), *rest), flag, flags)
+
+
+def _has_guard(x: n.Stmt) -> bool:
+    return any(walk.guards_of((x,)))
+
+
+def _loop_may_raise(loop: n.Loop) -> bool:
+    parts = (e for x in walk.statements_in(loop.body) for e in walk.expressions_of(x))
+    return any(_may_raise(e, frozenset()) for e in parts)
+
+
+def _is_permutable(g: n.Generator | n.Loop) -> bool:
     """Return whether a generator has a fixed order, which a permutation of elements changes."""
     in_order = isinstance(g.domain, n.All | n.Members) or isinstance(g.domain.sort, s.SubsetSort)
     element = g.sort.of if isinstance(g.sort, s.SubsetSort) else g.sort

@@ -196,8 +196,8 @@ class Judge:
         for image in symmetry.orbit(state) if symmetry.order <= LARGEST_ORBIT else ():
             self.claims.evaluate_around(image)
         raise Unsupported(
-            "with symmetry, `all` and `any` must not raise an error for an element after the one "
-            "that decides them; guard their condition, or add --no-symmetry"
+            "with symmetry, `all`, `any` and `for` must not raise an error for an element after "
+            "the one that ends them; guard their condition, or add --no-symmetry"
         )
 
     def _judge(self, before: list[State], step: Transition) -> None:

@@ -131,6 +131,42 @@ class LateInAll(LateLog):
         require(all(not self.log[n][0] for n in Node))
 
 
+class LateInLoop(LateLog):
+    """The node with the log fails the guard, so Python raises only if another comes before it."""
+
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        for n in Node:
+            require(not self.log[n][0])
+
+
+class LateInLoopOtherOrder(LateLog):
+    """Python raises only if the node with the log comes first."""
+
+    @action
+    def read(self) -> None:
+        for n in Node:
+            require(len(self.log[n]) > 0)
+            require(self.log[n][1])
+
+
+class LateInNestedLoops(LateLog):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        for n in Node:
+            for i in range(2):
+                if i == 0:
+                    require(self.clock > 0)
+                    first = self.log[n][0]
+                else:
+                    first = True
+                for m in Node:
+                    if m == n:
+                        require(not first)
+
+
 @pytest.fixture
 def _without_a_sample(monkeypatch):
     """Leave only the search to find the error, whichever states validation would sample."""
@@ -142,10 +178,42 @@ def _without_a_sample(monkeypatch):
 
 @pytest.mark.usefixtures("_without_a_sample")
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
-@pytest.mark.parametrize("protocol", [LateInInvariant, LateInGuard, LateInAll])
+@pytest.mark.parametrize(
+    "protocol",
+    [LateInInvariant, LateInGuard, LateInAll, LateInLoop, LateInLoopOtherOrder, LateInNestedLoops],
+)
 def test_an_error_in_an_orbit_is_found_without_a_sample(protocol, engine):
     with pytest.raises(SpecError, match="BP504"):
         check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=True), engine=engine)
+
+
+class GuardedLoop(LateLog):
+    """Each guard protects what follows it in its iteration, and in the ordered loop."""
+
+    @action
+    def shorten(self) -> None:
+        for n in Node:
+            if self.log[n]:
+                for i in range(2):
+                    require(i > 0 or self.clock < 0 or len(self.log[n]) > 1)
+                    require(self.log[n][1])
+            require(self.clock == 4 or len(self.log[n]) > 0)
+            self.log[n] = self.log[n][1:]
+
+    @action
+    def copy(self) -> None:
+        require(any(self.log[n] for n in Node))
+        for n in Node:
+            require(len(self.log[n]) < 2)
+            self.log[n] = (not self.log[n][0],) if self.log[n] else (True,)
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+def test_a_strict_loop_keeps_the_steps_and_raises_no_new_error(engine):
+    verdict = check(
+        Model(name="m", protocol=GuardedLoop, sizes={Node: 3}, symmetry=True), engine=engine
+    )
+    assert verdict.orbits == 10
 
 
 class FirstIsSafe(OneLog):
