@@ -1,5 +1,7 @@
 # Publishes the documentation of each release on GitHub Pages. Once, in the settings of the
-# repository: Pages, Source, GitHub Actions. Any other host serves docs/_build/html as it is.
+# repository: Pages, Source, GitHub Actions; then Environments, github-pages, Deployment branches and
+# tags: add the tag pattern v*, because that environment refuses tags by default. Any other host
+# serves docs/_build/html as it is.
 name: documentation
 
 on:

@@ -7,6 +7,7 @@ Text from specifications is always escaped.
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import json
 import re
@@ -32,9 +33,19 @@ __all__ = [
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
+SUMMARY_BYTES = 900_000
+"""GitHub refuses a job summary of more than 1 MiB."""
 
-MOST_BYTES = 900_000
-"""The budget for counterexamples in a summary: GitHub refuses one of more than 1 MiB."""
+SARIF_RESULTS, SARIF_STEPS, SARIF_GZIP_BYTES = 5000, 1000, 7_000_000
+"""GitHub keeps 5,000 results of a run and 1,000 steps of a result, and rejects a file with more
+than 25,000 or 10,000, or of more than 10 MB after gzip; an upload adds a third for base64.
+
+**Source** GitHub Docs, "SARIF results exceed one or more limits"."""
+
+JUNIT_CHARACTERS = 4_000_000
+"""The budget for all failure texts. Escaped, they stay below GitLab's 30 MB for a JUnit file."""
+
+TEXT_CHARACTERS, LINE_CHARACTERS, TITLE_CHARACTERS = 64_000, 1000, 255
 
 ERRORS = (64, 65, 70)
 """The exit codes that mean that nothing could be checked."""
@@ -75,6 +86,7 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
 def format_junit(entries: Sequence[ReportEntry]) -> str:
     """Write one test case per entry, and one suite per file."""
     root = ElementTree.Element("testsuites", _suite_attributes(entries))
+    room = min(TEXT_CHARACTERS, JUNIT_CHARACTERS // max(1, sum(bool(e.code) for e in entries)))
     for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
         own = [e for e in entries if e.name.rpartition("/")[0] == file]
         suite = ElementTree.SubElement(root, "testsuite", _suite_attributes(own), name=file)
@@ -83,12 +95,26 @@ def format_junit(entries: Sequence[ReportEntry]) -> str:
             case = ElementTree.SubElement(suite, "testcase", classname=file, name=name, time=took)
             if e.code:
                 tag = "error" if e.code in ERRORS else "failure"
-                ElementTree.SubElement(case, tag, message=e.headline, type=e.rule).text = e.text
+                failure = ElementTree.SubElement(case, tag, message=_headline(e), type=e.rule)
+                failure.text = _shorten(e.text, room)
             elif e.unearned:
                 ElementTree.SubElement(case, "skipped", message=e.headline)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml(text)}\n'
+
+
+def _shorten(text: str, most: int) -> str:
+    """Cut the middle out of a long text, because a report ends with the violating state."""
+    if len(text) <= most:
+        return text
+    gap = " [... the job's log has the rest ...] "
+    half = max(1, (most - len(gap)) // 2)
+    return text[:half] + gap + text[-half:]
+
+
+def _headline(e: ReportEntry) -> str:
+    return _shorten(e.headline, LINE_CHARACTERS)
 
 
 def _suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
@@ -107,15 +133,40 @@ def _replace_invalid_xml(text: str) -> str:
 
 
 def format_sarif(entries: Sequence[ReportEntry]) -> str:
-    """Write one result per failed entry, located at the violated property."""
+    """Write one result per failed entry, located at the violated property. Counterexamples are
+    shortened until the file is within GitHub's limits."""
     wrong = [e for e in entries if e.code]
-    rules = {
-        e.rule: {"id": e.rule, "shortDescription": {"text": _rule_description(e)}} for e in wrong
-    }
-    driver = {"name": "ballotproof", "version": __version__, "rules": list(rules.values())}
-    results = [_sarif_result(e) for e in wrong]
-    run = {"tool": {"driver": driver}, "results": results, "columnKind": "unicodeCodePoints"}
-    return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
+    kept, steps = wrong[:SARIF_RESULTS], SARIF_STEPS
+    while True:
+        rules = list({e.rule: _sarif_rule(e) for e in kept}.values())
+        run: dict[str, object] = {
+            "tool": {"driver": {"name": "ballotproof", "version": __version__, "rules": rules}},
+            "results": [_sarif_result(e, steps) for e in kept],
+            "columnKind": "unicodeCodePoints",
+        }
+        if len(kept) < len(wrong):
+            note = f"{len(wrong) - len(kept):,} more failures are listed only in the job's log"
+            notes = [{"level": "warning", "message": {"text": note}}]
+            run["invocations"] = [
+                {"executionSuccessful": True, "toolExecutionNotifications": notes}
+            ]
+        text = json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
+        if (
+            len(text) <= SARIF_GZIP_BYTES
+            or len(gzip.compress(text.encode(), 1)) <= SARIF_GZIP_BYTES
+        ):
+            return text
+        if steps > 4:
+            steps //= 4
+        else:
+            kept = kept[: len(kept) // 2]
+
+
+def _sarif_rule(e: ReportEntry) -> dict[str, object]:
+    """Describe a rule with the three texts that GitHub requires, each within 1,024 characters."""
+    summary = {"text": _shorten(_rule_description(e), LINE_CHARACTERS)}
+    advice = {"text": "Run `ballotproof ci` on the file for the full report."}
+    return {"id": e.rule, "shortDescription": summary, "fullDescription": summary, "help": advice}
 
 
 def _rule_description(e: ReportEntry) -> str:
@@ -125,18 +176,28 @@ def _rule_description(e: ReportEntry) -> str:
     return others.get(e.rule, f"{e.rule} is violated")
 
 
-def _sarif_result(e: ReportEntry) -> dict[str, object]:
-    """Build one result. The counterexample is a code flow, which viewers can step through."""
+def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
+    """Build one result. The counterexample is a code flow, which viewers can step through; a long
+    one keeps its first and its last steps."""
+    text = _shorten(e.text, TEXT_CHARACTERS * most_steps // SARIF_STEPS)
     result: dict[str, object] = {
         "ruleId": e.rule,
         "level": "error",
-        "message": _sarif_message(f"{e.name}: {e.headline}\n\n{e.text}"),
+        "message": _sarif_message(f"{e.name}: {_headline(e)}\n\n{text}"),
         "locations": [_sarif_location(e.at)],
         "partialFingerprints": {"model/v1": _fingerprint(e)},
     }
+    steps = list(e.steps)
+    if len(steps) > most_steps:
+        first = most_steps // 2
+        last = len(steps) - (most_steps - first - 1)
+        steps[first:last] = [(f"steps {first + 1:,} to {last:,} are left out", steps[first][1])]
     if flow := [
-        {"location": _sarif_location(at) | {"message": _sarif_message(call)}}
-        for call, at in e.steps
+        {
+            "location": _sarif_location(at)
+            | {"message": _sarif_message(_shorten(call, LINE_CHARACTERS))}
+        }
+        for call, at in steps
     ]:
         result["codeFlows"] = [{"threadFlows": [{"locations": flow}]}]
     return result
@@ -148,7 +209,7 @@ def _sarif_message(text: str) -> dict[str, str]:
 
 
 def _sarif_location(at: SourceLocation) -> dict[str, object]:
-    region = {"startLine": at.line, "startColumn": at.column}
+    region = {"startLine": at.line, "startColumn": at.column, "endLine": at.line}
     region |= {} if at.end is None else {"endColumn": at.end}
     return {"physicalLocation": {"artifactLocation": {"uri": quote(at.file)}, "region": region}}
 
@@ -162,7 +223,7 @@ def format_code_quality(entries: Sequence[ReportEntry]) -> str:
     """Write a list of findings in GitLab's subset of the Code Climate format."""
     found = [
         {
-            "description": f"{e.name}: {e.headline}",
+            "description": f"{e.name}: {_headline(e)}",
             "type": "issue",
             "categories": ["Bug Risk"],
             "check_name": e.rule,
@@ -185,9 +246,10 @@ def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
     lines = []
     for e in entries:
         if e.code:
-            file, title = _escape_property(e.at.file), _escape_property(e.headline)
+            file = _escape_property(e.at.file)
+            title = _escape_property(_shorten(e.headline, TITLE_CHARACTERS))
             place = f"file={file},line={e.at.line},title={title}"
-            lines.append(f"::error {place}::{_escape_message(f'{e.name}: {e.headline}')}")
+            lines.append(f"::error {place}::{_escape_message(f'{e.name}: {_headline(e)}')}")
     return "\n".join(lines)
 
 
@@ -208,14 +270,15 @@ def format_markdown(entries: Sequence[ReportEntry]) -> str:
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "known" if e.known else f"{e.seconds:.1f} s"
         mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
-        lines.append(f"| {mark} | {_escape_cell(e.name)} | {_escape_cell(e.headline)} | {took} |")
-    room = MOST_BYTES
+        lines.append(f"| {mark} | {_escape_cell(e.name)} | {_escape_cell(_headline(e))} | {took} |")
     for e in wrong:
-        if (room := room - len(e.text.encode())) < 0:
-            lines += ["", "The log of the job has the rest."]
-            break
-        fence = "`" * max(3, 1 + max(map(len, re.findall("`+", e.text)), default=0))
-        lines += ["", f"### {_escape_cell(e.name)}", "", f"{fence}text", e.text.rstrip(), fence]
+        text = _shorten(e.text, TEXT_CHARACTERS).rstrip()
+        fence = "`" * max(3, 1 + max(map(len, re.findall("`+", text)), default=0))
+        lines.append(f"\n### {_escape_cell(e.name)}\n\n{fence}text\n{text}\n{fence}")
+    room = SUMMARY_BYTES
+    for n, part in enumerate(lines):
+        if (room := room - len(part.encode()) - 1) < 0:
+            return "\n".join([*lines[:n], "", "The log of the job has the rest.", ""])
     return "\n".join([*lines, ""])
 
 

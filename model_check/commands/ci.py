@@ -36,6 +36,7 @@ from ..frontend.specifications import files_without_models, find_specifications,
 from ..frontend.unused import warn_of_unused
 from .arguments import Duration
 from .options import Options
+from .repository_paths import find_repository_root, relocate_entry
 
 __all__ = ["run_ci"]
 
@@ -215,6 +216,8 @@ def format_entry(entry: ReportEntry) -> str:
 def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None]) -> None:
     """Write the requested files. On GitHub, also annotate the change and write the job summary
     (``GITHUB_STEP_SUMMARY``). **Errors** UsageError if a file cannot be written."""
+    root = find_repository_root()
+    entries = [relocate_entry(e, root) for e in entries]
     for form, file in reports.items():
         if file is not None:
             write_text(Path(file), FORMATS[form](entries), folders=True)

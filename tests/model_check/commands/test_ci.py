@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
+import gzip
 import importlib
 import json
 import linecache
 import os
+import re
 import shutil
 import subprocess
 import sys
 from importlib.resources import files
 from pathlib import Path
+from random import Random
 
 import jsonschema
 import pytest
 import yaml
 from click.testing import CliRunner
 
+from ballotproof.model_check.answers import reports
 from ballotproof.model_check.answers.reports import (
     FORMATS,
     ReportEntry,
@@ -24,6 +28,7 @@ from ballotproof.model_check.answers.reports import (
     format_github_annotations,
 )
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.commands.repository_paths import find_repository_root
 from tests.docs.pages import DOCS, ROOT, blocks
 
 SCHEMAS = ROOT / "tests" / "data" / "schemas"
@@ -61,7 +66,9 @@ PROOFS = [Proof(name="all", protocol=Counter, of=Counter, instances=MODELS)]
 def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "kept"))
-    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    for name in ("GITHUB_ACTIONS", "GITHUB_WORKSPACE", "CI_PROJECT_DIR"):
+        monkeypatch.delenv(name, raising=False)
+    (tmp_path / ".git").mkdir()
     (tmp_path / "pyproject.toml").write_text('[tool.ballotproof]\nspecs = ["specs"]\n')
     (tmp_path / "specs").mkdir()
     return tmp_path
@@ -346,6 +353,78 @@ def test_text_of_authors_stays_text(project: Path) -> None:
     page = MarkdownIt().enable("table").render(FORMATS["markdown"]([entry]))
     assert [page.count(tag) for tag in ("<td>", "<pre>", "<b>", "<a ", "<h1>")] == [4, 1, 0, 0, 0]
     assert len(format_github_annotations([entry]).splitlines()) == 1
+
+
+def test_paths_start_at_the_root_of_the_repository(project: Path, monkeypatch) -> None:
+    """Also for a cached result, and for a file that is outside the working directory."""
+    write({"service/wrong.py": counter("MOST = 3"), "specs/wrong.py": counter("MOST = 3")})
+    monkeypatch.chdir("service")
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    monkeypatch.delenv("GITHUB_STEP_SUMMARY", raising=False)
+    files = ["service/wrong.py", "specs/wrong.py"]
+    for known in (0, 2):
+        said = ci("wrong.py", "../specs", "--sarif", "r.sarif", "--gitlab", "q.json")[1]
+        assert f"{known} of them known" in said
+        assert sorted(re.findall("::error file=(.*?),", said)) == files
+        assert sorted(set(re.findall('"uri": "(.*)"', Path("r.sarif").read_text()))) == files
+        findings = json.loads(Path("q.json").read_bytes())
+        assert sorted(x["location"]["path"] for x in findings) == files
+        assert sorted(x["description"].partition("/one:")[0] for x in findings) == files
+
+
+@pytest.mark.parametrize(
+    ("checkouts", "workspace", "root"),
+    [
+        (["a", "a/b"], None, "a/b"),
+        (["a", "a/b"], "a", "a"),  # a submodule
+        (["a/b"], "a", "a/b"),  # checked out below the workspace
+        (["a"], "elsewhere", "a"),
+    ],
+)
+def test_the_root_of_the_repository(project, monkeypatch, checkouts, workspace, root) -> None:
+    write({f"{x}/.git": "gitdir: ..." for x in checkouts} | {"a/b/c/file": ""})
+    monkeypatch.chdir("a/b/c")
+    if workspace:
+        monkeypatch.setenv("CI_PROJECT_DIR", str(project / workspace))
+    assert find_repository_root() == project.resolve() / root
+
+
+def failure(number: int, steps: list[str]) -> ReportEntry:
+    at = SourceLocation("deep.py")
+    flow = tuple((call, at) for call in steps)
+    text = "\n".join(steps)
+    return ReportEntry(
+        name=f"deep.py/{number}", code=12, headline="x", text=text, at=at, steps=flow
+    )
+
+
+def test_a_long_code_flow_keeps_its_first_and_last_steps() -> None:
+    log = json.loads(FORMATS["sarif"]([failure(0, [f"up({n})" for n in range(1, 10_051)])]))
+    flow = log["runs"][0]["results"][0]["codeFlows"][0]["threadFlows"][0]["locations"]
+    calls = [step["location"]["message"]["text"] for step in flow]
+    assert len(calls) == 1000
+    assert calls[499:502] == ["up(500)", "steps 501 to 9,551 are left out", "up(9552)"]
+    assert calls[-1] == "up(10050)"
+
+
+def test_reports_of_many_long_failures_stay_within_the_limits(project, monkeypatch) -> None:
+    for name, value in [
+        ("SARIF_RESULTS", 30),
+        ("SARIF_GZIP_BYTES", 20_000),
+        ("SUMMARY_BYTES", 1000),
+        ("JUNIT_CHARACTERS", 10_000),
+    ]:
+        monkeypatch.setattr(reports, name, value)
+    chance = Random(1)
+    entries = [failure(n, [chance.randbytes(20).hex() for _ in range(40)]) for n in range(50)]
+    write({f"report.{form}": make(entries) for form, make in FORMATS.items()})
+    valid(project)
+    sarif = Path("report.sarif").read_bytes()
+    assert len(gzip.compress(sarif)) <= 20_000
+    assert len(json.loads(sarif)["runs"][0]["results"]) == 30
+    assert b"20 more failures" in sarif
+    assert len(Path("report.markdown").read_bytes()) < 1100
+    assert len(Path("report.junit").read_bytes()) < 20_000
 
 
 # ----------------------------------------------------------------------------------- pipelines
