@@ -13,9 +13,9 @@ from ..answers.document import format_first_trace
 from ..answers.itf import behaviour_to_document
 from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
 from ..check import Walks, check, sample
+from ..convert.dot import MOST_STATES, export_dot
+from ..convert.latex import export_latex
 from ..explore.search import Limits
-from ..export.dot import MOST_STATES, export_dot
-from ..export.latex import export_latex
 from ..frontend.discover import FoundModel
 from ..frontend.read import read
 from ..models import FoundModule, is_tla, run_on_suitable_stack
@@ -92,7 +92,7 @@ def render_files(
         case "smt2":
             return export_obligations(found, options)
         case _:
-            from ..tla.export.module import export  # noqa: PLC0415  # brings the parser
+            from ..convert.to_tla.module import export  # noqa: PLC0415  # brings the parser
 
             made = export(model)
             return dict(made.files()), [f"left out: {left}" for left in made.left]
@@ -100,7 +100,7 @@ def render_files(
 
 def export_obligations(found: FoundModel, options: Options) -> Written:
     """Export the obligations of the protocol's proof, or else those of its own invariants."""
-    from ..export.smt2 import export_smt2  # noqa: PLC0415  # brings the solver
+    from ..convert.smt2 import export_smt2  # noqa: PLC0415  # brings the solver
     from ..induction.proof_reuse import find_proof  # noqa: PLC0415  # likewise
 
     if options.sizes or options.quorums or options.constants:

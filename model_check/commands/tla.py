@@ -77,9 +77,9 @@ def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Op
 
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """``ballotproof import Foo.tla``."""
+    from ..convert.from_tla.module import import_model  # noqa: PLC0415  # likewise
     from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # loads the front ends
     from ..tla.model import load  # noqa: PLC0415  # likewise
-    from ..tla.translate.module import import_model  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
     made = with_large_stack(lambda: import_model(load(Path(file), configuration, constants)))

@@ -25,14 +25,14 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import drop_properties, restrict
 from ..answers.verdict import AssumptionFalse
 from ..check import check
+from ..convert.from_tla import module as translator
+from ..convert.from_tla.comparison import NOT_COMPARED
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..models import FoundModule, TlaModel
 from ..tla import model as tla
 from ..tla.large_stack import with_large_stack
 from ..tla.names import DefinedOperator
-from ..tla.translate import module as translator
-from ..tla.translate.comparison import NOT_COMPARED
 
 __all__ = ["import_model", "import_proof"]
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..answers.counterexample import Behaviour
+from ..convert.to_tla.layout import format_multiline, hanging_indent
 from .config import ConstantAssignment
 from .evaluate.values import Function, ModelValue, Value, show
-from .export.layout import format_multiline, hanging_indent
 from .model import STANDARD_SETS, Model
 from .parse import parse_expression
 from .syntax import NOWHERE

@@ -47,10 +47,8 @@ ROAD = (
     "induction",
     "validation.proofs",
     "prove",
-    "tla.translate",
-    "tla.export",
+    "convert",
     "tla.replay_module",
-    "export",
     "commands",
     # Documented addresses of what lives in a room.
     "cli",

@@ -20,15 +20,15 @@ from dataclasses import replace
 from pathlib import Path
 
 from ballotproof.model_check.check import check
+from ballotproof.model_check.convert.from_tla import comparison
+from ballotproof.model_check.convert.from_tla.module import import_model
+from ballotproof.model_check.convert.from_tla.types import reason_of
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import comparison
-from ballotproof.model_check.tla.translate.module import import_model
-from ballotproof.model_check.tla.translate.types import reason_of
 from ballotproof.spec.lang.errors import BallotproofError
 
 from .examples import FAILS, Row, models

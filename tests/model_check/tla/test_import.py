@@ -13,17 +13,17 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import Mistake, check
+from ballotproof.model_check.convert.from_tla import comparison, library
+from ballotproof.model_check.convert.from_tla.layout import wrap_line
+from ballotproof.model_check.convert.from_tla.module import import_as_text
+from ballotproof.model_check.convert.from_tla.module import import_model as with_omissions
+from ballotproof.model_check.convert.from_tla.statements import StatementScheduler
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate import comparison, library
-from ballotproof.model_check.tla.translate.layout import wrap_line
-from ballotproof.model_check.tla.translate.module import import_as_text
-from ballotproof.model_check.tla.translate.module import import_model as with_omissions
-from ballotproof.model_check.tla.translate.statements import StatementScheduler
 
 from .drawn import of_behaviours, of_values
 from .test_command import run

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
+from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
-from ballotproof.model_check.tla.translate.module import import_as_text
 
 from .test_command import run
 from .test_native import put

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from functools import cache
 
-from .. import syntax as s
-from ..modules import built_in_operators
-from ..names import DefinedOperator, Meaning, Scope
-from ..parse import parse_definitions
+from ...tla import syntax as s
+from ...tla.modules import built_in_operators
+from ...tla.names import DefinedOperator, Meaning, Scope
+from ...tla.parse import parse_definitions
 
 __all__ = ["library_definition"]
 

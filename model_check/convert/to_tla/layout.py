@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cache
 
-from .. import syntax as s
+from ...tla import syntax as s
 
 __all__ = ["format_definition", "format_inline", "format_multiline", "hanging_indent"]
 

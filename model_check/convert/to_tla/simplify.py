@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import fields, replace
 from typing import Any
 
-from .. import syntax as s
-from ..evaluate.levels import bound_names, children
+from ...tla import syntax as s
+from ...tla.evaluate.levels import bound_names, children
 
 __all__ = ["simplify"]
 

@@ -11,10 +11,10 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from .. import syntax as s
-from ..evaluate.levels import LOCAL, NEXT, NOW, PRIMED
-from ..model import unfold
-from ..names import DefinedOperator, Meaning, Scope, Substitution
+from ...tla import syntax as s
+from ...tla.evaluate.levels import LOCAL, NEXT, NOW, PRIMED
+from ...tla.model import unfold
+from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
 from .base_translator import BaseTranslator, RecursiveCall
 from .choose import translate_extremum

@@ -9,9 +9,9 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from .. import syntax as s
-from ..evaluate.levels import NEXT, NOW, count_uses
-from ..names import DefinedOperator, Scope
+from ...tla import syntax as s
+from ...tla.evaluate.levels import NEXT, NOW, count_uses
+from ...tla.names import DefinedOperator, Scope
 from .base_translator import BaseTranslator
 from .code import (
     FALSE,

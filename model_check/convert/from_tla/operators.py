@@ -6,8 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from .. import syntax as s
-from ..names import Scope, Substitution
+from ...tla import syntax as s
+from ...tla.names import Scope, Substitution
 from . import actions, bags, choose, definitions, sets
 from .base_translator import BaseTranslator
 from .code import (

@@ -8,13 +8,20 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from ....spec.lang.errors import Span
-from .. import syntax as s
-from ..errors import TlaError
-from ..evaluate.levels import children, count_uses
-from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, sort_values
-from ..model import Formula, unfold
-from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Meaning, Scope, Substitution
+from ...tla import syntax as s
+from ...tla.errors import TlaError
+from ...tla.evaluate.levels import children, count_uses
+from ...tla.evaluate.machine import Machine
+from ...tla.evaluate.values import ModelValue, Value, sort_values
+from ...tla.model import Formula, unfold
+from ...tla.names import (
+    BuiltInOperator,
+    DefinedOperator,
+    LocalBinding,
+    Meaning,
+    Scope,
+    Substitution,
+)
 from .code import SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
 from .library import library_definition

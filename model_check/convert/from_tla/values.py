@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from ..evaluate.sets import LazySet
-from ..evaluate.values import Function, ModelValue, Value, sort_values
+from ...tla.evaluate.sets import LazySet
+from ...tla.evaluate.values import Function, ModelValue, Value, sort_values
 from .code import (
     ADD,
     ATOM,

@@ -13,9 +13,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from .. import syntax as s
-from ..errors import TlaError, unsupported_construct
-from ..evaluate.values import ModelValue, Value, sort_values
+from ...tla import syntax as s
+from ...tla.errors import TlaError, unsupported_construct
+from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .identifiers import class_name, member_name
 
 __all__ = [

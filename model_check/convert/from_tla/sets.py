@@ -6,10 +6,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
-from .. import syntax as s
-from ..evaluate.sets import Integers, Subsets
-from ..evaluate.values import sort_values
-from ..names import BuiltInOperator, Scope
+from ...tla import syntax as s
+from ...tla.evaluate.sets import Integers, Subsets
+from ...tla.evaluate.values import sort_values
+from ...tla.names import BuiltInOperator, Scope
 from .base_translator import BaseTranslator
 from .code import (
     FALSE,

@@ -22,8 +22,8 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import UnionSort
 from ...passes.inline_effects import inline_effects
-from .. import syntax as s
-from ..parse import parse_definitions, parse_expression
+from ...tla import syntax as s
+from ...tla.parse import parse_definitions, parse_expression
 from .actions import STEP, ActionWriter
 from .expressions import HELPERS, NOTHING, ExpressionWriter, Scope
 from .layout import format_definition, format_multiline, hanging_indent

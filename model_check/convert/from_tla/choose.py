@@ -11,9 +11,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from .. import syntax as s
-from ..evaluate.values import sort_values
-from ..names import Scope
+from ...tla import syntax as s
+from ...tla.evaluate.values import sort_values
+from ...tla.names import Scope
 from .base_translator import BaseTranslator
 from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
 from .context import HelperMethod

@@ -13,12 +13,12 @@ from ....spec.lang.recursion import MAX_DEPTH
 from ...check import check
 from ...explore.search import Limits
 from ...models import TlaModel
-from .. import syntax as s
-from ..errors import TlaError
-from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, sort_values
-from ..model import Formula, Model
-from ..names import DefinedOperator, Scope
+from ...tla import syntax as s
+from ...tla.errors import TlaError
+from ...tla.evaluate.machine import Machine
+from ...tla.evaluate.values import ModelValue, Value, sort_values
+from ...tla.model import Formula, Model
+from ...tla.names import DefinedOperator, Scope
 from .base_translator import FieldTypes
 from .code import mentions_name
 from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module

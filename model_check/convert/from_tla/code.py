@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..evaluate.values import Value
+from ...tla.evaluate.values import Value
 from .types import BOOL, INT, Type
 
 __all__ = [

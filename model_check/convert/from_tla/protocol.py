@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from ..evaluate.values import Value
-from ..model import Formula
-from ..names import DefinedOperator
+from ...tla.evaluate.values import Value
+from ...tla.model import Formula
+from ...tla.names import DefinedOperator
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
 from .code import mentions_name

@@ -22,7 +22,7 @@ from ...explore.search import Limits
 from ...frontend.discover import find_models
 from ...frontend.read import read
 from ...models import TlaModel
-from ..model import Claim, Model
+from ...tla.model import Claim, Model
 from .properties import PropertyMethod
 
 __all__ = [

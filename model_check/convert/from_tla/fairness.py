@@ -14,10 +14,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from .. import syntax as s
-from ..model import Claim
-from ..names import Scope, Substitution
-from ..temporal import Reader
+from ...tla import syntax as s
+from ...tla.model import Claim
+from ...tla.names import Scope, Substitution
+from ...tla.temporal import Reader
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name

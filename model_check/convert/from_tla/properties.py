@@ -18,12 +18,12 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from .. import syntax as s
-from ..evaluate.levels import NEXT, NOW, TEMPORAL
-from ..evaluate.values import show
-from ..model import Claim, Formula
-from ..names import Scope
-from ..temporal import Reader
+from ...tla import syntax as s
+from ...tla.evaluate.levels import NEXT, NOW, TEMPORAL
+from ...tla.evaluate.values import show
+from ...tla.model import Claim, Formula
+from ...tla.names import Scope
+from ...tla.temporal import Reader
 from .actions import ActionTranslator, PartialMethod
 from .code import TRUE, TypedCode, make_junction, make_not
 from .protocol import ProtocolWriter

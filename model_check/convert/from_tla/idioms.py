@@ -10,12 +10,12 @@ import itertools
 from collections.abc import Iterator
 from functools import lru_cache
 
-from .. import syntax as s
-from ..errors import TlaError
-from ..evaluate.levels import children, count_uses
-from ..evaluate.machine import Machine
-from ..evaluate.values import Value, function
-from ..names import Constant, DefinedOperator, Substitution
+from ...tla import syntax as s
+from ...tla.errors import TlaError
+from ...tla.evaluate.levels import children, count_uses
+from ...tla.evaluate.machine import Machine
+from ...tla.evaluate.values import Value, function
+from ...tla.names import Constant, DefinedOperator, Substitution
 
 __all__ = [
     "applications_in",

@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from .. import syntax as s
-from ..model import Claim, Formula
-from ..modules import RootModule
-from ..names import DefinedOperator, Scope, Variable
-from ..temporal import Reader
+from ...tla import syntax as s
+from ...tla.model import Claim, Formula
+from ...tla.modules import RootModule
+from ...tla.names import DefinedOperator, Scope, Variable
+from ...tla.temporal import Reader
 from .base_translator import BaseTranslator, FieldTypes
 from .expressions import ExpressionTranslator
 from .fairness import subscript_variables

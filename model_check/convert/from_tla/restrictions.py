@@ -11,13 +11,13 @@ from contextlib import suppress
 from pathlib import Path
 
 from ....spec.lang.errors import Span
-from .. import syntax as s
-from ..errors import TlaError
-from ..evaluate.levels import children
-from ..evaluate.machine import Machine
-from ..evaluate.values import ModelValue, Value, show
-from ..model import Formula
-from ..names import DefinedOperator, Meaning, Scope, Substitution
+from ...tla import syntax as s
+from ...tla.errors import TlaError
+from ...tla.evaluate.levels import children
+from ...tla.evaluate.machine import Machine
+from ...tla.evaluate.values import ModelValue, Value, show
+from ...tla.model import Formula
+from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 
 __all__ = ["Restrictions", "format_location"]
 

@@ -6,9 +6,16 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from .. import syntax as s
-from ..evaluate.values import ModelValue
-from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Scope, Substitution, Variable
+from ...tla import syntax as s
+from ...tla.evaluate.values import ModelValue
+from ...tla.names import (
+    BuiltInOperator,
+    DefinedOperator,
+    LocalBinding,
+    Scope,
+    Substitution,
+    Variable,
+)
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .code import SymbolicFunction, Thing, TypedCode, make_not

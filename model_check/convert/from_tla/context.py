@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
-from ..evaluate.values import Value
+from ...tla.evaluate.values import Value
 from .code import ATOM, FALSE, IF, OR, TRUE, TypedCode, add_constant, make_comparison, make_junction
 from .identifiers import safe_identifier
 from .types import (
