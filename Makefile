@@ -172,7 +172,7 @@ kill-test: $(READY_DEV)  ## searches killed 200 times and resumed (a minute or t
 	$(BIN)/pytest --quiet -rP -m slow tests/model_check/native/search/test_checkpoint.py
 
 test-scale: $(READY_SCALE)  ## searches spread over a Ray cluster on this machine (two minutes, and Ray to install)
-	$(BIN)/pytest --quiet -m slow tests/model_check/native/search/test_cluster.py
+	$(BIN)/pytest --quiet -m slow tests/model_check/native/search/test_distributed.py
 
 verify: check player test test-long build  ## all that CI runs, the slow tests and the build; writes nothing to the sources (over half an hour)
 

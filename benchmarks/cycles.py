@@ -21,7 +21,7 @@ from unittest.mock import patch
 from ballotproof.model_check.native.machine import object_code
 from ballotproof.model_check.native.search import rounds
 from ballotproof.model_check.native.search.store import Shard
-from ballotproof.model_check.native.search.team import Team
+from ballotproof.model_check.native.search.thread_pool import ShardThreads
 
 from .models import MODELS
 from .process import run
@@ -68,7 +68,7 @@ def by_thread(settings: Settings) -> list[Row]:
     del settings
     phases: list[list[float]] = []
 
-    def timed(_: Team, task: Callable[[Any], Any], items: Sequence[Any]) -> list[Any]:
+    def timed(_: ShardThreads, task: Callable[[Any], Any], items: Sequence[Any]) -> list[Any]:
         results = []
         phases.append([])
         for item in items:
@@ -77,15 +77,18 @@ def by_thread(settings: Settings) -> list[Row]:
             phases[-1].append(time.thread_time() - start_s)
         return results
 
-    def each_its_own(shards: Sequence[Shard], team: Team) -> object:
+    def each_its_own(shards: Sequence[Shard], team: ShardThreads) -> object:
         """Taking turns, the first would be done first, and freeze for all."""
-        return team.each(Shard.expand, shards)
+        return team.run_each(Shard.expand, shards)
 
     rows = []
     alone_s = measured(MODELS["paxos-4x4"], 1, False, "all").search_s
     for threads in (2, 8, 64):
         phases.clear()
-        with patch.object(Team, "each", timed), patch.object(rounds, "_expanded", each_its_own):
+        with (
+            patch.object(ShardThreads, "run_each", timed),
+            patch.object(rounds, "_expand_in_parallel", each_its_own),
+        ):
             all_s = measured(MODELS["paxos-4x4"], threads, False, "all").search_s
         serial_s = all_s - sum(map(sum, phases))
         gain = alone_s / (serial_s + sum(map(max, phases)))

@@ -17,7 +17,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled
-from ballotproof.model_check.native.search import reached
+from ballotproof.model_check.native.search import carry_over
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.model import Model
 
@@ -96,7 +96,7 @@ def measured(
         return made
 
     # The clock runs from the last compiling on, so a widened search has to find all states anew.
-    worth, reached.WORTH = reached.WORTH, sys.maxsize
+    worth, carry_over.WORTH = carry_over.WORTH, sys.maxsize
     try:
         found = native(
             system,
@@ -106,7 +106,7 @@ def measured(
             resources=Resources(threads=threads, forget_outside=forget),
         )
     finally:
-        reached.WORTH = worth
+        carry_over.WORTH = worth
     end_s, end_wall_s = time.process_time(), time.monotonic()
     if found.findings or found.stopped is not None:
         raise AssertionError(f"the search did not end as it should: {found.findings}")

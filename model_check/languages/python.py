@@ -90,11 +90,13 @@ class LoadedProtocol(SearchableProtocol):
         found = native.native_walks(
             self.system,
             self.claims,
-            native.Plan(seed=walks.seed, walks=walks.number, steps=walks.steps, first=walks.first),
+            native.WalkPlan(
+                seed=walks.seed, walks=walks.number, steps=walks.steps, first=walks.first
+            ),
             plan.limits,
             keep_going=plan.keep_going,
             report=plan.report,
-            code=partial(native.compiled, cache=plan.cache, checked=plan.checked),
+            code=partial(native.compile_walks, cache=plan.cache, checked=plan.checked),
             checked=plan.checked,
         )
         self.engine = Engine.NATIVE.value

@@ -233,12 +233,12 @@ def search_natively(
     code = partial(Compiled, cache=cache, checked=checked, quick=quick)
     make = None
     if resources.cluster is not None:
-        from ..native.search.cluster import Clustered, Spread  # noqa: PLC0415  # only when it is asked for
+        from ..native.search.distributed import ClusterOptions, DistributedSearch  # noqa: PLC0415  # only when it is asked for
 
-        spread = Spread(
+        spread = ClusterOptions(
             resources.workers, resources.cluster, every_s=resources.every_s, cache=cache
         )
-        make = partial(Clustered, spread=spread)
+        make = partial(DistributedSearch, spread=spread)
     return native(
         system,
         claims,

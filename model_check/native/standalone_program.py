@@ -26,8 +26,8 @@ from .lower.int_flow import find_int_flow_groups
 from .machine.runtime import Compiled
 from .program.programs import ProgramCache
 from .program.source import Source
-from .search.room import cells_of, sample
-from .search.search import with_room
+from .search.bound_estimation import cells_of, estimate_bounds
+from .search.search import search_with_widening
 
 __all__ = ["render_standalone_program"]
 
@@ -46,13 +46,13 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     system = Interpreter(spec, model)
     programs = ProgramCache(system)
     bounds = Bounds(find_int_flow_groups(system.inlined))
-    sample(system, bounds)
+    estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     selected = None if model.properties is None else set(model.properties)
     claims = Claims(system, selected, deadlock=model.deadlock)
     symmetry = system.symmetry() if symmetric else None
     with suppress(MistakeFound):  # widens the bounds to the values that occur
-        with_room(system, claims, FIRST, None, Compiled, bounds, symmetry, programs)
+        search_with_widening(system, claims, FIRST, None, Compiled, bounds, symmetry, programs)
     source = programs.program(claims.anew(), bounds, symmetry)
     states = []
     for state in system.initial():

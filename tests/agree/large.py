@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.search import Limits, Why, path_of
 from ballotproof.model_check.native.machine.object_code import Tier
 from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import search, store
-from ballotproof.model_check.native.search.levels import Native
+from ballotproof.model_check.native.search.program_search import ProgramSearch
 
 from .settings import as_if_large
 from .test_native import counted, outcome, shortest
@@ -46,7 +46,7 @@ class Improving(Compiled):
 IMPROVING = partial(Improving, cache=False)
 
 
-class Audited(Native):
+class Audited(ProgramSearch):
     def finish(self):
         if self.starts and not any(s.marks or s.base for s in self.shards):
             for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
@@ -77,7 +77,11 @@ def agree(system, seed, states, code):
         theirs = interpreted(limits := Limits(depth=max(1, theirs.depth - 1)))
     if isinstance(theirs, str) or theirs.depth < 3:
         return
-    with as_if_large(chance), patch.object(search, "Native", Audited), TemporaryDirectory() as at:
+    with (
+        as_if_large(chance),
+        patch.object(search, "ProgramSearch", Audited),
+        TemporaryDirectory() as at,
+    ):
         if chance.random() < 0.3:
             early = replace(limits, states=chance.randint(theirs.initial, theirs.states))
             mine = natively(early, checkpoint=Path(at))

@@ -21,15 +21,15 @@ from ballotproof.model_check.native.lower import (
 from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.program import builder, scratch_layout
 from ballotproof.model_check.native.search import (
-    ahead,
-    freezer,
-    home,
-    levels,
-    reached,
-    room,
+    bound_estimation,
+    carry_over,
+    compressed_states,
+    level_preparation,
+    partition_bits,
+    program_search,
     rounds,
     store,
-    thin,
+    thin_levels,
 )
 from ballotproof.model_check.passes import inline
 
@@ -46,7 +46,7 @@ def quickly(seed: int) -> Iterator[None]:
     the sets are lists. Of two in five, all helpers stay functions, with tiny tables."""
     with ExitStack() as stack:
         stack.enter_context(patch.object(code_writer, "WRITTEN_OUT", LINES[seed % len(LINES)]))
-        stack.enter_context(patch.multiple(room, SAMPLE=40, WALKS=0))
+        stack.enter_context(patch.multiple(bound_estimation, SAMPLE=40, WALKS=0))
         stack.enter_context(patch.object(successor_cache, "WARM_UP_STATES", 3))
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
@@ -65,7 +65,7 @@ def quickly(seed: int) -> Iterator[None]:
         if seed % 19 < 3:
             stack.enter_context(patch.object(code_writer, "FLAT", 1 + seed % 19))
         if seed % 17 == 3:
-            stack.enter_context(patch.object(room, "LONG", 10))
+            stack.enter_context(patch.object(bound_estimation, "LONG", 10))
         yield
 
 
@@ -81,12 +81,15 @@ def as_if_large(chance: Random) -> Iterator[None]:
         return [0, mask] if shards == 2 else [mask]
 
     settings = {
-        ahead: {"WIDE": pick((1, 8)), "SORTED": pick((1, 20)), "RENUMBERED": -100},
+        level_preparation: {"WIDE": pick((1, 8)), "SORTED": pick((1, 20)), "RENUMBERED": -100},
         scratch_layout: {"GROUP_STEPS": pick((1, 64)), "THIN": pick((3, 10, 40))},
-        freezer: {"FROM_BYTES": 0, "FROM_STATES": 0, "AT_ONCE": 64},
-        home: {"SAMPLE": 40, "deciding": pick((home.deciding, any_bits))},
+        compressed_states: {"FROM_BYTES": 0, "FROM_STATES": 0, "AT_ONCE": 64},
+        partition_bits: {
+            "SAMPLE": 40,
+            "choose_masks": pick((partition_bits.choose_masks, any_bits)),
+        },
         builder: {"MOST_BATCHED": pick((1, 2))},
-        levels: {
+        program_search: {
             "STATES_TO_DIVIDE": pick((4, 30, 100)),
             "FROZEN_ANYWAY": 0,
             "BUDGET": pick((7, 100)),
@@ -94,10 +97,10 @@ def as_if_large(chance: Random) -> Iterator[None]:
             "BOX": pick((1, 30)),
             "processors": lambda: processors,
         },
-        reached: {"WORTH": 0},
+        carry_over: {"WORTH": 0},
         rounds: {"FEW": 0},
         store: {"STATES": 8, "SMALL": 0, "GROWTH": store.SLOW_GROWTH},
-        thin: {"DEEP": pick((1, 3))},
+        thin_levels: {"DEEP": pick((1, 3))},
     }
     with ExitStack() as stack:
         for module, values in settings.items():

@@ -25,7 +25,7 @@ from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import statements_in, subexpressions
 from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.machine.runtime import Interpreted
-from ballotproof.model_check.native.search import room
+from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import Model, Proof
@@ -141,8 +141,8 @@ def has_formulas(model: Model) -> bool:
 @pytest.mark.parametrize("name", ROWS)
 def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     example, proved = ROWS[name]
-    monkeypatch.setattr(room, "WALKS", 0)
-    monkeypatch.setattr(room, "SAMPLE", 10)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
+    monkeypatch.setattr(bound_estimation, "SAMPLE", 10)
     with loaded(text_of(example)) as (model,):
         formulas = InGivenStates(model)
         system = formulas.system

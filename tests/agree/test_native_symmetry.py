@@ -29,7 +29,11 @@ from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.lower.permutation_orders import plain_changes, tour_of_group
 from ballotproof.model_check.native.machine.runtime import Code, Interpreted
 from ballotproof.model_check.native.program.builder import generate_program
-from ballotproof.model_check.native.search.room import cells_of, sample, targets_of
+from ballotproof.model_check.native.search.bound_estimation import (
+    cells_of,
+    estimate_bounds,
+    successor_states,
+)
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.consensus import Value
@@ -195,7 +199,7 @@ def lawful(model: Model, states: int) -> None:
     if symmetry.order == 1 or symmetry.order > LARGEST_GROUP:
         return
     bounds = Bounds(find_int_flow_groups(inline(system.spec)))
-    sample(system, bounds)
+    estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
     source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
@@ -222,7 +226,7 @@ def lawful(model: Model, states: int) -> None:
         assert mine in alike, state
         assert all(representative(words) == mine for words in alike), state
         if len(waiting) < states:
-            new = dict.fromkeys(x for x in targets_of(system, state) if x not in seen)
+            new = dict.fromkeys(x for x in successor_states(system, state) if x not in seen)
             seen.update(new)
             waiting += new
 

@@ -22,7 +22,7 @@ from ballotproof.model_check.explore.search import Exploration, Limits, Why
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
-from ballotproof.model_check.native.search import levels
+from ballotproof.model_check.native.search import program_search
 from ballotproof.model_check.native.search.memory import process_bytes
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -64,8 +64,8 @@ def figures(found: Exploration) -> dict[str, Any]:
 @pytest.fixture
 def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shards that stop after a few states, and boxes that hold little more than one batch."""
-    monkeypatch.setattr(levels, "SHARED_BUDGET", 40)
-    monkeypatch.setattr(levels, "BOX", 1)
+    monkeypatch.setattr(program_search, "SHARED_BUDGET", 40)
+    monkeypatch.setattr(program_search, "BOX", 1)
 
 
 @pytest.mark.usefixtures("in_small_steps")
@@ -130,8 +130,8 @@ def test_limits_are_exact(threads: int) -> None:
 
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a number of threads, one at first."""
-    monkeypatch.setattr(levels, "processors", lambda: 2)
-    monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 20_000)
+    monkeypatch.setattr(program_search, "processors", lambda: 2)
+    monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 20_000)
     found = explored(paxos(3), None, code=Compiled)
     one = explored(paxos(3), 1, code=Compiled)
     assert (found.states, found.depth) == (185_369, 25)

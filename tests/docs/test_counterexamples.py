@@ -29,7 +29,7 @@ from ballotproof.model_check.frontend.discover import (
     shipped_models,
     shipped_modules,
 )
-from ballotproof.model_check.native.search import levels
+from ballotproof.model_check.native.search import program_search
 from ballotproof.spec.lang import Holds, Model
 
 from .command import COLUMNS, UPDATE
@@ -110,7 +110,7 @@ def test_the_machine_makes_no_difference(monkeypatch: pytest.MonkeyPatch) -> Non
     processors, though three threads left to themselves would find another one."""
     (found,) = find_models("broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight")
     recorded = normal(file_of(found).read_text(encoding="utf-8"))
-    assert states_in(recorded) > levels.STATES_TO_DIVIDE
+    assert states_in(recorded) > program_search.STATES_TO_DIVIDE
     for number in (1, 3):
-        monkeypatch.setattr(levels, "processors", lambda number=number: number)
+        monkeypatch.setattr(program_search, "processors", lambda number=number: number)
         assert normal(printed(found)) == recorded

@@ -26,7 +26,7 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.batch_store import StoreProgram, Verdict
-from .store import STATES, Files, Shard
+from .store import STATES, Shard, StateFiles
 
 __all__ = ["Batch", "BatchShard", "Reference", "SuccessorGenerator"]
 
@@ -125,17 +125,17 @@ class BatchShard(Shard):
 
     def _place_level(self) -> None:
         super()._place_level()
-        self.meta[Meta.SETTLED] = self.held
+        self.meta[Meta.SETTLED] = self.resident_count
 
-    def forget(self, files: Files) -> None:
+    def release_to_disk(self, files: StateFiles) -> None:
         self.places = 2 * STATES  # the generator's own tables may need the memory
-        super().forget(files)
+        super().release_to_disk(files)
 
     # ---------------------------------------------------------------------------- insertion
     def has_room_for(self, records: int) -> bool:
         """Return whether this many records fit. If not, the shard asks to be :meth:`grown`."""
         self.most_new = max(self.most_new, records)
-        return bool(self.held + records <= self.meta[Meta.ROOM])
+        return bool(self.resident_count + records <= self.meta[Meta.ROOM])
 
     def insert(self, batch: Batch, *, hashed: bool = False) -> None:
         """Store the new states of a batch as candidates. There must be room for all records."""
@@ -143,7 +143,7 @@ class BatchShard(Shard):
             self.hash_records(batch.records, batch.size, self.scratch)
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
-            batch.size, self.more, self.scratch,
+            batch.size, self.auxiliary_memory, self.scratch,
         )  # fmt: skip
 
     def admit_unchecked(self, verdict: Verdict) -> None:
@@ -158,7 +158,13 @@ class BatchShard(Shard):
         if not hashed:
             self.hash_records(batch.records, batch.size, self.scratch)
         self.code.function("locate_records")(
-            self.keys, self.parents, self.table, self.meta, batch.records, batch.size, self.more
+            self.keys,
+            self.parents,
+            self.table,
+            self.meta,
+            batch.records,
+            batch.size,
+            self.auxiliary_memory,
         )
 
     def find_rows(self, rows: Sequence[bytes]) -> list[int]:
@@ -180,16 +186,16 @@ class BatchShard(Shard):
         wanted = BatchShard(self.code, source, None, self.generator, self._reference)
         wanted.reserve(len(rows))
         wanted.insert(batch)
-        on_disk = array("q", [-1]) * wanted.held
+        on_disk = array("q", [-1]) * wanted.resident_count
         for first, (keys, _, _, count) in self._windows():
             self.code.function("match_rows")(
                 keys, count, first, on_disk.buffer_info()[0], wanted.keys, wanted.parents,
-                wanted.table, wanted.meta, wanted.more, wanted.scratch,
+                wanted.table, wanted.meta, wanted.auxiliary_memory, wanted.scratch,
             )  # fmt: skip
         return [max(n, on_disk[i]) for n, i in zip(found, numbers_in(wanted), strict=True)]
 
     def _windows(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
-        return zip(range(0, self.base, self.window), self.parts(0, self.base), strict=True)
+        return zip(range(0, self.base, self.window), self.read_chunks(0, self.base), strict=True)
 
     # ---------------------------------------------------------------------------- expansion
     def expand(self, *, freezing: bool = True) -> Status:
@@ -197,20 +203,20 @@ class BatchShard(Shard):
         have to be compared with the disk first."""
         if self.blocked:
             self._expand_with_reference()
-        elif self.left:
+        elif self.unexpanded_count:
             self._round_start = self.meta[Meta.NEXT]
             memmove(self._counts_before.address, self.counts.address, 16 * self.source.actions)
             _Round(self, *self._frontier()).run()
-        return Status.EDGE if self.base else self.settle()
+        return Status.EDGE if self.base else self.admit_candidates()
 
     def _frontier(self) -> tuple[int, int]:
         """Return the addresses that the row and the parent at position 0 would have."""
-        keys, parents = self._to_expand()
+        keys, parents = self._next_batch()
         offset = self.meta[Meta.FROM]
         return keys.address + offset * self.source.packing.size, parents.address + 4 * offset
 
     def _expand_with_reference(self) -> None:
-        batch = self._reference.expand_state(self.expanded)
+        batch = self._reference.expand_state(self.expanded_count)
         if self.has_room_for(batch.size):
             self.hash_records(batch.records, batch.size, self.scratch)
             self.commit(batch)
@@ -223,7 +229,7 @@ class BatchShard(Shard):
         self._reference.on_inserted(batch)
         self.meta[Meta.NEXT] = batch.end
 
-    def recount(self, end: int) -> None:
+    def recount_steps(self, end: int) -> None:
         """Count the steps of the last round only up to this position."""
         if not self._round_start < end < self.meta[Meta.NEXT]:
             return
@@ -241,13 +247,13 @@ class BatchShard(Shard):
         self.meta[Meta.NEXT] = end
 
     # ----------------------------------------------------------------------------- checking
-    def settle(self) -> Status:
+    def admit_candidates(self) -> Status:
         """Check and count the candidates that have not been struck out."""
         self._bits = None
         if self.meta[Meta.STRUCKS]:
             self.code.function("drop_duplicates")(self.keys, self.parents, self.acts, self.meta)
             self.meta[Meta.STRUCKS] = 0
-            self.fill()
+            self.rebuild_table()
         status = Status.EDGE
         while status is Status.EDGE and (count := min(self.candidates, ROUND_CANDIDATES)):
             self._compute_verdicts(count)
@@ -307,7 +313,7 @@ class _Round:
         narrowed = shard.batch_states < LEAST_BATCH
         self.threads = 1 if narrowed else shard.generator.count_threads(states)
         self.most_states = -(-states // self.threads)
-        self.most_held = shard.held + ROUND_CANDIDATES
+        self.most_held = shard.resident_count + ROUND_CANDIDATES
         self.deadline_s = time.monotonic() + ROUND_S
         self.stopped = False
         self.turn = Condition()
@@ -345,7 +351,9 @@ class _Round:
         shard = self.shard
         if self.stopped or self.assigned == self.end or time.monotonic() > self.deadline_s:
             return False
-        return bool(shard.held <= min(self.most_held, shard.meta[Meta.ROOM] - shard.most_new))
+        return bool(
+            shard.resident_count <= min(self.most_held, shard.meta[Meta.ROOM] - shard.most_new)
+        )
 
     def _insert(self, batch: Batch, first: int, end: int) -> bool:
         """Insert a batch and choose the size of the next. Return whether all of it was done."""

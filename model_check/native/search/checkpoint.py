@@ -29,9 +29,9 @@ from ..machine.runtime import Code
 from .store import Shard
 
 __all__ = [
-    "Archive",
+    "CheckpointFiles",
     "Header",
-    "Piece",
+    "StateChunk",
     "discard",
     "has_checkpoint",
     "prepare_directories",
@@ -45,7 +45,7 @@ HEADER = "search.json"
 CHUNK = 1 << 24
 
 
-class Piece(msgspec.Struct, frozen=True):
+class StateChunk(msgspec.Struct, frozen=True):
     """So many states that were appended at once."""
 
     states: int
@@ -55,7 +55,7 @@ class Piece(msgspec.Struct, frozen=True):
     parents: str
 
 
-class Segment(msgspec.Struct, frozen=True):
+class ValueChunk(msgspec.Struct, frozen=True):
     """Bytes that were appended at once to the file of values."""
 
     size: int
@@ -68,7 +68,7 @@ class ShardHeader(msgspec.Struct, frozen=True, kw_only=True):
     next: int
     inside: int
     counts: list[int]
-    pieces: list[Piece]
+    pieces: list[StateChunk]
     tail: str
     """The SHA-256 of the actions of the level being reached."""
 
@@ -81,7 +81,8 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     program: str
     """The SHA-256 of the generated program, which is made of the specification and the bounds."""
     model: str = ""
-    """What was searched for what, whatever program is made of it: :func:`.recognise.identity`."""
+    """What was searched for what, whatever program is made of it:
+    :func:`.checkpoint_matching.model_digest`."""
     written_by: str = ""
     """The text of ballotproof, by its hash."""
     actions: list[str] = []
@@ -108,14 +109,14 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     forgets: bool = False
     """Whether states beyond the constraint are missing."""
     home: str = "0"
-    """The bits of a key that decide its shard, in hexadecimal (:mod:`.home`)."""
-    values: list[Segment] = []
+    """The bits of a key that decide its shard, in hexadecimal (:mod:`.partition_bits`)."""
+    values: list[ValueChunk] = []
     """The parts of the file of values, if the keys refer to a table of values, as those of TLA+."""
     generator: dict[str, Any] = {}
     """What else the TLA+ kernel needs to continue. Empty for a program generated from the IR."""
 
 
-class Signed(msgspec.Struct, frozen=True):
+class ChecksummedHeader(msgspec.Struct, frozen=True):
     """A header with its SHA-256."""
 
     sha256: str
@@ -137,12 +138,12 @@ def read_header(folder: Path) -> Header:
     except OSError as error:
         raise UsageError(f"{folder}: {error.strerror}") from None
     try:
-        signed = msgspec.json.decode(text, type=Signed)
+        signed = msgspec.json.decode(text, type=ChecksummedHeader)
         if hashlib.sha256(bytes(signed.header)).hexdigest() != signed.sha256:
-            raise damaged(folder / HEADER)
+            raise damaged_file_error(folder / HEADER)
         header = msgspec.json.decode(signed.header, type=Header)
     except msgspec.MsgspecError:
-        raise damaged(folder / HEADER) from None
+        raise damaged_file_error(folder / HEADER) from None
     if header.version not in (2, 3, VERSION):
         raise CheckpointError(
             f"{folder}: the checkpoint is of version {header.version}, and this is a program for "
@@ -170,13 +171,13 @@ def prepare_directories(resources: Resources) -> float:
     return 0.0
 
 
-def damaged(path: Path) -> CheckpointError:
+def damaged_file_error(path: Path) -> CheckpointError:
     return CheckpointError(
         f"{path} is damaged: it is not what was written; start the search anew in another directory"
     )
 
 
-class Archive:
+class CheckpointFiles:
     """The files of one search. **Errors** of all that writes: OSError, with the checkpoint before
     still whole."""
 
@@ -187,21 +188,21 @@ class Archive:
         self.passing = passing  # of no use to another process: nothing is left behind
         self.generation = 0
         self.serial = 0
-        self.pieces: list[list[Piece]] = []
+        self.pieces: list[list[StateChunk]] = []
         self.files: list[tuple[BinaryIO, BinaryIO]] = []
-        self.segments: list[Segment] = []
+        self.segments: list[ValueChunk] = []
 
     # ---------------------------------------------------------------------------- writing
-    def begin(self, shards: int) -> None:
+    def begin_generation(self, shards: int) -> None:
         """A new generation, with no state in it."""
         self.close()
         self.folder.mkdir(parents=True, exist_ok=True)
-        taken = [int(path.name.split("-")[0]) for path in _left_behind(self.folder)]
+        taken = [int(path.name.split("-")[0]) for path in _list_state_files(self.folder)]
         self.generation = max([0, self.generation, *taken]) + 1
         self.pieces, self.segments = [[] for _ in range(shards)], []
         self.files = [self._open(i, "x+b") for i in range(shards)]
         if self.passing and os.name == "posix":  # gone as soon as they are closed
-            self._leave()
+            self._remove_directory()
 
     def _open(self, shard: int, mode: Literal["x+b", "r+b"]) -> tuple[BinaryIO, BinaryIO]:
         made: list[BinaryIO] = []
@@ -219,16 +220,16 @@ class Archive:
         name = f"{self.generation}-{shard}"
         return self.folder / f"{name}.keys", self.folder / f"{name}.parents"
 
-    def _tail(self, shard: int, serial: int) -> Path:
+    def _tail_path(self, shard: int, serial: int) -> Path:
         return self.folder / f"{self.generation}-{shard}-{serial}.tail"
 
-    def written(self, shard: int) -> int:
+    def count_written(self, shard: int) -> int:
         return sum(p.states for p in self.pieces[shard])
 
     def append(self, shard: Shard) -> None:
         """Write the states that are not yet written."""
         at = shard.number
-        first = self.written(at)
+        first = self.count_written(at)
         states = shard.count - first
         if states <= 0:
             return
@@ -238,29 +239,31 @@ class Archive:
         parents.seek(first * 4)
         view = self.code.view
         of_keys, of_parents = hashlib.sha256(), hashlib.sha256()
-        for its_keys, its_parents, start, end in shard.parts(first, first + states):
+        for its_keys, its_parents, start, end in shard.read_chunks(first, first + states):
             with view(its_keys, start * self.stride, (end - start) * self.stride) as data:
-                _write(keys, data)
+                _write_all(keys, data)
                 of_keys.update(data)
             with view(its_parents, start * 4, (end - start) * 4) as data:
-                _write(parents, data)
+                _write_all(parents, data)
                 of_parents.update(data)
         if not self.passing:
             os.fsync(keys.fileno())
             os.fsync(parents.fileno())
-        total = shard.summed(first, first + states)
-        self.pieces[at].append(Piece(states, total, of_keys.hexdigest(), of_parents.hexdigest()))
+        total = shard.checksum_keys(first, first + states)
+        self.pieces[at].append(
+            StateChunk(states, total, of_keys.hexdigest(), of_parents.hexdigest())
+        )
 
-    def append_values(self, table: memoryview) -> list[Segment]:
+    def append_values(self, table: memoryview) -> list[ValueChunk]:
         """Write what an append-only table of values has gained, and return all its segments."""
         written = sum(segment.size for segment in self.segments)
         path, new = _values_path(self.folder, self.generation), table[written:]
         with open(path, "r+b" if written else "wb", buffering=0) as file:
             file.seek(written)
-            _write(file, new)
+            _write_all(file, new)
             os.fsync(file.fileno())
         if len(new):
-            self.segments.append(Segment(len(new), hashlib.sha256(new).hexdigest()))
+            self.segments.append(ValueChunk(len(new), hashlib.sha256(new).hexdigest()))
         return self.segments
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None:
@@ -277,13 +280,13 @@ class Archive:
         while at < len(view):
             got = file.readinto(view[at:])  # type: ignore[attr-defined]  # it is not buffered
             if not got:
-                raise damaged(self._paths(shard)[which])
+                raise damaged_file_error(self._paths(shard)[which])
             at += got
 
-    def sift(self, shard: Shard) -> None:
+    def drop_stored_candidates(self, shard: Shard) -> None:
         """Strike out the candidates of a shard that are on disk; all that is there is read.
         **Errors** CheckpointError, OSError."""
-        shard.mark()
+        shard.mark_candidates()
         at = 0
         reached = shard.first + shard.size
         for piece in self.pieces[shard.number]:
@@ -292,17 +295,17 @@ class Archive:
                 stop = min(at + shard.window, end)
                 if at < reached < stop:
                     stop = reached
-                total ^= shard.sift(at, stop)
+                total ^= shard.drop_stored_candidates(at, stop)
                 at = stop
             if total != piece.sum:
-                raise damaged(self._paths(shard.number)[0])
+                raise damaged_file_error(self._paths(shard.number)[0])
 
     @property
     def size_bytes(self) -> int:
         """What the files of states hold."""
         return sum(p.states for row in self.pieces for p in row) * (self.stride + 4)
 
-    def put(
+    def write_new_states(
         self, shards: Sequence[Shard], fresh: Sequence[int], done: Sequence[tuple[int, list[int]]]
     ) -> list[ShardHeader]:
         """Write what is new of all shards; what the header is to say of them. The states found last
@@ -314,7 +317,7 @@ class Archive:
         return [
             ShardHeader(
                 next=at,
-                inside=shard.inside,
+                inside=shard.inside_count,
                 counts=counts + [shard.counts[len(counts) + i] for i in range(len(counts) // 2)],
                 pieces=self.pieces[shard.number],
                 tail=tail,
@@ -330,9 +333,9 @@ class Archive:
             states = shard.count - first
             with self.code.view(shard.acts, 0, states) as data:
                 actions = bytes(data)
-            path = self._tail(shard.number, self.serial)
+            path = self._tail_path(shard.number, self.serial)
             with open(path, "wb", buffering=0) as file:
-                _write(file, memoryview(actions))
+                _write_all(file, memoryview(actions))
                 digests.append(hashlib.sha256(actions).hexdigest())
                 os.fsync(file.fileno())
         return digests
@@ -340,16 +343,16 @@ class Archive:
     def commit(self, header: Header) -> None:
         """Put a header in the place of the one before, and remove what it no longer needs."""
         raw = msgspec.json.encode(header)
-        signed = Signed(hashlib.sha256(raw).hexdigest(), msgspec.Raw(raw))
+        signed = ChecksummedHeader(hashlib.sha256(raw).hexdigest(), msgspec.Raw(raw))
         beside = self.folder / f"{HEADER}.new"
         with open(beside, "wb", buffering=0) as file:
-            _write(file, memoryview(msgspec.json.encode(signed)))
+            _write_all(file, memoryview(msgspec.json.encode(signed)))
             os.fsync(file.fileno())
         os.replace(beside, self.folder / HEADER)
         _sync_folder(self.folder)
         needed = {p for i in range(len(header.shards)) for p in self._paths(i)}
-        needed |= {self._tail(i, self.serial) for i in range(len(header.shards))}
-        _remove(self.folder, {*needed, _values_path(self.folder, self.generation)})
+        needed |= {self._tail_path(i, self.serial) for i in range(len(header.shards))}
+        _remove_unneeded_files(self.folder, {*needed, _values_path(self.folder, self.generation)})
 
     def finish(self) -> None:
         """The search is over: there is nothing to take up."""
@@ -362,11 +365,11 @@ class Archive:
                 file.close()
         self.files = []
         if self.passing:
-            self._leave()
+            self._remove_directory()
 
-    def _leave(self) -> None:
+    def _remove_directory(self) -> None:
         """Remove the files, and the directory that was made for them."""
-        _remove(self.folder, set())
+        _remove_unneeded_files(self.folder, set())
         with suppress(OSError):
             self.folder.rmdir()
 
@@ -379,40 +382,40 @@ class Archive:
         self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
         for shard, kept, fresh in zip(shards, header.shards, header.starts[-1], strict=True):
             if into_memory:
-                shard.make_room(self.written(shard.number))
+                shard.make_room(self.count_written(shard.number))
             paths = self._paths(shard.number)
             try:
                 keys, parents = self._open(shard.number, "r+b")
             except FileNotFoundError as error:
-                raise damaged(Path(error.filename)) from None
+                raise damaged_file_error(Path(error.filename)) from None
             self.files.append((keys, parents))
             at = 0
             for piece in kept.pieces:
                 start, size = at * self.stride, piece.states * self.stride
                 if into_memory:
                     with self.code.view(shard.keys, start, size) as view:
-                        found_keys = _read(keys, view)
+                        found_keys = _read_and_hash(keys, view)
                     with self.code.view(shard.parents, at * 4, piece.states * 4) as view:
-                        found_parents = _read(parents, view)
+                        found_parents = _read_and_hash(parents, view)
                 else:
-                    found_keys = _read_over(keys, size)
-                    found_parents = _read_over(parents, piece.states * 4)
+                    found_keys = _hash_next_bytes(keys, size)
+                    found_parents = _hash_next_bytes(parents, piece.states * 4)
                 if found_keys != piece.keys:
-                    raise damaged(paths[0])
+                    raise damaged_file_error(paths[0])
                 if found_parents != piece.parents:
-                    raise damaged(paths[1])
+                    raise damaged_file_error(paths[1])
                 at += piece.states
             if not into_memory:
                 shard.base = at
-                shard.forget(self)
-            tail = self._tail(shard.number, self.serial)
+                shard.release_to_disk(self)
+            tail = self._tail_path(shard.number, self.serial)
             try:
                 actions = tail.read_bytes()
             except OSError:
-                raise damaged(tail) from None
+                raise damaged_file_error(tail) from None
             if hashlib.sha256(actions).hexdigest() != kept.tail:
-                raise damaged(tail)
-            shard.level(header.starts[-2][shard.number], fresh, kept.next)
+                raise damaged_file_error(tail)
+            shard.begin_level(header.starts[-2][shard.number], fresh, kept.next)
             with self.code.view(shard.acts, 0, at - fresh) as view:
                 view[:] = actions
 
@@ -423,11 +426,11 @@ def read_values(folder: Path, header: Header, table: memoryview) -> None:
     try:
         with open(path, "rb", buffering=0) as file:
             for segment in header.values:
-                if _read(file, table[start : start + segment.size]) != segment.sha256:
-                    raise damaged(path)
+                if _read_and_hash(file, table[start : start + segment.size]) != segment.sha256:
+                    raise damaged_file_error(path)
                 start += segment.size
     except OSError:
-        raise damaged(path) from None
+        raise damaged_file_error(path) from None
 
 
 def _values_path(folder: Path, generation: int) -> Path:
@@ -438,17 +441,17 @@ def discard(folder: Path) -> None:
     """Remove a checkpoint, its header first."""
     (folder / HEADER).unlink(missing_ok=True)
     _sync_folder(folder)
-    _remove(folder, set())
+    _remove_unneeded_files(folder, set())
     (folder / f"{HEADER}.new").unlink(missing_ok=True)
 
 
-def _remove(folder: Path, needed: set[Path]) -> None:
-    for path in _left_behind(folder):
+def _remove_unneeded_files(folder: Path, needed: set[Path]) -> None:
+    for path in _list_state_files(folder):
         if path not in needed:
             path.unlink(missing_ok=True)
 
 
-def _left_behind(folder: Path) -> list[Path]:
+def _list_state_files(folder: Path) -> list[Path]:
     """The files of all generations: a process that is killed while it removes them may have
     left any."""
     endings = "keys", "parents", "tail", "values"
@@ -465,7 +468,7 @@ def _sync_folder(folder: Path) -> None:
         os.close(handle)
 
 
-def _write(file: Any, data: memoryview) -> None:
+def _write_all(file: Any, data: memoryview) -> None:
     """All of it, though a write may be short."""
     at = 0
     while at < len(data):
@@ -475,7 +478,7 @@ def _write(file: Any, data: memoryview) -> None:
         at += written
 
 
-def _read_over(file: Any, size: int) -> str | None:
+def _hash_next_bytes(file: Any, size: int) -> str | None:
     """The SHA-256 of the next so many bytes."""
     digest = hashlib.sha256()
     while size:
@@ -487,7 +490,7 @@ def _read_over(file: Any, size: int) -> str | None:
     return digest.hexdigest()
 
 
-def _read(file: Any, view: memoryview) -> str | None:
+def _read_and_hash(file: Any, view: memoryview) -> str | None:
     """Fill a view; the SHA-256 of what was read, or None if there was too little."""
     digest = hashlib.sha256()
     at = 0

@@ -13,8 +13,8 @@ from ...explore.resources import Resources
 from ...explore.search import Search
 from ..machine.interface import Meta
 from .checkpoint import Header
-from .disk import Disk, would_fit
-from .memory import Budget
+from .disk import DiskStore, fits_in_memory
+from .memory import MemoryBudget
 from .stored_levels import StoredLevels
 
 __all__ = ["Checkpointer"]
@@ -29,7 +29,7 @@ class Checkpointer:
     """
 
     def __init__(
-        self, search: Search, stored: StoredLevels, disk: Disk, resources: Resources
+        self, search: Search, stored: StoredLevels, disk: DiskStore, resources: Resources
     ) -> None:
         self._search, self._stored, self._resources = search, stored, resources
         self._disk, self._archive = disk, disk.archive
@@ -47,8 +47,8 @@ class Checkpointer:
     def start_new_files(self) -> None:
         """Start a generation of files, for shards that are not those of the last checkpoint."""
         if self._archive is not None:
-            with self._disk.refusals():
-                self._archive.begin(len(self._stored.shards))
+            with self._disk.stop_on_os_error():
+                self._archive.begin_generation(len(self._stored.shards))
             self._schedule_next()
 
     def note_progress(self) -> None:
@@ -68,12 +68,12 @@ class Checkpointer:
         """
         archive, stored, result = self._archive, self._stored, self._search.result
         assert archive is not None
-        with self._disk.refusals():
+        with self._disk.stop_on_os_error():
             header = Header(
                 **describe(),
                 actions=list(self._search.system.actions),
                 options=self._resources.options,
-                shards=archive.put(stored.shards, stored.starts[-1], self.progress),
+                shards=archive.write_new_states(stored.shards, stored.starts[-1], self.progress),
                 generation=archive.generation,
                 serial=archive.serial,
                 stride=archive.stride,
@@ -89,13 +89,13 @@ class Checkpointer:
         result.checkpoint = str(archive.folder)
         self._schedule_next()
 
-    def load(self, header: Header, budget: Budget) -> bool:
+    def load(self, header: Header, budget: MemoryBudget) -> bool:
         """Load the states of a checkpoint into empty shards, and return whether they fit into
         memory. The hash tables are not filled. **Errors** CheckpointError."""
         archive, stored = self._archive, self._stored
         assert archive is not None
         stored.starts = [list(s) for s in header.starts]
-        into_memory = would_fit(header, stored.shards, budget)
+        into_memory = fits_in_memory(header, stored.shards, budget)
         archive.load(header, stored.shards, into_memory=into_memory)
         for shard, saved in zip(stored.shards, header.shards, strict=True):
             shard.meta[Meta.INSIDE] = saved.inside

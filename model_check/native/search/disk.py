@@ -10,21 +10,21 @@ from ...explore.resources import Resources
 from ...explore.search import Stopped, Why
 from ..machine.runtime import Code
 from . import store
-from .checkpoint import Archive, Header
-from .memory import Budget
+from .checkpoint import CheckpointFiles, Header
+from .memory import MemoryBudget
 from .store import Shard
 
-__all__ = ["Disk", "would_fit"]
+__all__ = ["DiskStore", "fits_in_memory"]
 
 
-def would_fit(header: Header, shards: Sequence[Shard], budget: Budget) -> bool:
+def fits_in_memory(header: Header, shards: Sequence[Shard], budget: MemoryBudget) -> bool:
     """Whether the states of a checkpoint fit into memory."""
     counts = [sum(p.states for p in s.pieces) for s in header.shards]
-    needed = sum(s.needed(n) for s, n in zip(shards, counts, strict=True))
-    return budget.left(needed) >= 0 and max(counts) <= store.MOST_HELD
+    needed = sum(s.needed_bytes(n) for s, n in zip(shards, counts, strict=True))
+    return budget.remaining_bytes(needed) >= 0 and max(counts) <= store.MOST_HELD
 
 
-class Disk:
+class DiskStore:
     """The files of one search; ``archive`` if they are a checkpoint too.
 
     **Errors** Stopped, where the system refuses something.
@@ -33,13 +33,13 @@ class Disk:
     def __init__(self, resources: Resources, code: Code, stride: int) -> None:
         self._code, self._stride = code, stride
         self._beside = resources.disk
-        self.archive: Archive | None = None
+        self.archive: CheckpointFiles | None = None
         if resources.checkpoint is not None:
-            self.archive = Archive(resources.checkpoint, code, stride)
-        self._passing: Archive | None = None
+            self.archive = CheckpointFiles(resources.checkpoint, code, stride)
+        self._passing: CheckpointFiles | None = None
 
     @contextmanager
-    def refusals(self) -> Iterator[None]:
+    def stop_on_os_error(self) -> Iterator[None]:
         """What the system refuses ends the search."""
         try:
             yield
@@ -49,29 +49,29 @@ class Disk:
             said = error.strerror or str(error)
             raise Stopped(Why.DISK, said if where is None else f"{where}: {said}") from error
 
-    def put(self, shards: Sequence[Shard]) -> None:
+    def spill_states(self, shards: Sequence[Shard]) -> None:
         """Write all states down; none is left in memory."""
-        with self.refusals():
+        with self.stop_on_os_error():
             files = self._files(len(shards))
             for shard in shards:
                 files.append(shard)
         for shard in shards:
-            shard.forget(files)
+            shard.release_to_disk(files)
 
-    def _files(self, shards: int) -> Archive:
+    def _files(self, shards: int) -> CheckpointFiles:
         if self.archive is not None:
             return self.archive
         if self._passing is None:
             import tempfile  # noqa: PLC0415  # few searches need a disk
 
             folder = Path(tempfile.mkdtemp(prefix="ballotproof-", dir=self._beside))
-            self._passing = Archive(folder, self._code, self._stride, passing=True)
-            self._passing.begin(shards)
+            self._passing = CheckpointFiles(folder, self._code, self._stride, passing=True)
+            self._passing.begin_generation(shards)
         return self._passing
 
-    def sift(self, shard: Shard) -> None:
+    def drop_stored_candidates(self, shard: Shard) -> None:
         """Strike out the candidates of a shard that are on disk."""
-        self._files(shard.shards).sift(shard)
+        self._files(shard.shards).drop_stored_candidates(shard)
 
     def used_bytes(self, shards: Sequence[Shard]) -> int:
         """What the states take that are there only."""

@@ -1,7 +1,7 @@
 """Find a fair cycle in a labelled graph in native code; the kernel is :mod:`..kernels.cycles`.
 
 Both languages check liveness with it. A generated program fills in its state graph
-(:mod:`.long_run`), and the TLA+ kernel the product of its state graph with an automaton.
+(:mod:`.liveness`), and the TLA+ kernel the product of its state graph with an automaton.
 """
 
 from __future__ import annotations

@@ -2,8 +2,8 @@
 
 The loop expands one level at a time, in rounds. Between two rounds it reports progress, enforces
 the limits, moves states to disk when memory is full, and saves checkpoints. A subclass supplies the
-shards, which know how to expand their states: :mod:`.levels` for a program generated from the IR,
-and :mod:`...tla.native.search` for the TLA+ kernel, through the interface of :mod:`.batch`.
+shards, which know how to expand their states: :mod:`.program_search` for a program generated from
+the IR, and :mod:`...tla.native.search` for the TLA+ kernel, through the interface of :mod:`.batch`.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from ..machine.interface import Meta, Status
 from . import rounds
 from .checkpoint import Header, read_header
 from .checkpointer import Checkpointer
-from .disk import Disk
-from .memory import Budget, process_bytes
+from .disk import DiskStore
+from .memory import MemoryBudget, process_bytes
 from .store import Shard
 from .stored_levels import StoredLevels
-from .team import Team
+from .thread_pool import ShardThreads
 
 if TYPE_CHECKING:
     from ..lower.fingerprints import Fingerprinter
@@ -46,9 +46,9 @@ class LevelSearch(Search, Generic[S]):
     ) -> None:
         self.code, self.stored, self.marks, self.resources = code, stored, marks, resources
         self.key_bytes = stored.shards[0].source.packing.size
-        self.budget = Budget(resources.memory_bytes)
-        self.team = Team(1)
-        self.disk = Disk(resources, code, self.key_bytes)
+        self.budget = MemoryBudget(resources.memory_bytes)
+        self.team = ShardThreads(1)
+        self.disk = DiskStore(resources, code, self.key_bytes)
         self.archive = self.disk.archive
         # A weak reference avoids a cycle, so the memory of a search is freed with the search.
         self.checkpointer = Checkpointer(weakref.proxy(self), stored, self.disk, resources)
@@ -146,9 +146,9 @@ class LevelSearch(Search, Generic[S]):
 
     def _begin_level(self) -> None:
         """Make the states that were found last the frontier."""
-        self._inside = sum(s.inside for s in self.shards)
+        self._inside = sum(s.inside_count for s in self.shards)
         for shard, start in zip(self.shards, self.starts[-1], strict=True):
-            shard.level(start)
+            shard.begin_level(start)
         self.starts.append([s.count for s in self.shards])
         self.result.depth = len(self.result.levels)
 
@@ -159,7 +159,7 @@ class LevelSearch(Search, Generic[S]):
         deeper = int(depth_limit is None or result.depth < depth_limit)
         for shard in self.shards:
             shard.meta[Meta.DEEPER] = deeper
-        while any(s.left for s in self.shards):
+        while any(s.unexpanded_count for s in self.shards):
             if self.archive is not None and not any(s.candidates for s in self.shards):
                 self.checkpointer.note_progress()
             self._update_statistics()
@@ -177,14 +177,14 @@ class LevelSearch(Search, Generic[S]):
         self._after_level()
         self._update_statistics()
         result.depth = len(result.levels)
-        return sum(s.inside for s in self.shards) > self._inside
+        return sum(s.inside_count for s in self.shards) > self._inside
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         """Expand some states of each shard. Return the first shard that stopped, and why."""
-        return rounds.expand(self.shards, self.team, self.limits.states)
+        return rounds.expand_round(self.shards, self.team, self.limits.states)
 
     def _update_statistics(self) -> None:
-        rounds.account(self.result, self.shards, self._inside)
+        rounds.update_statistics(self.result, self.shards, self._inside)
 
     def _stop_at(self, shard: Shard, status: Status) -> None:
         """End the search where native code stopped. **Errors** Stopped, and those of
@@ -202,7 +202,7 @@ class LevelSearch(Search, Generic[S]):
         """Count the steps of the frontier up to one state, and not those of the rest of its batch,
         as the interpreter does. That is defined only for a single shard in memory."""
         if len(self.shards) == 1 and not shard.base:
-            shard.recount(position + 1)
+            shard.recount_steps(position + 1)
 
     def _interrupt(self) -> None:
         self._interrupted = True
@@ -233,22 +233,24 @@ class LevelSearch(Search, Generic[S]):
     def _make_room(self) -> None:
         """Make room for one more batch in each shard, if necessary by moving all states to disk.
         **Errors** Stopped."""
-        self.budget.note(rounds.used(self.shards))
+        self.budget.update_peak(rounds.used_bytes(self.shards))
         if self._has_room():
             return
-        if self.marks is None and any(s.held for s in self.shards):
+        if self.marks is None and any(s.resident_count for s in self.shards):
             self._move_to_disk()
             if self._has_room():
                 return
         raise Stopped(Why.MEMORY)
 
     def _has_room(self) -> bool:
-        return rounds.fits(self.shards, self.team, self.budget, self._bytes_outside_store())
+        return rounds.reserve_next_batch(
+            self.shards, self.team, self.budget, self._bytes_outside_store()
+        )
 
     def _move_to_disk(self) -> None:
         """Write all states to disk, and continue with none in memory. **Errors** Stopped."""
         self._resolve_candidates()
-        self.disk.put(self.shards)
+        self.disk.spill_states(self.shards)
         self.checkpointer.note_progress()
 
     def _resolve_candidates(self) -> None:
@@ -257,9 +259,9 @@ class LevelSearch(Search, Generic[S]):
         shards = self.shards
         if not any(s.base for s in shards):
             return
-        with self.disk.refusals():
-            self.team.each(self.disk.sift, shards)
-        statuses = rounds.settle(shards, self.team, self.limits.states)
+        with self.disk.stop_on_os_error():
+            self.team.run_each(self.disk.drop_stored_candidates, shards)
+        statuses = rounds.admit_candidates(shards, self.team, self.limits.states)
         self._after_round()
         for shard, status in zip(shards, statuses, strict=False):
             if status is not Status.EDGE:
@@ -283,7 +285,7 @@ class LevelSearch(Search, Generic[S]):
         """Continue where the shards say. They have been filled with levels of these sizes."""
         result = self.result
         for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
-            shard.level(start, end, int(shard.meta[Meta.NEXT]))
+            shard.begin_level(start, end, int(shard.meta[Meta.NEXT]))
         self._configure_shards()
         result.initial, result.levels = sum(levels[:1]), list(levels)
         result.depth = len(self.starts) - 1  # as it was when the level began

@@ -8,7 +8,7 @@ from ...explore.cgroup import read_memory_limit
 from ...explore.search import Exploration, Report, Stopped, Why
 
 __all__ = [
-    "Budget",
+    "MemoryBudget",
     "enforce_liveness_memory_limit",
     "machine_bytes",
     "peak_bytes",
@@ -53,7 +53,7 @@ def _cap_at_container_limit(limit: int | None) -> int | None:
     return min((x for x in (limit, read_memory_limit()) if x is not None), default=None)
 
 
-class Budget:
+class MemoryBudget:
     """The memory that a search may use. The limit is for the whole process, so what the process
     held before the search counts against it. ``used`` is always what the search itself uses."""
 
@@ -63,7 +63,7 @@ class Budget:
         self.limit = int((machine_bytes() if allowed is None else allowed) * (1 - SPARE))
         self.peak = self._besides = self.base
 
-    def left(self, used: int) -> int:
+    def remaining_bytes(self, used: int) -> int:
         """Return how much the search may still allocate."""
         return self.limit - self.base - used
 
@@ -71,11 +71,11 @@ class Budget:
         """Measure again how much the process holds apart from the search."""
         self._besides = process_bytes() - used
 
-    def given_back(self, used: int) -> None:
+    def credit_freed_bytes(self, used: int) -> None:
         """Account for ``used`` bytes that the process held before the search and will now free."""
         self.base, self._besides = max(0, self.base - used), max(0, self._besides - used)
 
-    def note(self, used: int) -> None:
+    def update_peak(self, used: int) -> None:
         """Update the peak."""
         self.peak = max(self.peak, self._besides + used)
 
@@ -85,8 +85,8 @@ def require_liveness_memory(needed: int, limit: int | None) -> None:
 
     **Errors** Stopped, which names a limit that would suffice.
     """
-    budget = Budget(limit)
-    if budget.left(needed) < 0:
+    budget = MemoryBudget(limit)
+    if budget.remaining_bytes(needed) < 0:
         enough = int((budget.base + needed) / (1 - 2 * SPARE)) // (10 << 20) * 10 + 10
         container = read_memory_limit()
         if container is not None and container < enough << 20:

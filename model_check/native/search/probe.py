@@ -15,8 +15,8 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.source import Source
-from .room import cells_of
-from .states import States
+from .bound_estimation import cells_of
+from .states import DecodedStates
 from .store import Shard
 
 __all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
@@ -26,7 +26,9 @@ class SearchProbe:
     """A :class:`...explore.probe.Probe`. It runs one level of a search in an empty store, so the
     very functions that made the verdict are tested: packing and symmetry included."""
 
-    def __init__(self, stored: States, marks: Fingerprinter | None, actions: Sequence[str]) -> None:
+    def __init__(
+        self, stored: DecodedStates, marks: Fingerprinter | None, actions: Sequence[str]
+    ) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
 
     def expand(self, states: Sequence[State]) -> Expansion | None:
@@ -37,15 +39,15 @@ class SearchProbe:
                 return None
             keys[key] = 0
         shard = Shard(stored.code, stored.source, marks=self._marks)
-        shard.begin_with(keys)
+        shard.store_initial_keys(keys)
         shard.meta[Meta.INSIDE] = len(keys)
         shard.meta[Meta.BUDGET] = len(keys)
         shard.reserve(shard.count)
-        shard.fill()
-        shard.level(0)
-        while shard.left:
-            if shard.tight:
-                shard.grown(NEVER)
+        shard.rebuild_table()
+        shard.begin_level(0)
+        while shard.unexpanded_count:
+            if shard.needs_growth:
+                shard.try_grow(NEVER)
             if shard.expand() not in (Status.EDGE, Status.GROW):
                 return None
         new = range(len(keys), shard.count)
@@ -57,7 +59,9 @@ class SearchProbe:
     def representative(self, state: State) -> State | None:
         key = self._stored.key(state)
         return (
-            None if key is None else self._stored.unpacked(self._stored.source.packing.unpack(key))
+            None
+            if key is None
+            else self._stored.decode_words(self._stored.source.packing.unpack(key))
         )
 
 
@@ -98,7 +102,7 @@ class ActionWitnesses:
     code bisects that level for the first state that adds to it.
     """
 
-    def __init__(self, stored: States) -> None:
+    def __init__(self, stored: DecodedStates) -> None:
         self._stored = stored
         self.found: dict[int, State] = {}
         """By the number of the action."""
@@ -143,7 +147,9 @@ CHUNK = 1024
 def _chunks(shard: Shard, first: int) -> Iterator[tuple[int, Any, Any, int, int]]:
     """The expanded states from a number on: the number of a chunk's first state, the memories of
     its keys and parents, and its range there. A chunk is valid until the next is asked for."""
-    while first < shard.expanded:
-        keys, parents, start, end = shard.whole_part(first, min(first + CHUNK, shard.expanded))
+    while first < shard.expanded_count:
+        keys, parents, start, end = shard.read_full_chunk(
+            first, min(first + CHUNK, shard.expanded_count)
+        )
         yield first, keys, parents, start, end
         first += end - start

@@ -9,11 +9,19 @@ from ...explore.search import (
     Exploration,
 )
 from ..machine.interface import NEVER, Meta, Status
-from .memory import Budget
+from .memory import MemoryBudget
 from .store import Shard
-from .team import Team
+from .thread_pool import ShardThreads
 
-__all__ = ["account", "expand", "fits", "pace", "record_counts", "settle", "used"]
+__all__ = [
+    "admit_candidates",
+    "balance_round",
+    "expand_round",
+    "record_counts",
+    "reserve_next_batch",
+    "update_statistics",
+    "used_bytes",
+]
 
 FEW = 500
 """Fewer states are not worth waking other threads for."""
@@ -22,47 +30,59 @@ MOST_SENT = 1 << 20
 """Records that a shard sends in one round."""
 
 
-def pace(shards: Sequence[Shard], most: int, spare: int) -> None:
+def balance_round(shards: Sequence[Shard], most: int, spare: int) -> None:
     """Let the next round end for all at about the same time: each expands the same part of what it
     has left, so many states at most. Boxes that were full are doubled, if bytes are to spare."""
-    first, rounds = shards[0], max(s.left for s in shards) // most + 1
+    first, rounds = shards[0], max(s.unexpanded_count for s in shards) // most + 1
     for shard in shards:
-        shard.meta[Meta.BUDGET] = shard.left // rounds + 1
+        shard.meta[Meta.BUDGET] = shard.unexpanded_count // rounds + 1
     box, words = 2 * first.box, 2 * len(first.boxes)
     full = any(s.meta[Meta.FULLEST] > FULL * s.box for s in shards)
-    if full and box * (len(shards) - 1) <= MOST_SENT and 8 * words < min(spare, used(shards)) / 2:
+    if (
+        full
+        and box * (len(shards) - 1) <= MOST_SENT
+        and 8 * words < min(spare, used_bytes(shards)) / 2
+    ):
         boxes = first.code.memory(words)
         for shard in shards:
-            shard.share(boxes, box)
+            shard.attach_outboxes(boxes, box)
 
 
-def expand(shards: Sequence[Shard], team: Team, limit: int | None) -> tuple[Shard, Status] | None:
+def expand_round(
+    shards: Sequence[Shard], team: ShardThreads, limit: int | None
+) -> tuple[Shard, Status] | None:
     """One round, storing no more states than the limit; the first shard that has met something."""
-    if sum(s.left for s in shards) < FEW:
-        team = Team(1)
-    return _together(shards, team) if _far_from_limit(shards, limit) else _one_by_one(shards, limit)
+    if sum(s.unexpanded_count for s in shards) < FEW:
+        team = ShardThreads(1)
+    return (
+        _expand_and_exchange(shards, team)
+        if _far_from_limit(shards, limit)
+        else _expand_sequentially(shards, limit)
+    )
 
 
-def _together(shards: Sequence[Shard], team: Team) -> tuple[Shard, Status] | None:
+def _expand_and_exchange(
+    shards: Sequence[Shard], team: ShardThreads
+) -> tuple[Shard, Status] | None:
     """Let all shards expand some states and take over what the others have found for them."""
     for shard in shards:
         shard.meta[Meta.LIMIT] = NEVER
-    for shard, status in zip(shards, _expanded(shards, team), strict=True):
+    for shard, status in zip(shards, _expand_in_parallel(shards, team), strict=True):
         if status not in (Status.EDGE, Status.GROW):
             return shard, status
     if len(shards) > 1:
-        took = team.each(Shard.collect, shards)
+        took = team.run_each(Shard.drain_inboxes, shards)
         for shard, status in zip(shards, took, strict=True):
             if status is not Status.EDGE:
                 return shard, status
     return None
 
 
-def _expanded(shards: Sequence[Shard], team: Team) -> list[Status]:
+def _expand_in_parallel(shards: Sequence[Shard], team: ShardThreads) -> list[Status]:
     """Where it is safe, freezing is left to the threads that are done first."""
     if len(shards) == 1 or not all(s.past for s in shards):
-        return team.each(Shard.expand, shards)
-    chores = iter([s.freezing() for s in shards])
+        return team.run_each(Shard.expand, shards)
+    chores = iter([s.compression_task() for s in shards])
 
     def expand(shard: Shard) -> Status:
         status = shard.expand(freezing=False)
@@ -70,31 +90,31 @@ def _expanded(shards: Sequence[Shard], team: Team) -> list[Status]:
             chore()
         return status
 
-    return team.each(expand, shards)
+    return team.run_each(expand, shards)
 
 
-def _one_by_one(shards: Sequence[Shard], limit: int | None) -> tuple[Shard, Status] | None:
+def _expand_sequentially(shards: Sequence[Shard], limit: int | None) -> tuple[Shard, Status] | None:
     """The same, one shard after the other: no state is stored beyond the limit."""
     for shard in shards:
-        _allow(shard, shards, limit)
+        _set_state_quota(shard, shards, limit)
         for other in shards:
-            other.empty_boxes()
+            other.clear_outboxes()
         status = shard.expand()
         if status not in (Status.EDGE, Status.GROW):
             return shard, status
         for other in shards:
             if other is not shard:
-                _allow(other, shards, limit)
-                status = other.collect()
+                _set_state_quota(other, shards, limit)
+                status = other.drain_inboxes()
                 if status is not Status.EDGE:
                     return other, status
     return None
 
 
-def _allow(shard: Shard, shards: Sequence[Shard], limit: int | None) -> None:
+def _set_state_quota(shard: Shard, shards: Sequence[Shard], limit: int | None) -> None:
     """Let a shard store as many states as the limit allows all of them."""
-    left = NEVER if limit is None else limit - sum(s.inside for s in shards)
-    shard.meta[Meta.LIMIT] = shard.inside + left
+    left = NEVER if limit is None else limit - sum(s.inside_count for s in shards)
+    shard.meta[Meta.LIMIT] = shard.inside_count + left
 
 
 def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
@@ -105,28 +125,32 @@ def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
         return False
     # Each may find as many on its own as it could be sent.
     reach = sum(int(s.meta[Meta.ROOM]) - s.count + number * s.box for s in shards)
-    return limit - sum(s.inside for s in shards) > reach
+    return limit - sum(s.inside_count for s in shards) > reach
 
 
-def fits(shards: Sequence[Shard], team: Team, budget: Budget, other_bytes: int = 0) -> bool:
+def reserve_next_batch(
+    shards: Sequence[Shard], team: ShardThreads, budget: MemoryBudget, other_bytes: int = 0
+) -> bool:
     """Make room for one more batch in each shard, and return whether the budget allows it.
     ``other_bytes`` are in use besides the shards."""
 
-    def spare() -> int:
-        return budget.left(used(shards) + other_bytes)
+    def spare_bytes() -> int:
+        return budget.remaining_bytes(used_bytes(shards) + other_bytes)
 
-    if len(shards) > 1 and any(s.tight for s in shards):
+    if len(shards) > 1 and any(s.needs_growth for s in shards):
         # They fill alike, and all grow at once, each within its share: else the others wait.
-        share = spare() // len(shards)
-        team.each(lambda s: s.grown(s.used() + share, early=True), shards)
-    return spare() >= 0 and all(s.grown(s.used() + spare()) for s in shards if s.tight)
+        share = spare_bytes() // len(shards)
+        team.run_each(lambda s: s.try_grow(s.used_bytes() + share, early=True), shards)
+    return spare_bytes() >= 0 and all(
+        s.try_grow(s.used_bytes() + spare_bytes()) for s in shards if s.needs_growth
+    )
 
 
-def account(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
+def update_statistics(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
     """Update the statistics of a search from the counters of its shards."""
-    stored, inside = sum(s.count for s in shards), sum(s.inside for s in shards)
+    stored, inside = sum(s.count for s in shards), sum(s.inside_count for s in shards)
     result.outside = stored - inside
-    result.frontier = stored - sum(s.expanded for s in shards)
+    result.frontier = stored - sum(s.expanded_count for s in shards)
     counts, *others = (s.action_counts() for s in shards)
     for other in others:
         counts = [*map(add, counts, other)]
@@ -148,20 +172,22 @@ def record_counts(result: Exploration, inside: int, inside_before: int, counts: 
     result.transitions = sum(counts[: len(result.actions)])
 
 
-def settle(shards: Sequence[Shard], team: Team, limit: int | None) -> list[Status]:
+def admit_candidates(
+    shards: Sequence[Shard], team: ShardThreads, limit: int | None
+) -> list[Status]:
     """Judge the candidates of each shard; under a limit in turn, until one stops."""
     if limit is None:
-        statuses = team.each(lambda shard: shard.settle(), shards)
+        statuses = team.run_each(lambda shard: shard.admit_candidates(), shards)
     else:
         statuses = []
         for shard in shards:
-            _allow(shard, shards, limit)
-            statuses.append(shard.settle())
+            _set_state_quota(shard, shards, limit)
+            statuses.append(shard.admit_candidates())
             if statuses[-1] is not Status.EDGE:
                 break
     return statuses
 
 
-def used(shards: Sequence[Shard]) -> int:
+def used_bytes(shards: Sequence[Shard]) -> int:
     """Bytes in use."""
-    return sum(s.used() for s in shards)
+    return sum(s.used_bytes() for s in shards)

@@ -29,11 +29,11 @@ from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
 from ..machine.runtime import Code, Compiled
 from ..program.programs import NO_CACHE, ProgramCache, selected_properties
+from .bound_estimation import BoundExceeded, estimate_bounds
+from .carry_over import PartialSearch
 from .checkpoint import prepare_directories, read_header
-from .levels import Native
 from .memory import peak_bytes
-from .reached import Reached
-from .room import TooNarrow, sample
+from .program_search import ProgramSearch
 
 __all__ = ["native"]
 
@@ -56,7 +56,7 @@ def native(
     symmetry: SymmetryGroup | None = None,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
-    make: Callable[..., Native] | None = None,
+    make: Callable[..., ProgramSearch] | None = None,
     kept: Cache = NO_CACHE,
 ) -> Exploration:
     """Explore until everything is seen, a claim breaks (unless ``keep_going``) or a limit is met.
@@ -74,7 +74,7 @@ def native(
     programs = ProgramCache(system, kept)
     bounds = Bounds(find_int_flow_groups(system.inlined))
     if not programs.load_sampled_bounds(bounds):
-        sample(system, bounds)
+        estimate_bounds(system, bounds)
         bounds.equalise_related_ints()
         programs.save_sampled_bounds(bounds)
     folder, earlier_s = resources.checkpoint, prepare_directories(resources)
@@ -91,7 +91,7 @@ def native(
         if left_s is not None:
             left_s = max(0.0, left_s - (time.monotonic() - start_s))
         rest = replace(limits, seconds=left_s)
-        result = with_room(
+        result = search_with_widening(
             system, claims, rest, report, code, bounds, symmetry, programs, resources, checked, make
         )
         found += result.findings
@@ -99,7 +99,9 @@ def native(
             result.findings, result.earlier_s = found, earlier_s
             if result.memory_bytes and (peak := peak_bytes()) > peak_before:  # so it is our own
                 result.memory_bytes = max(result.memory_bytes, peak)
-            result.sifter = partial(_sifter, system, bounds, code, resources.memory_bytes)
+            result.sifter = partial(
+                _create_cycle_search, system, bounds, code, resources.memory_bytes
+            )
             if keep_going:
                 result.seconds = time.monotonic() - start_s
             return result
@@ -109,7 +111,7 @@ def native(
         claims = Claims(system, left, deadlock=deadlock)
 
 
-def _sifter(
+def _create_cycle_search(
     system: Interpreter,
     bounds: Bounds,
     code: Callable[[str], Code],
@@ -117,12 +119,12 @@ def _sifter(
     found: Exploration,
     names: Sequence[str],
 ) -> Sift:
-    from .long_run import Sifter  # noqa: PLC0415  # for the long run
+    from .liveness import NativeCycleSearch  # noqa: PLC0415  # for the long run
 
-    return Sifter(system, bounds, found, names, code, memory_bytes)
+    return NativeCycleSearch(system, bounds, found, names, code, memory_bytes)
 
 
-def with_room(
+def search_with_widening(
     system: Interpreter,
     claims: Claims,
     limits: Limits,
@@ -133,16 +135,16 @@ def with_room(
     programs: ProgramCache,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
-    make: Callable[..., Native] | None = None,
+    make: Callable[..., ProgramSearch] | None = None,
 ) -> Exploration:
     """Search, and go on with wider bounds as often as they are too narrow. A program awaits
     only so many premises and reachable states; any others that are not seen get another search."""
-    reached: Reached | None = None
+    reached: PartialSearch | None = None
     clock: tuple[float, Limits] | None = None
     result = furthest = Exploration()
     try:
         while True:
-            search = (make or Native)(
+            search = (make or ProgramSearch)(
                 system,
                 claims,
                 limits,
@@ -160,16 +162,16 @@ def with_room(
                 break
             except BoundsViolation as error:
                 raise error.with_span(search.source.span_of_line(error.line)) from None
-            except TooNarrow as narrow:
+            except BoundExceeded as narrow:
                 bounds.widen(narrow.number)
                 if search.result.states > furthest.states:
                     furthest = replace(
                         search.result, unreached=claims.unreached, vacuous=claims.vacuous
                     )
                 resources = replace(resources, resume=False)  # the checkpoint has the old keys
-                search.observe_last()
+                search.widen_for_last_states()
                 for shard in search.shards:
-                    shard.retire()
+                    shard.release_table()
                 claims = Claims(system, selected_properties(claims), deadlock=claims.deadlock)
             finally:
                 reached, clock = search.reached, search.clock
@@ -185,7 +187,7 @@ def with_room(
     if limits.seconds is not None:
         limits = replace(limits, seconds=max(0.0, limits.seconds - result.seconds))
     claims, resources = Claims(system, unwatched), replace(resources, checkpoint=None, resume=False)
-    more = with_room(
+    more = search_with_widening(
         system, claims, limits, report, code, bounds, symmetry, programs, resources, checked, make
     )
     seen = unwatched.difference(more.unreached, more.vacuous)

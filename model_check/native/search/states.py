@@ -14,11 +14,11 @@ from ..lower.bounds import OutOfBounds
 from ..lower.fingerprints import Fingerprinter
 from ..machine.runtime import Code
 from ..program.source import Source
-from .room import cells_of
+from .bound_estimation import cells_of
 from .store import Shard
 from .stored_levels import Location, StoredLevels
 
-__all__ = ["States"]
+__all__ = ["DecodedStates"]
 
 SHOWN = 1000
 """So many states, about, are given as a sample of all."""
@@ -26,7 +26,7 @@ KEPT_OF_LEVEL = 100
 """So many states of each level, about, are remembered where only marks are kept."""
 
 
-class Sample(Sequence[State]):
+class LazyStateSample(Sequence[State]):
     """Some of the stored states. Each is unpacked when it is looked at, which is seldom."""
 
     def __init__(self, numbers: Sequence[Location], state: Callable[[Location], State]) -> None:
@@ -42,11 +42,11 @@ class Sample(Sequence[State]):
     def __getitem__(self, at: slice) -> Sequence[State]: ...
     def __getitem__(self, at: int | slice) -> State | Sequence[State]:
         if isinstance(at, slice):
-            return Sample(self._numbers[at], self._state)
+            return LazyStateSample(self._numbers[at], self._state)
         return self._state(self._numbers[at])
 
 
-class States(StoredLevels):
+class DecodedStates(StoredLevels):
     """The stored states of a generated program, decoded for the interpreter."""
 
     def __init__(
@@ -68,18 +68,18 @@ class States(StoredLevels):
         self._words = code.memory(source.words)
         self._scratch = code.memory(source.scratch)
 
-    def whole(self, state: State) -> tuple[Any, ...]:
+    def field_values(self, state: State) -> tuple[Any, ...]:
         """The values of all fields of a state of the interpreter."""
         return self._system.cells.cells_to_fields(cells_of(state))
 
     def state(self, shard: Shard, number: int) -> State:
         """A stored state, as the interpreter has it."""
-        return self.unpacked(shard.words(number))
+        return self.decode_words(shard.state_words(number))
 
-    def unpacked(self, words: list[int]) -> State:
+    def decode_words(self, words: list[int]) -> State:
         return self._system.cells.fields_to_cells(self.source.layout.unpack(words))
 
-    def at(self, level: int, place: int) -> State:
+    def state_at(self, level: int, place: int) -> State:
         """The stored state with this place in its level."""
         return self.state(*self.locate(level, place))
 
@@ -93,7 +93,7 @@ class States(StoredLevels):
         self._canonical(self._words, 0, self._scratch)
         return [self._words[i] for i in range(len(words))]
 
-    def alike(self, state: State, stored: State) -> bool:
+    def in_same_orbit(self, state: State, stored: State) -> bool:
         """Whether two states are of one orbit. The second one has room in the layout."""
         if self.symmetry is None or state == stored:
             return state == stored
@@ -108,7 +108,7 @@ class States(StoredLevels):
     def behaviour_to(self, level: int, place: int) -> list[State]:
         """The states of a behaviour that ends in a state of the orbit that is stored so."""
         if self._marks is not None:
-            stored = self._taken_again(level, place)
+            stored = self._replay_fingerprints(level, place)
         else:
             stored = [self.state(shard, number) for shard, number in self.path_to(level, place)]
         if self.symmetry is None:
@@ -116,7 +116,7 @@ class States(StoredLevels):
         made = [stored[0]]
         for wanted in stored[1:]:
             steps = self._system.successors(made[-1])
-            found = next((t.target for t in steps if self.alike(t.target, wanted)), None)
+            found = next((t.target for t in steps if self.in_same_orbit(t.target, wanted)), None)
             if found is None:
                 raise InternalError(
                     "engines disagree: the interpreter has no step to an orbit that the native "
@@ -126,16 +126,16 @@ class States(StoredLevels):
         return made
 
     # ------------------------------------------------------------------- where marks are kept
-    def _taken_again(self, level: int, place: int) -> list[State]:
+    def _replay_fingerprints(self, level: int, place: int) -> list[State]:
         """States with the marks of the path to this state, each the representative of a successor
         of the one before. Of several states with a mark, each is tried."""
         path = self.path_to(level, place)
         wanted = [shard.key(number) for shard, number in path[:-1]]
         shard, number = path[-1]
-        wanted.append(self.source.packing.pack(shard.words(number)))
+        wanted.append(self.source.packing.pack(shard.state_words(number)))
         tried: set[tuple[int, State]] = set()
         made: list[State] = []
-        ways = [self._wanted(self._system.initial(), wanted, 0, tried)]
+        ways = [self._matching_states(self._system.initial(), wanted, 0, tried)]
         while ways:
             state = next(ways[-1], None)
             if state is None:
@@ -147,13 +147,13 @@ class States(StoredLevels):
             if len(made) == len(wanted):
                 return made
             targets = [t.target for t in self._system.successors(state)]
-            ways.append(self._wanted(targets, wanted, len(made), tried))
+            ways.append(self._matching_states(targets, wanted, len(made), tried))
         raise InternalError(
             "engines disagree: the interpreter has no behaviour to a state that the native engine "
             f"has found after {level} steps"
         )
 
-    def _wanted(
+    def _matching_states(
         self,
         states: Iterable[State],
         wanted: Sequence[bytes],
@@ -173,19 +173,19 @@ class States(StoredLevels):
                 found = self._marks.fingerprint(key) == wanted[at] and self._system.within(state)
             if found:
                 tried.add((at, state))
-                yield self.unpacked(self.source.packing.unpack(key))
+                yield self.decode_words(self.source.packing.unpack(key))
 
     def key(self, state: State) -> bytes | None:
         """The key of a state, or of the one that stands for its orbit; None if it has no room."""
         try:
-            words = self.source.layout.pack(self.whole(state))
+            words = self.source.layout.pack(self.field_values(state))
         except OutOfBounds:
             return None
         words = self.representative(words)
         packing = self.source.packing
         return None if packing.violated_bound(words) is not None else packing.pack(words)
 
-    def remember_some(self) -> None:
+    def extend_sample(self) -> None:
         """Remember some of the states that were just expanded as a whole."""
         if self._marks is None:
             return
@@ -193,7 +193,7 @@ class States(StoredLevels):
             step = max(1, shard.size // KEPT_OF_LEVEL)
             self._kept += [
                 self.state(shard, number)
-                for number in range(shard.first, shard.expanded, step)
+                for number in range(shard.first, shard.expanded_count, step)
                 if not shard.is_outside(number)
             ]
 
@@ -204,28 +204,28 @@ class States(StoredLevels):
         try:
             for level in range(len(self.starts) - 2, -1, -1):
                 for shard, start in zip(self.shards, self.starts[level], strict=True):
-                    for number in range(shard.expanded - 1, start - 1, -1):
+                    for number in range(shard.expanded_count - 1, start - 1, -1):
                         if not shard.is_outside(number):
                             return [self.state(shard, number)]
         except (OSError, CheckpointError):
             pass
         return []
 
-    def some(self) -> Sequence[State]:
+    def sample_expanded(self) -> Sequence[State]:
         """Some of the states that were expanded."""
         if self._marks is not None:
-            self.remember_some()
+            self.extend_sample()
             return self._kept
-        step = max(1, sum(s.inside for s in self.shards) // SHOWN)
-        all_inside = all(s.inside == s.count for s in self.shards)
+        step = max(1, sum(s.inside_count for s in self.shards) // SHOWN)
+        all_inside = all(s.inside_count == s.count for s in self.shards)
         try:
             some = [
                 (shard, number)
                 for shard in self.shards
-                for number in range(0, shard.expanded, step)
+                for number in range(0, shard.expanded_count, step)
                 if all_inside or not shard.is_outside(number)
             ]
-            made = Sample(some, cache(lambda at: self.state(*at)))
+            made = LazyStateSample(some, cache(lambda at: self.state(*at)))
             # What is on disk has to be looked at now: the files are about to be closed.
             return list(made) if any(s.base for s in self.shards) else made
         except (OSError, CheckpointError):

@@ -1,12 +1,10 @@
-"""The states of one shard: their keys, what they were reached from, and the table that finds them.
+"""The state store of one shard: the states' keys, their parents, and a hash table over the keys.
 
-Memory for keys is asked for far ahead, since what is not written costs nothing. The table is made
-anew when it is full, from the keys, after the old one is given back: there are never two.
+Address space for keys is reserved far ahead, because unwritten pages cost nothing. A full table is
+freed and then rebuilt from the keys, so two tables never exist at once.
 
-The first states of a shard may be on disk only (see :mod:`..kernels.disk`): ``base`` of them.
-Numbers count all states of the shard, those in :class:`~..machine.interface.Meta` only the others.
-
-**Units** bytes, unless a name says otherwise.
+The first ``base`` states may be on disk only (see :mod:`..kernels.disk`). State numbers include
+them, and the counters of :class:`~..machine.interface.Meta` do not. Sizes are in bytes.
 """
 
 from __future__ import annotations
@@ -21,8 +19,8 @@ from ....spec.lang.errors import InternalError
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.runtime import Code
+from .compressed_states import CompressedStates
 from .extrapolation import estimate_remaining_states
-from .freezer import Freezer
 
 if TYPE_CHECKING:
     from ..lower.packing import Packing
@@ -62,7 +60,7 @@ Part = tuple[Any, Any, int, int]
 """Some states: keys, parents, and from where to where in these."""
 
 
-class Files(Protocol):
+class StateFiles(Protocol):
     """Where states are that are not in memory. **Errors** OSError; CheckpointError for damage."""
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None: ...
@@ -119,22 +117,22 @@ class Shard:
         self._stale = False  # whether it lacks others
         self.first = 0  # the number of the first state of the level that is expanded
         self.size = 0  # its states
-        self.files: Files | None = None
+        self.files: StateFiles | None = None
         self.window = WINDOW
         self._bits: Any = None  # one is set for each candidate, of so many
         self._of = 0
         self._window = (0, 0)  # the numbers of the states that were read last
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
         memory = code.memory
-        self.keys: Any = memory(self._words(self.room))  # or marks, and keys of two levels:
+        self.keys: Any = memory(self._key_words(self.room))  # or marks, and keys of two levels:
         self.parents: Any = memory(self.room + 1, half=True)
         self.front: Any = None  # those of the level that is expanded
         self.front_parents: Any = None
         self.reached: Any = None  # and of the level being reached
         if marks is not None:
             self.front = memory(2)
-            self.reached = memory(self._reached_words())
-        self.freezer = Freezer(code, source.stride)
+            self.reached = memory(self._next_level_words())
+        self.freezer = CompressedStates(code, source.stride)
         self.freezes = False
         self.acts = memory(self.room // 8 + 1)
         self.table = memory(self._table_words())
@@ -159,7 +157,7 @@ class Shard:
             assert source.factors is not None
             for i, factor in enumerate(marks.signed_factors(), start=source.factors):
                 self.scratch[i] = factor
-        self._settle_room()
+        self._update_capacity()
 
     # ---------------------------------------------------------------------------- figures
     @property
@@ -168,22 +166,22 @@ class Shard:
         return self.base + int(min(self.meta[Meta.COUNT], self.meta[Meta.SETTLED]))
 
     @property
-    def held(self) -> int:
+    def resident_count(self) -> int:
         """States in memory, and candidates."""
         return int(self.meta[Meta.COUNT])
 
     @property
-    def inside(self) -> int:
+    def inside_count(self) -> int:
         """Those of them within the constraint."""
         return int(self.meta[Meta.INSIDE])
 
     @property
-    def left(self) -> int:
+    def unexpanded_count(self) -> int:
         """States of the level that are still to be expanded."""
         return self.size - int(self.meta[Meta.NEXT])
 
     @property
-    def expanded(self) -> int:
+    def expanded_count(self) -> int:
         """States before the next one to expand."""
         return self.first + int(self.meta[Meta.NEXT])
 
@@ -194,107 +192,118 @@ class Shard:
             return view.cast("q").tolist()
 
     @property
-    def tight(self) -> bool:
+    def needs_growth(self) -> bool:
         """Whether it is time to make room."""
         margin = 2 * self.most_new
-        return self._stale or self.meta[Meta.ROOM] - self.held < margin or self.overfull
+        return (
+            self._stale or self.meta[Meta.ROOM] - self.resident_count < margin or self.is_overfull
+        )
 
     @property
-    def overfull(self) -> bool:
-        return self.held > MOST_HELD
+    def is_overfull(self) -> bool:
+        return self.resident_count > MOST_HELD
 
     @property
-    def batch(self) -> int:
+    def max_batch_states(self) -> int:
         """States that one batch can bring at most, and the boxes of all others besides."""
-        return self.most_new + self._waiting
+        return self.most_new + self._inbox_capacity
 
     @property
-    def _waiting(self) -> int:
+    def _inbox_capacity(self) -> int:
         return (self.shards - 1) * self.box
 
-    def needed(self, states: int) -> int:
+    def needed_bytes(self, states: int) -> int:
         """Bytes that it takes to hold so many states in memory, about."""
         each = self.source.stride + 4 + SLOT / FULL
-        return self.used() + int((states + self.batch) * each)
+        return self.used_bytes() + int((states + self.max_batch_states) * each)
 
-    def used(self) -> int:
+    def used_bytes(self) -> int:
         """Bytes that are in use."""
         source = self.source
         fixed = source.scratch + (self.shards - 1) * self.box * source.record
-        acts = max(self._widest, self.base + self.held - self.first - self.size)
+        acts = max(self._widest, self.base + self.resident_count - self.first - self.size)
         each = source.stride + 4
         windows = self.window * each if self.base else 0
         if self.marks is not None:
             windows = max(0, self.count - self.first) * source.packing.size
             windows += 0 if self.front_parents is None else 4 * self.size
-        states = self.held * each - self.freezer.saved_bytes()
+        states = self.resident_count * each - self.freezer.saved_bytes()
         return states + acts + int(SLOT * self.places) + 8 * fixed + windows
 
     # ----------------------------------------------------------------------------- memory
-    def grown(self, most: int, *, early: bool = False) -> bool:
+    def try_grow(self, most: int, *, early: bool = False) -> bool:
         """Make room for one more batch, using no more than so many bytes; False if that is too
         little. ``early``, for all that the level is likely to bring."""
-        if self.overfull:
+        if self.is_overfull:
             return False
-        states = max(self.held, self._foreseen if early else 0) + self.batch
+        states = (
+            max(self.resident_count, self._forecast_count if early else 0) + self.max_batch_states
+        )
         needed = states - self.past
-        needed = max(needed - self._waiting, int(needed * FULL / BRIM) + 1)
+        needed = max(needed - self._inbox_capacity, int(needed * FULL / BRIM) + 1)
         places = self.places
         if needed > FULL * places:
-            places = int(max(self._growth * places, needed / FULL + 1))
-            fixed = self.used() - SLOT * self.places
+            places = int(max(self._growth_factor * places, needed / FULL + 1))
+            fixed = self.used_bytes() - SLOT * self.places
             # A table is of no use beyond the states that have room beside it.
             each = self.source.stride + 4
-            useful = (most - fixed + self.held * each) / (SLOT + FULL * each)
+            useful = (most - fixed + self.resident_count * each) / (SLOT + FULL * each)
             places = int(min(places, max(useful, SLOW_GROWTH * self.places, needed / FULL + 1)))
             if fixed + SLOT * places > most:  # as large as it may be, if that is worth it
                 places = int(max(needed / FULL + 1, (most - fixed) // SLOT))
                 if fixed + SLOT * places > most or places < FEWEST * self.places:
                     return False
-        if self.used() - SLOT * (self.places - places) > most or places > MOST_PLACES:
+        if self.used_bytes() - SLOT * (self.places - places) > most or places > MOST_PLACES:
             return False
         if states > NEARLY * self.room:
             self._enlarge(2 * states)
         if places > self.places or self._stale:
             self.places = places
-            self.fill()
-        self._settle_room()
+            self.rebuild_table()
+        self._update_capacity()
         return True
 
     @property
-    def _foreseen(self) -> int:
+    def _forecast_count(self) -> int:
         """States in memory at the end of the level, if it grows as the one before did."""
         ratio = min(GROWTH, self.size / max(1, self._before[-1]))
         return 0 if self.base else self.first + int(self.size * (1 + ratio))
 
-    def sweep(self) -> None:
+    def clear_table(self) -> None:
         """Empty the table: no successor will be one of the states so far."""
-        had_all, self.past = not self.past, self.held
+        had_all, self.past = not self.past, self.resident_count
         if had_all:  # a level needs far less
-            self.places = min(self.places, max(2 * STATES, 2 * self.size + self.batch))
-            self.fill()
+            self.places = min(self.places, max(2 * STATES, 2 * self.size + self.max_batch_states))
+            self.rebuild_table()
         else:
             self.code.function("clear_table")(self.table, self._buckets)
-        self._settle_room()
+        self._update_capacity()
 
-    def sort(self) -> None:
+    def sort_level(self) -> None:
         """Sort the level, all of which is in memory, by way of the room of the next one."""
-        if self.room < self.held + self.size:
+        if self.room < self.resident_count + self.size:
             self._enlarge(2 * self.room)
         bins = self.code.memory(1 << SORTED_BITS, half=True)
         sort = self.code.function("sort_level")
         buckets = 0 if self.past or self._stale else self._buckets
         sort(
-            self.keys, self.parents, self.first, self.held, bins, self.table, buckets, self.scratch
+            self.keys,
+            self.parents,
+            self.first,
+            self.resident_count,
+            bins,
+            self.table,
+            buckets,
+            self.scratch,
         )
 
-    def recall(self) -> None:
-        """From now on a successor may be any state. The table has yet to be :meth:`grown`."""
+    def require_full_table(self) -> None:
+        """From now on a successor may be any state. The table has yet to be :meth:`try_grow`."""
         self._stale |= self.past > 0
         self.past = self.meta[Meta.RANK] = 0
 
     @property
-    def _growth(self) -> float:
+    def _growth_factor(self) -> float:
         """Enough for all states, if the levels so far tell how many there will be."""
         if self.past:
             return (GROWTH + SLOW_GROWTH) / 2
@@ -304,83 +313,91 @@ class Shard:
         sizes, n = [*self._before, self.size], 1 + len(self._before) // 8
         first, second, third = (sum(sizes[-k * n :][:n]) for k in (3, 2, 1))
         coming = MARGIN * (estimate_remaining_states(first, second, third) - third)
-        wanted = (self.first + self.size - self.base + coming + self.batch) / FULL / self.places
+        wanted = (
+            (self.first + self.size - self.base + coming + self.max_batch_states)
+            / FULL
+            / self.places
+        )
         return max(SLOW_GROWTH, wanted) if wanted <= GROWTH * SLOW_GROWTH else GROWTH
 
     def reserve(self, states: int) -> None:
         """Make room for so many states, whatever it takes."""
-        needed = states + self.batch
+        needed = states + self.max_batch_states
         if needed > self.room:
             self._enlarge(max(2 * self.room, needed))
         if needed > FULL * self.places:
-            self.places = int(max(self._growth * self.places, needed / FULL + 1))
-            self.fill()
-        self._settle_room()
+            self.places = int(max(self._growth_factor * self.places, needed / FULL + 1))
+            self.rebuild_table()
+        self._update_capacity()
 
     def make_room(self, states: int, more: int = 0) -> None:
         """Hold so many states that are not yet in the table, with room for more."""
-        needed = states + more + self.batch
+        needed = states + more + self.max_batch_states
         if needed > self.room:
             self._enlarge(max(2 * self.room, needed))
         self.places = max(self.places, int(needed / FULL) + 1)
         self.meta[Meta.COUNT] = states
 
-    def forget(self, files: Files) -> None:
+    def release_to_disk(self, files: StateFiles) -> None:
         """Give back the memory of all states: they are in files."""
-        self.recall()
+        self.require_full_table()
         self.files = files
         self._widest = max(self._widest, self.count - self.first - self.size)
         self.base = self.count
         self.meta[Meta.COUNT] = 0
         self.keys = self.parents = None
-        self.freezer = Freezer(self.code, self.source.stride)
-        self.keys = self.code.memory(self._words(self.room))
+        self.freezer = CompressedStates(self.code, self.source.stride)
+        self.keys = self.code.memory(self._key_words(self.room))
         self.parents = self.code.memory(self.room + 1, half=True)
         self._place_level()
-        self.fill()
+        self.rebuild_table()
 
-    def retire(self) -> None:
+    def release_table(self) -> None:
         """Give back the table: from now on states are only read."""
         self.table, self.places = None, 0
 
-    def fill(self) -> None:
+    def rebuild_table(self) -> None:
         """A table of the present size with all states in it that are in memory."""
         self.table = None
         self.table = self.code.memory(self._table_words())
         done, self._stale = self.past, False
-        for keys, _, first, end in self.parts(self.base + done, self.base + self.held):
+        for keys, _, first, end in self.read_chunks(
+            self.base + done, self.base + self.resident_count
+        ):
             self._rehash(keys, self.table, first, end, done - first, self._buckets, self.scratch)
             done += end - first
-        self._settle_room()
+        self._update_capacity()
 
     def _enlarge(self, states: int) -> None:
-        self.keys = self.code.grown(self.keys, self._words(states))
+        self.keys = self.code.grown(self.keys, self._key_words(states))
         self.parents = self.code.grown(self.parents, states + 1, half=True)
         self.room = states
-        self._room_for_acts()
-        self._room_for_reached()
+        self._grow_action_labels()
+        self._grow_next_level()
 
-    def _room_for_acts(self) -> None:
+    def _grow_action_labels(self) -> None:
         words = (self.meta[Meta.BEFORE] + self.room) // 8 + 1
         if words > len(self.acts):
             self.acts = self.code.grown(self.acts, words)
 
-    def _room_for_reached(self) -> None:
-        if self.reached is not None and self._reached_words() > len(self.reached):
-            self.reached = self.code.grown(self.reached, self._reached_words())
+    def _grow_next_level(self) -> None:
+        if self.reached is not None and self._next_level_words() > len(self.reached):
+            self.reached = self.code.grown(self.reached, self._next_level_words())
 
-    def _reached_words(self) -> int:
+    def _next_level_words(self) -> int:
         """Words for the keys of as many states of the level being reached as there is room for."""
         return max(0, self.room - self.first - self.size) * self.source.packing.size // 8 + 2
 
-    def _settle_room(self) -> None:
+    def _update_capacity(self) -> None:
         meta = self.meta
         meta[Meta.SIZE] = self._buckets
         # What the others send must always find room.
-        most = min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._waiting
+        most = (
+            min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._inbox_capacity
+        )
         meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
 
-    def _words(self, states: int) -> int:
+    def _key_words(self, states: int) -> int:
         """Words for so many keys. A word may be written at the last byte."""
         return states * self.source.stride // 8 + 2
 
@@ -392,33 +409,33 @@ class Shard:
         return self.places // BUCKET + 1
 
     # ----------------------------------------------------------------------------- states
-    def parts(self, first: int, end: int) -> Iterator[Part]:
+    def read_chunks(self, first: int, end: int) -> Iterator[Part]:
         """Some states, whether on disk, frozen or neither. A part lasts until the next one is asked
-        for. **Errors** as :meth:`read`."""
+        for. **Errors** as :meth:`read_from_disk`."""
         while first < min(end, self.base):
             stop = min(end, self.base, first + self.window)
-            self.read(first, stop, parents=True)
+            self.read_from_disk(first, stop, parents=True)
             yield *self._read, 0, stop - first
             first = stop
         first, end = first - self.base, end - self.base
         while first < min(end, self.freezer.count):
-            keys, parents, states = self.freezer.thawed(self.parents, first, end)
+            keys, parents, states = self.freezer.decompress(self.parents, first, end)
             yield keys, parents, 0, states
             first += states
         if first < end:
             yield self.keys, self.parents, first, end
 
-    def whole_part(self, first: int, end: int) -> Part:
+    def read_full_chunk(self, first: int, end: int) -> Part:
         """The first part of these states with their whole keys. Where only marks are kept, they
         must belong to the level that is expanded."""
         if self.marks is None:
-            return next(self.parts(first, end))
-        return *self._front(), first - self.first, end - self.first
+            return next(self.read_chunks(first, end))
+        return *self._frontier_buffers(), first - self.first, end - self.first
 
-    def begin_with(self, initial: dict[bytes, int]) -> None:
+    def store_initial_keys(self, initial: dict[bytes, int]) -> None:
         """Store the keys of initial states with their parents; they are not yet in the table."""
-        if len(initial) + self.batch >= self.room:
-            self._enlarge(2 * (len(initial) + self.batch))
+        if len(initial) + self.max_batch_states >= self.room:
+            self._enlarge(2 * (len(initial) + self.max_batch_states))
         keys = b"".join(initial)
         parts = [(self.keys, keys)]
         if self.marks is not None:
@@ -431,7 +448,7 @@ class Shard:
                 view[:] = data
         self.meta[Meta.COUNT] = len(initial)
 
-    def words(self, number: int) -> list[int]:
+    def state_words(self, number: int) -> list[int]:
         """Return the unpacked words of a state."""
         return self.source.packing.unpack(self.full_key(number))
 
@@ -449,7 +466,7 @@ class Shard:
                 return bytes(view)
         if number < self.base:
             key = bytearray(size)
-            self._in_files().read_keys(self.number, number, memoryview(key))
+            self._require_files().read_keys(self.number, number, memoryview(key))
             return bytes(key)
         return self.key(number)
 
@@ -457,16 +474,16 @@ class Shard:
         """What is kept of a state: its key, or its mark."""
         keys, at = self.keys, number - self.base
         if at < self.freezer.count:
-            keys, _, at, _ = next(self.parts(number, number + 1))
+            keys, _, at, _ = next(self.read_chunks(number, number + 1))
         with self.code.view(keys, at * self.source.stride, self.source.stride) as view:
             return bytes(view)
 
     @property
-    def whole(self) -> int:
+    def first_uncompressed(self) -> int:
         """From this number on states are in memory as a whole."""
         return self.base if self.marks is None else self.first
 
-    def _in_files(self) -> Files:
+    def _require_files(self) -> StateFiles:
         if self.files is None:
             raise InternalError("a state that is neither in memory nor on disk")
         return self.files
@@ -475,13 +492,13 @@ class Shard:
         if number >= self.base + self.freezer.count:
             return int(self.parents[number - self.base])
         if number >= self.base:
-            _, parents, at, _ = next(self.parts(number, number + 1))
+            _, parents, at, _ = next(self.read_chunks(number, number + 1))
             return int(parents[at])
         data = bytearray(4)
-        self._in_files().read_parents(self.number, number, memoryview(data))
+        self._require_files().read_parents(self.number, number, memoryview(data))
         return int.from_bytes(data, sys.byteorder, signed=True)
 
-    def saved(self) -> list[int]:
+    def saved_state(self) -> list[int]:
         """The state that the program has put aside."""
         source = cast("Source", self.source)
         return [self.scratch[source.saved + i] for i in range(source.words)]
@@ -494,7 +511,7 @@ class Shard:
         return self._parent(number) & (OUTSIDE - 1)
 
     # ---------------------------------------------------------------------------- running
-    def level(self, start: int, end: int | None = None, done: int = 0) -> None:
+    def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
         """Expand the states from this number on, to the last one or to another one; the first ones
         of them are done."""
         self._widest = max(self._widest, self.count - self.first - self.size)
@@ -503,17 +520,17 @@ class Shard:
         self.size = (self.count if end is None else end) - start
         self.meta[Meta.NEXT] = done
         if self.marks is not None:
-            self._advance()
+            self._advance_frontier()
         self._place_level()
 
-    def _advance(self) -> None:
+    def _advance_frontier(self) -> None:
         """The level that was being reached is now the one to expand."""
         code = self.code
         self.front = self.reached
         self.reached = None
-        self.reached = code.memory(self._reached_words())
+        self.reached = code.memory(self._next_level_words())
         self.front_parents = None
-        if self.inside < self.count:  # some are not to be expanded, which their parents say
+        if self.inside_count < self.count:  # some are not to be expanded, which their parents say
             self.front_parents = code.memory(max(1, self.size), half=True)
             with (
                 code.view(self.parents, 4 * self.first, 4 * self.size) as given,
@@ -521,7 +538,7 @@ class Shard:
             ):
                 view[:] = given
 
-    def _front(self) -> tuple[Any, Any]:
+    def _frontier_buffers(self) -> tuple[Any, Any]:
         """The keys of the level that is expanded, and their parents, or, if none of these says
         more, those of others."""
         return self.front, self.parents if self.front_parents is None else self.front_parents
@@ -534,16 +551,16 @@ class Shard:
         meta[Meta.END] = self.size
         meta[Meta.FRESH] = max(0, reached)
         meta[Meta.BEFORE] = max(0, -reached)
-        meta[Meta.SETTLED] = self.held if self.base else NEVER
+        meta[Meta.SETTLED] = self.resident_count if self.base else NEVER
         self._window = (0, 0)
-        self._room_for_acts()
+        self._grow_action_labels()
 
-    def _to_expand(self) -> tuple[Any, Any]:
+    def _next_batch(self) -> tuple[Any, Any]:
         """The keys and parents of the states to expand next."""
-        meta, at = self.meta, self.expanded
+        meta, at = self.meta, self.expanded_count
         if self.marks is not None:
             meta[Meta.FROM] = 0
-            return self._front()
+            return self._frontier_buffers()
         if at >= self.base:
             meta[Meta.FROM] = self.first - self.base
             meta[Meta.END] = self.size
@@ -551,94 +568,98 @@ class Shard:
         start, end = self._window
         if not start <= at < end:
             end = min(at + self.window, self.base, self.first + self.size)
-            self.read(at, end, parents=True)
+            self.read_from_disk(at, end, parents=True)
             start = at
         meta[Meta.FROM] = self.first - start
         meta[Meta.END] = end - self.first
         return self._read
 
-    def read(self, start: int, end: int, *, parents: bool) -> None:
+    def read_from_disk(self, start: int, end: int, *, parents: bool) -> None:
         """Read states that are on disk. **Errors** OSError; CheckpointError for damage."""
         code, size = self.code, self.source.packing.size
         if self._read[0] is None:
-            self._read = code.memory(self._words(self.window)), code.memory(self.window, half=True)
+            self._read = (
+                code.memory(self._key_words(self.window)),
+                code.memory(self.window, half=True),
+            )
         self._window = (start, end) if parents else (0, 0)
-        files = self._in_files()
+        files = self._require_files()
         with code.view(self._read[0], 0, (end - start) * size) as view:
             files.read_keys(self.number, start, view)
         if parents:
             with code.view(self._read[1], 0, (end - start) * 4) as view:
                 files.read_parents(self.number, start, view)
 
-    def freezing(self) -> Callable[[], None]:
+    def compression_task(self) -> Callable[[], None]:
         """The task of freezing what is expanded by now. States that have left the table are read by
         nobody, so another thread may do it for them while this shard expands."""
-        end = self.expanded if self.past else self.first
-        due = self.freezes and not self.base and self.freezer.prepared(end, self.shards)
-        return partial(self.freezer.freeze, self.keys, self.parents, end if due else 0)
+        end = self.expanded_count if self.past else self.first
+        due = self.freezes and not self.base and self.freezer.prepare_compression(end, self.shards)
+        return partial(self.freezer.compress, self.keys, self.parents, end if due else 0)
 
     def expand(self, *, freezing: bool = True) -> Status:
         """Expand states, keep successors that are new, and put those of others into boxes."""
-        self.empty_boxes()
-        if not self.left:
+        self.clear_outboxes()
+        if not self.unexpanded_count:
             return Status.EDGE
         if freezing:
-            self.freezing()()
-        keys, parents = self._to_expand()
+            self.compression_task()()
+        keys, parents = self._next_batch()
         return Status(
             self.code.function("run")(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
-                self.counts, self.boxes, self.sent, self.more, self.scratch,
+                self.counts, self.boxes, self.sent, self.auxiliary_memory, self.scratch,
             )
         )  # fmt: skip
 
     @property
-    def more(self) -> Any:
+    def auxiliary_memory(self) -> Any:
         """The frozen states; or where a program that keeps marks puts the keys."""
         return self.freezer.memory if self.marks is None else self.reached
 
-    def share(self, boxes: Any, box: int) -> None:
-        """Use other boxes, of so many records; it may then be :attr:`tight`."""
+    def attach_outboxes(self, boxes: Any, box: int) -> None:
+        """Use other boxes, of so many records; it may then be :attr:`needs_growth`."""
         self.boxes, self.box, self.meta[Meta.BOX] = boxes, box, box
-        self._settle_room()
+        self._update_capacity()
 
-    def empty_boxes(self) -> None:
+    def clear_outboxes(self) -> None:
         row = self.meta[Meta.ROW] * (self.shards + APART)
         with self.code.view(self.sent, 8 * row, 8 * self.shards) as view:
             view[:] = bytes(len(view))
 
-    def collect(self) -> Status:
+    def drain_inboxes(self) -> Status:
         """Keep what is new of what the other shards have found for this one."""
         return Status(
             self.code.function("drain_inboxes")(
                 self.keys, self.parents, self.acts, self.table, self.meta, self.counts, self.boxes,
-                self.sent, self.more, self.scratch,
+                self.sent, self.auxiliary_memory, self.scratch,
             )
         )  # fmt: skip
 
     @property
     def candidates(self) -> int:
         """States met that may be on disk."""
-        return max(0, self.held - int(self.meta[Meta.SETTLED]))
+        return max(0, self.resident_count - int(self.meta[Meta.SETTLED]))
 
-    def mark(self) -> None:
+    def mark_candidates(self) -> None:
         """Make the bits that tell at once of most states that they are no candidates."""
         self._of = max(1 << 16, BITS * self.candidates)
         self._bits = self.code.memory(self._of // 64 + 1)
         self._mark(self.keys, self._bits, self._of, self.meta, self.scratch)
 
-    def sift(self, start: int, end: int) -> int:
+    def drop_stored_candidates(self, start: int, end: int) -> int:
         """Strike out the candidates that are among so many states on disk, all of which are of the
-        level being reached, or none. The sum of their keys. **Errors** as :meth:`read`."""
+        level being reached, or none. The sum of their keys. **Errors** as
+        :meth:`read_from_disk`."""
         place = start - self.first - self.size
-        self.read(start, end, parents=place >= 0)
+        self.read_from_disk(start, end, parents=place >= 0)
         keys, parents = self._read
         return self._sift(
             keys, parents, place, end - start, self.keys, self.parents, self.acts, self.table,
-            self._bits, self._of, self.meta, self.counts, self.more, self.scratch,
+            self._bits, self._of, self.meta, self.counts, self.auxiliary_memory, self.scratch,
         )  # fmt: skip
 
-    def settle(self) -> Status:
+    def admit_candidates(self) -> Status:
         """Judge the candidates that are left."""
         self._bits = None
         if not self.base:  # it had no state when the others went to disk
@@ -650,26 +671,28 @@ class Shard:
         )
         if self.meta[Meta.STRUCKS]:
             self.meta[Meta.STRUCKS] = 0
-            self.fill()
+            self.rebuild_table()
         return status
 
-    def summed(self, first: int, end: int) -> int:
+    def checksum_keys(self, first: int, end: int) -> int:
         """The sum of the keys of states in memory."""
         total = 0
-        for keys, _, start, stop in self.parts(first, end):
+        for keys, _, start, stop in self.read_chunks(first, end):
             total ^= self._summed(keys, start, stop, self.scratch)
         return total
 
-    def forget_batch(self) -> None:
+    def discard_batch_counts(self) -> None:
         """Count no step of the batch at whose middle the program has stopped."""
         actions = self.source.actions
         for i in range(2 * actions):
             self.counts[i] = self.counts[3 * actions + i]
 
-    def recount(self, end: int) -> None:
+    def recount_steps(self, end: int) -> None:
         """Count the steps out of the states of the batch up to this position, and no others."""
-        self.forget_batch()
-        keys, parents = (self.keys, self.parents) if self.marks is None else self._front()
+        self.discard_batch_counts()
+        keys, parents = (
+            (self.keys, self.parents) if self.marks is None else self._frontier_buffers()
+        )
         self.code.function("recount_steps")(
             keys, parents, self.meta, self.counts, self.scratch, end
         )

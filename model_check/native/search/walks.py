@@ -37,10 +37,10 @@ from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
 from ..machine.runtime import Code, Compiled
 from ..program.programs import build_program, selected_properties
+from .bound_estimation import BoundExceeded, cells_of, estimate_bounds
 from .probe import WalkProbe
-from .room import TooNarrow, cells_of, sample
 
-__all__ = ["Plan", "native_walks"]
+__all__ = ["WalkPlan", "native_walks"]
 
 MOST_KEPT = 1 << 22
 """States that are kept; what is met beyond is judged and not counted."""
@@ -52,14 +52,14 @@ STEPS = 1 << 17
 Factory = Callable[[str], Code]
 
 
-class Plan:
+class WalkPlan:
     """Which walks to take: numbers ``first`` to ``first + walks`` of a seed."""
 
     def __init__(self, *, seed: int, walks: int, steps: int, first: int = 0) -> None:
         self.seed, self.walks, self.steps, self.first = seed, walks, steps, first
 
 
-def compiled(source: str, *, checked: bool = False, cache: bool = True) -> Code:
+def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> Code:
     """The program as code of this machine."""
     return Compiled(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
 
@@ -67,12 +67,12 @@ def compiled(source: str, *, checked: bool = False, cache: bool = True) -> Code:
 def native_walks(
     system: Interpreter,
     claims: Claims,
-    plan: Plan,
+    plan: WalkPlan,
     limits: Limits = NO_LIMITS,
     *,
     keep_going: bool = False,
     report: Report | None = None,
-    code: Factory = compiled,
+    code: Factory = compile_walks,
     checked: bool = False,
     most_kept: int = MOST_KEPT,
 ) -> Exploration:
@@ -83,7 +83,7 @@ def native_walks(
     this engine cannot do.
     """
     bounds = Bounds(find_int_flow_groups(system.inlined))
-    sample(system, bounds)
+    estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     found: list[Finding] = []
     again = True
@@ -100,10 +100,10 @@ def native_walks(
             result = search.run()
         except BoundsViolation as error:
             raise error.with_span(search.source.span_of_line(error.line)) from None
-        except TooNarrow as narrow:
+        except BoundExceeded as narrow:
             bounds.widen(narrow.number)
             with suppress(SpecError):  # the walks themselves will meet the mistake
-                search.observe_last()
+                search.widen_for_last_states()
             claims, again = claims.anew(), False
             continue
         found += result.findings
@@ -127,7 +127,7 @@ class NativeWalks(Search):
         self,
         system: Interpreter,
         claims: Claims,
-        plan: Plan,
+        plan: WalkPlan,
         limits: Limits,
         report: Report | None,
         code: Factory,
@@ -181,7 +181,7 @@ class NativeWalks(Search):
 
     # ------------------------------------------------------------------------- the walks
     def explore(self) -> None:
-        initial = self._initial()
+        initial = self._initial_states()
         self.result.initial = len(initial)
         if not initial:
             raise Stopped(Why.SAMPLED)
@@ -189,7 +189,7 @@ class NativeWalks(Search):
         meta, walk = self.meta, self.walk
         with interruptions(self._interrupt):
             while walk[Walk.WALK] < walk[Walk.LAST]:
-                self._account()
+                self._update_statistics()
                 self.beat()
                 walk[Walk.STEPS] = STEPS
                 status = Status(
@@ -198,22 +198,22 @@ class NativeWalks(Search):
                         self.tags, self.record, self.start, self.trail, self.scratch,
                     )
                 )  # fmt: skip
-                self._account()
-                self._witnesses()
+                self._update_statistics()
+                self._confirm_witnesses()
                 match status:
                     case Status.EDGE:
                         pass
                     case Status.GROW:
                         self._grow()
                     case Status.ENTER:
-                        self._enter(initial[walk[Walk.CHOSEN]])
+                        self._check_initial_state(initial[walk[Walk.CHOSEN]])
                     case Status.STATES:
                         raise Stopped(Why.STATES)
                     case _:
-                        self._ended(status)
+                        self._handle_status(status)
         raise Stopped(Why.SAMPLED)
 
-    def _initial(self) -> Sequence[State]:
+    def _initial_states(self) -> Sequence[State]:
         """The initial states, and their words where the program finds them."""
         initial = self.system.initial()
         words = self.source.words
@@ -223,10 +223,12 @@ class NativeWalks(Search):
             try:
                 packed = self.source.layout.pack(whole)
             except OutOfBounds as error:
-                raise TooNarrow(self.source.bounds.bound_number(error.which, error.place)) from None
+                raise BoundExceeded(
+                    self.source.bounds.bound_number(error.which, error.place)
+                ) from None
             number = self.source.packing.violated_bound(packed)
             if number is not None:
-                raise TooNarrow(number)
+                raise BoundExceeded(number)
             for k, word in enumerate(packed):
                 self.start[i * words + k] = word
         return initial
@@ -257,7 +259,7 @@ class NativeWalks(Search):
             raise KeyboardInterrupt
         super().beat()
 
-    def _enter(self, state: State) -> None:
+    def _check_initial_state(self, state: State) -> None:
         """The interpreter judges the initial states that are chosen."""
         self._path = Path(state)
         if self.system.within(state):
@@ -268,14 +270,14 @@ class NativeWalks(Search):
         self._set_pending()
         self.walk[Walk.JUDGED] = 1
 
-    def _witnesses(self) -> None:
+    def _confirm_witnesses(self) -> None:
         """Show the interpreter the states in which something pending was seen."""
         meta = self.meta
         for i in range(meta[Meta.SEEN]):
             self.claims.state(self._state(meta[Meta.WITNESS + i]))
         meta[Meta.SEEN] = 0
 
-    def _account(self) -> None:
+    def _update_statistics(self) -> None:
         result, meta, counts, number = self.result, self.meta, self.counts, self.source.actions
         result.states = int(meta[Meta.INSIDE])
         result.outside = int(meta[Meta.COUNT] - meta[Meta.INSIDE])
@@ -297,7 +299,7 @@ class NativeWalks(Search):
         given = [self.trail[first + i] for i in range(words)]
         return self.system.cells.fields_to_cells(self.source.layout.unpack(given))
 
-    def _taken(self, source: State, at: int) -> Transition:
+    def _step_taken(self, source: State, at: int) -> Transition:
         """The step that the walk has taken from this state, after so many others."""
         words = self.source.words
         action = self.system.actions[self.trail[at * (words + 1) + words]]
@@ -310,23 +312,23 @@ class NativeWalks(Search):
             f"taken one, after {at} steps"
         )
 
-    def _walked(self) -> Path:
+    def _current_path(self) -> Path:
         """The walk so far."""
         path = Path(self._state(0))
         for at in range(self.walk[Walk.AT]):
-            path = path.then(self._taken(path.last, at))
+            path = path.then(self._step_taken(path.last, at))
         return path
 
-    def _ended(self, status: Status) -> None:
+    def _handle_status(self, status: Status) -> None:
         """What the program has stopped for. **Errors** Stopped, TooNarrow, SpecError."""
         code = int(self.meta[Meta.CODE])
-        path = self._path = self._walked()
+        path = self._path = self._current_path()
         if status is Status.FAILED and code <= -2:
-            raise TooNarrow(-2 - code)
+            raise BoundExceeded(-2 - code)
         steps = self.system.successors(path.last)
         self.found(self.claims.stuck(path.last, len(steps)), lambda: path)
         if self.meta[Meta.TARGET]:
-            step = self._taken(path.last, len(path.steps))
+            step = self._step_taken(path.last, len(path.steps))
             further = self._path = path.then(step)
             broken = self.claims.step(path.last, step.target) if self.claims.of_steps else []
             self.found(broken, lambda: further)
@@ -340,7 +342,7 @@ class NativeWalks(Search):
     def here(self) -> Path | None:
         return self._path
 
-    def observe_last(self) -> None:
+    def widen_for_last_states(self) -> None:
         """Make room for what follows from where the walk is."""
         if self._path is not None:
             for step in self.system.successors(self._path.last):

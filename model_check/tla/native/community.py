@@ -6,22 +6,22 @@ from collections.abc import Callable
 
 from ..evaluate.library import MODULES
 from .kernel import layout as at
-from .terms import Procedure, Term, Terms
+from .terms import Procedure, Term, TermFactory
 
 __all__ = ["COMMUNITY", "Operator"]
 
 Operator = Callable[..., Term]
 
 
-def length(t: Terms, q: Term) -> Term:
+def length(t: TermFactory, q: Term) -> Term:
     return t("size", q, data=(at.TUPLE,))
 
 
-def plus(t: Terms, x: Term, more: int) -> Term:
+def plus(t: TermFactory, x: Term, more: int) -> Term:
     return t("plus", x, t.constant(more))
 
 
-def fold(t: Terms, op: Operator, base: Term, over: Term) -> Term:
+def fold(t: TermFactory, op: Operator, base: Term, over: Term) -> Term:
     """``op(xn, ... op(x1, base))`` of a tuple, as a procedure of that, a place and the result."""
     first = t.depth
     q, i, so_far = map(t.slot, range(first, first + 3))
@@ -36,118 +36,120 @@ def fold(t: Terms, op: Operator, base: Term, over: Term) -> Term:
     return t("call", over, t.constant(1), base, data=(procedure,))
 
 
-def fold_set(t: Terms, op: Operator, base: Term, s: Term) -> Term:
+def fold_set(t: TermFactory, op: Operator, base: Term, s: Term) -> Term:
     return fold(t, op, base, t("ordered", s))
 
 
-def fold_on(t: Terms, op: Operator, base: Term, f: Term, s: Term) -> Term:
-    return fold_set(t, lambda k, so_far: t.let(t.applied(f, k), lambda x: op(x, so_far)), base, s)
-
-
-def total(t: Terms, f: Term) -> Term:
-    return fold_on(t, lambda a, b: t("plus", a, b), t.constant(0), f, t("domain", f))
-
-
-def last(t: Terms, q: Term) -> Term:
-    return t("apply", q, length(t, q))
-
-
-def extreme(t: Terms, s: Term, *, greatest: bool) -> Term:
-    """If the first and the last element are numbers, all are."""
-
-    def of(q: Term) -> Term:
-        ends = t("head", q), last(t, q)
-        return t("if", t("at_most", *ends), ends[greatest], t.bad)
-
-    return t.let(t("ordered", s), of)
-
-
-def is_prefix(t: Terms, a: Term, b: Term) -> Term:
-    front = t("sub_seq", b, t.constant(1), length(t, a))
-    return t.both(t("at_most", length(t, a), length(t, b)), t("equal", front, a))
-
-
-def of_tuples(name: str, make: Operator) -> Operator:
-    """For an operator of SequencesExt that also takes strings, which are left to Python."""
-    slow = MODULES["SequencesExt"][name]
-    return lambda t, *args: t(
-        "if", t("is", args[0], data=(1 << at.TUPLE,)), make(t, *args), t.python(slow, *args)
+def fold_function(t: TermFactory, op: Operator, base: Term, f: Term, s: Term) -> Term:
+    return fold_set(
+        t, lambda k, so_far: t.let(t.application(f, k), lambda x: op(x, so_far)), base, s
     )
 
 
-def copies(t: Terms, x: Term, bag: Term) -> Term:
-    return t("if", t("has", bag, x), t.applied(bag, x), t.constant(0))
+def sum_values(t: TermFactory, f: Term) -> Term:
+    return fold_function(t, lambda a, b: t("plus", a, b), t.constant(0), f, t("domain", f))
 
 
-def bag_of(t: Terms, over: Term, count: Operator) -> Term:
+def last(t: TermFactory, q: Term) -> Term:
+    return t("apply", q, length(t, q))
+
+
+def min_or_max(t: TermFactory, s: Term, *, greatest: bool) -> Term:
+    """If the first and the last element are numbers, all are."""
+
+    def choose_end(q: Term) -> Term:
+        ends = t("head", q), last(t, q)
+        return t("if", t("at_most", *ends), ends[greatest], t.bad)
+
+    return t.let(t("ordered", s), choose_end)
+
+
+def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
+    front = t("sub_seq", b, t.constant(1), length(t, a))
+    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("equal", front, a))
+
+
+def for_tuples_only(name: str, make: Operator) -> Operator:
+    """For an operator of SequencesExt that also takes strings, which are left to Python."""
+    slow = MODULES["SequencesExt"][name]
+    return lambda t, *args: t(
+        "if", t("is", args[0], data=(1 << at.TUPLE,)), make(t, *args), t.python_call(slow, *args)
+    )
+
+
+def copies_in_bag(t: TermFactory, x: Term, bag: Term) -> Term:
+    return t("if", t("has", bag, x), t.application(bag, x), t.constant(0))
+
+
+def bag_of(t: TermFactory, over: Term, count: Operator) -> Term:
     some = t.loop("filter", over, lambda x: t("less", t.constant(0), count(x)))
     return t.loop("function", some, count)
 
 
-def recounted(t: Terms, bag: Term, x: Term, more: int) -> Term:
-    one = t("function", t("set", x), plus(t, copies(t, x, bag), more), data=(t.depth,))
+def add_copies(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
+    one = t("function", t("set", x), plus(t, copies_in_bag(t, x, bag), more), data=(t.depth,))
     return t("merge", one, bag)
 
 
-def bag_remove(t: Terms, bag: Term, x: Term) -> Term:
+def bag_remove(t: TermFactory, bag: Term, x: Term) -> Term:
     others = t("minus", t("domain", bag), t("set", x))
-    rest = t.loop("function", others, lambda y: t.applied(bag, y))
-    is_last = t("equal", t.applied(bag, x), t.constant(1))
-    return t("if", t("has", bag, x), t("if", is_last, rest, recounted(t, bag, x, -1)), bag)
+    rest = t.loop("function", others, lambda y: t.application(bag, y))
+    is_last = t("equal", t.application(bag, x), t.constant(1))
+    return t("if", t("has", bag, x), t("if", is_last, rest, add_copies(t, bag, x, -1)), bag)
 
 
-def fold_bag(t: Terms, op: Operator, base: Term, bag: Term) -> Term:
-    def repeated(x: Term, start: Term) -> Term:
-        times = t("interval", t.constant(1), t.applied(bag, x))
+def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:
+    def fold_copies(x: Term, start: Term) -> Term:
+        times = t("interval", t.constant(1), t.application(bag, x))
         return fold_set(t, lambda _, so_far: op(so_far, x), start, times)
 
-    return fold_set(t, repeated, base, t("domain", bag))
+    return fold_set(t, fold_copies, base, t("domain", bag))
 
 
 BY_NAME: dict[str, dict[str, Operator]] = {
     "Bags": {
-        "BagIn": lambda t, x, bag: t("less", t.constant(0), copies(t, x, bag)),
-        "CopiesIn": copies,
+        "BagIn": lambda t, x, bag: t("less", t.constant(0), copies_in_bag(t, x, bag)),
+        "CopiesIn": copies_in_bag,
         "SetToBag": lambda t, s: t.loop("function", s, lambda _: t.constant(1)),
-        "BagCardinality": total,
+        "BagCardinality": sum_values,
         "\\oplus": lambda t, a, b: t.loop(
             "function",
             t("cup", t("domain", a), t("domain", b)),
-            lambda x: t("plus", copies(t, x, a), copies(t, x, b)),
+            lambda x: t("plus", copies_in_bag(t, x, a), copies_in_bag(t, x, b)),
         ),
         "\\ominus": lambda t, a, b: bag_of(
-            t, t("domain", a), lambda x: t("subtract", t.applied(a, x), copies(t, x, b))
+            t, t("domain", a), lambda x: t("subtract", t.application(a, x), copies_in_bag(t, x, b))
         ),
     },
     "BagsExt": {
         "FoldBag": fold_bag,
-        "BagAdd": lambda t, bag, x: recounted(t, bag, x, 1),
+        "BagAdd": lambda t, bag, x: add_copies(t, bag, x, 1),
         "BagRemove": bag_remove,
     },
     "FiniteSetsExt": {
         "FoldSet": fold_set,
         "ReduceSet": lambda t, op, s, base: fold_set(t, op, base, s),
-        "SumSet": lambda t, s: total(t, t("ordered", s)),
+        "SumSet": lambda t, s: sum_values(t, t("ordered", s)),
         "Quantify": lambda t, s, test: t("size", t.loop("filter", s, test), data=(at.SET,)),
-        "Max": lambda t, s: extreme(t, s, greatest=True),
-        "Min": lambda t, s: extreme(t, s, greatest=False),
+        "Max": lambda t, s: min_or_max(t, s, greatest=True),
+        "Min": lambda t, s: min_or_max(t, s, greatest=False),
         "FlattenSet": lambda t, s: t("union", s),
     },
     "Functions": {
-        "Restrict": lambda t, f, s: t.loop("function", s, lambda x: t.applied(f, x)),
-        "FoldFunction": lambda t, op, base, f: fold_on(t, op, base, f, t("domain", f)),
-        "FoldFunctionOnSet": fold_on,
-        "SumFunction": total,
+        "Restrict": lambda t, f, s: t.loop("function", s, lambda x: t.application(f, x)),
+        "FoldFunction": lambda t, op, base, f: fold_function(t, op, base, f, t("domain", f)),
+        "FoldFunctionOnSet": fold_function,
+        "SumFunction": sum_values,
     },
     "Sequences": {"SelectSeq": lambda t, q, test: t.loop("select_seq", q, test)},
     "SequencesExt": {
         "SetToSeq": lambda t, s: t("ordered", s),
         "Contains": lambda t, q, x: t.let(length(t, q), lambda _: t("in", x, t("range", q))),
         "Last": last,
-        "Front": of_tuples(
+        "Front": for_tuples_only(
             "Front", lambda t, q: t("sub_seq", q, t.constant(1), plus(t, length(t, q), -1))
         ),
-        "IsPrefix": of_tuples("IsPrefix", is_prefix),
+        "IsPrefix": for_tuples_only("IsPrefix", is_prefix),
         "FoldLeft": lambda t, op, base, q: fold(t, lambda x, so_far: op(so_far, x), base, q),
     },
 }

@@ -17,9 +17,9 @@ from ...native.search.memory import machine_bytes
 from ..evaluate.machine import Machine
 from ..evaluate.work_budget import check_deadline
 from ..system import TlaSystem
-from .heap import Unfit
+from .heap import NotCompilable
 from .packing import PackingSearch
-from .runner import Runner
+from .runner import KernelRunner
 
 __all__ = ["confirm_natively", "search_natively", "walk_natively"]
 
@@ -36,8 +36,10 @@ def confirm_natively(
     machine: Machine, assumption: Callable[[], object], resources: Resources
 ) -> bool:
     """Whether native code finds an assumption true. **Errors** DeadlineReached."""
-    with suppress(Unfit, MemoryError):
-        return Runner(machine.x, memory_budget(resources), check_deadline).confirms(assumption)
+    with suppress(NotCompilable, MemoryError):
+        return KernelRunner(
+            machine.x, memory_budget(resources), check_deadline
+        ).confirms_assumption(assumption)
     return False
 
 
@@ -56,7 +58,7 @@ def walk_natively(
     def create(room: int) -> NativeWalks:
         return NativeWalks(system, claims, walks, limits, keep_going, report, room)
 
-    with _refusing_unfit():
+    with _report_unsupported():
         return _with_address_space(create, NO_RESOURCES).run()
 
 
@@ -75,15 +77,15 @@ def search_natively(
     **Errors** Unsupported, MistakeFound; UsageError and CheckpointError for the directories.
     """
     earlier_s = prepare_directories(resources)
-    with _refusing_unfit():
+    with _report_unsupported():
         search = _create_search(system, claims, limits, keep_going, report, resources, liveness)
         result = search.run()
     result.earlier_s = earlier_s
     if liveness and search.graph is not None:
-        result.sifter = lambda *_: _sift_of(search)
+        result.sifter = lambda *_: _create_liveness_check(search)
     elif liveness:
         result.expanded = ()  # which lets the memory of this search go
-        result.sifter = lambda *_: _sift_after_second_search(system, resources)
+        result.sifter = lambda *_: _check_liveness_in_second_search(system, resources)
     return result
 
 
@@ -120,34 +122,34 @@ def _with_address_space(create: Callable[[int], T], resources: Resources) -> T:
         except MemoryError:
             room //= 4
             if room < LEAST_BYTES:
-                raise Unfit("so little memory") from None
+                raise NotCompilable("so little memory") from None
         gc.collect()  # releases what the attempt has got
 
 
 @contextmanager
-def _refusing_unfit() -> Iterator[None]:
+def _report_unsupported() -> Iterator[None]:
     try:
         yield
-    except Unfit as reason:
+    except NotCompilable as reason:
         raise Unsupported(f"native code cannot take {reason}; the engine interpret can") from None
 
 
-def _sift_of(search: PackingSearch) -> Sift:
+def _create_liveness_check(search: PackingSearch) -> Sift:
     from .liveness import NativeLiveness  # noqa: PLC0415  # only for liveness
 
     return NativeLiveness(search)
 
 
-def _sift_after_second_search(system: TlaSystem, resources: Resources) -> Sift:
+def _check_liveness_in_second_search(system: TlaSystem, resources: Resources) -> Sift:
     """A search that was resumed or used the disk has no graph, so search again in memory."""
     in_memory = Resources(threads=resources.threads, memory_bytes=resources.memory_bytes)
     made: list[Sift] = []
 
-    def sift(formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
+    def find_cycles(formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
         if not made:
             gc.collect()
             claims = Claims(system, ())
-            with _refusing_unfit():
+            with _report_unsupported():
                 search = _create_search(
                     system, claims, NO_LIMITS, False, lambda _: poll(), in_memory, True
                 )
@@ -155,7 +157,7 @@ def _sift_after_second_search(system: TlaSystem, resources: Resources) -> Sift:
                 found = search.run()
             if found.stopped is not None:
                 raise Stopped(found.stopped, found.stopped_by)
-            made.append(_sift_of(search))
+            made.append(_create_liveness_check(search))
         return made[0](formulas, poll)
 
-    return sift
+    return find_cycles

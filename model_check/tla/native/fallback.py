@@ -12,7 +12,7 @@ from ....spec.lang.errors import InternalError
 from ...explore.claims import Broken, Claims, Kind
 from ...explore.search import Path
 from ..system import MERGED_STEP, TlaState, TlaSystem, unwrap
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, sto
 from .model_kernel import ModelKernel, Row
@@ -139,4 +139,4 @@ class Fallback:
             state = TlaState(self.kernel.decode(row), level)
             self.trail = extend_trail(trail, state)
             self.system.key(state)
-        raise Unfit("this VIEW")
+        raise NotCompilable("this VIEW")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ...native.search.batch import Batch, BatchShard
 from .kernel import layout as at
 from .kernel.words import ld, ld32
-from .library import function
+from .library import native_function
 from .model_kernel import MOST_NUMBERS, ModelKernel
 
 __all__ = ["StateGraph"]
@@ -30,13 +30,15 @@ class StateGraph:
         self._add(batch.records, batch.size, self.shard.first + batch.end)
 
     def _add(self, records: int, count: int, end: int) -> None:
-        if not function("add_edges")(self.kernel.heap.m, records, count, self.shard.first, end):
+        if not native_function("add_edges")(
+            self.kernel.heap.m, records, count, self.shard.first, end
+        ):
             raise MemoryError
 
     def complete(self) -> None:
         """Finish the graph of a complete search."""
         self._add(0, 0, self.shard.count)
-        if self.shard.inside < self.shard.count:
+        if self.shard.inside_count < self.shard.count:
             self.kernel.runner.call("drop_outside_edges", self.shard.parents.address)
 
     def edges(self, node: int) -> range:

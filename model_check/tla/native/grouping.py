@@ -1,4 +1,4 @@
-"""Actions and claims in groups that read little of a state; see :mod:`.kernel.groups`.
+"""Actions and claims in groups that read little of a state; see :mod:`.kernel.group_cache`.
 
 A term is cut into pieces until each sees few different things in a sample of states. Pieces are
 joined again for as long as that stays so. The sample decides only how quick the search is.
@@ -12,8 +12,8 @@ from operator import or_
 
 from ..evaluate.values import sort_values
 from .kernel import layout as at
-from .parts import Part, Parts, Path
-from .reads import Reads
+from .read_sets import ReadSetAnalysis
+from .state_layout import Path, StateLayout, StatePart
 from .terms import Term
 
 __all__ = ["Grouping"]
@@ -28,77 +28,80 @@ MOST_ELEMENTS, MOST_PIECES, MOST_HOSTS = 12, 300, 16
 class Grouping:
     """Of the sets that are ``growing``, more elements are to be expected."""
 
-    def __init__(self, parts: Parts, growing: set[Path]) -> None:
+    def __init__(self, parts: StateLayout, growing: set[Path]) -> None:
         self.parts, self.growing = parts, growing
-        self.t, self.reads = parts.program.t, Reads(parts)
+        self.t, self.reads = parts.program.t, ReadSetAnalysis(parts)
         self.sample: Sequence[int] = ()
         self.varieties: dict[int, float] = {}
-        self.assumed: dict[Part, set[int]] = {}
+        self.assumed: dict[StatePart, set[int]] = {}
         self.allowance = 0
 
-    def look_at(self, sample: Sequence[int]) -> None:
+    def set_sample(self, sample: Sequence[int]) -> None:
         self.sample, self.varieties = sample, {}
 
-    def variety(self, leaves: int) -> float:
+    def count_distinct_reads(self, leaves: int) -> float:
         if leaves not in self.varieties:
             mask = self.parts.mask(leaves)
             self.varieties[leaves] = len({x & mask for x in self.sample}) / len(self.sample)
         return self.varieties[leaves]
 
-    def bits(self, leaves: int) -> int:
+    def count_bits(self, leaves: int) -> int:
         return self.parts.mask(leaves).bit_count()
 
-    def groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
+    def group_term(self, term: Term, *, acts: bool) -> dict[Term, int]:
         """Each with the leaves that it reads. An action is their disjunction. A claim has the least
         of their values, if all have one."""
         self.allowance = MOST_PIECES
         alike: dict[int, list[Term]] = {}
-        for piece in self.pieces(term, acts):
+        for piece in self.split_recursively(term, acts):
             alike.setdefault(self.reads(piece), []).append(piece)
         joined: list[list[int]] = []
-        for leaves in sorted(alike, key=self.variety, reverse=True):
+        for leaves in sorted(alike, key=self.count_distinct_reads, reverse=True):
             recent = range(len(joined))[-MOST_HOSTS:]
-            hosts = [(self.harm(reduce(or_, joined[i]), leaves, acts), i) for i in recent]
+            hosts = [(self.merge_cost(reduce(or_, joined[i]), leaves, acts), i) for i in recent]
             harm, best = min(hosts, default=(1, 0))
             if harm < 1:
                 joined[best].append(leaves)
             else:
                 joined.append([leaves])
-        found = [self.join([x for one in some for x in alike[one]], acts) for some in joined]
+        found = [self.join_pieces([x for one in some for x in alike[one]], acts) for some in joined]
         return {group: self.reads(group) for group in found if acts or group is not self.t.true}
 
-    def harm(self, host: int, guest: int, acts: bool) -> float:
+    def merge_cost(self, host: int, guest: int, acts: bool) -> float:
         """How much a table grows by some more leaves; 1 if too much."""
-        if not acts and self.bits(host | guest) <= FEW_BITS:
+        if not acts and self.count_bits(host | guest) <= FEW_BITS:
             return 0.99 * bool(guest & ~host)
-        before = self.variety(host)
+        before = self.count_distinct_reads(host)
         if not guest & ~host:
-            local = 3 * self.bits(host) < 2 * self.bits(-1) and self.bits(host) < 2 * FEW_BITS
+            local = (
+                3 * self.count_bits(host) < 2 * self.count_bits(-1)
+                and self.count_bits(host) < 2 * FEW_BITS
+            )
             return before / 2 if local or before <= (9 + VARIED) / 10 else 1
-        if before > VARIED or self.variety(host | guest) > VARIED:
+        if before > VARIED or self.count_distinct_reads(host | guest) > VARIED:
             return 1
-        return 1 - before / self.variety(host | guest)
+        return 1 - before / self.count_distinct_reads(host | guest)
 
-    def join(self, pieces: list[Term], acts: bool) -> Term:
+    def join_pieces(self, pieces: list[Term], acts: bool) -> Term:
         t = self.t
         pieces.sort(key=lambda piece: piece.number)
         if len(pieces) == 1:
             return pieces[0]
         if acts:
             return t.junction("or", pieces)
-        return t("pairwise", *[x if x.boolean else t("truth", x) for x in pieces])
+        return t("pairwise", *[x if x.is_boolean else t("truth", x) for x in pieces])
 
-    def pieces(self, term: Term, acts: bool) -> list[Term]:
+    def split_recursively(self, term: Term, acts: bool) -> list[Term]:
         leaves = self.reads(term)
-        if self.allowance < 0 or self.variety(leaves) <= VARIED:
+        if self.allowance < 0 or self.count_distinct_reads(leaves) <= VARIED:
             return [term]
-        if len(cut := self.cut(term, acts)) < 2:
+        if len(cut := self.split_term(term, acts)) < 2:
             return [term]
         self.allowance -= len(cut)
-        found = [piece for some in cut for piece in self.pieces(some, acts)]
+        found = [piece for some in cut for piece in self.split_recursively(some, acts)]
         return [term] if all(self.reads(piece) == leaves for piece in found) else found
 
-    def cut(self, term: Term, acts: bool) -> Sequence[Term]:
+    def split_term(self, term: Term, acts: bool) -> Sequence[Term]:
         """At the outermost disjunction of an action, or conjunction of a claim."""
         t, op, args = self.t, term.op, term.args
         several, guarded, loop = ("or", "and", "any") if acts else ("and", "or", "all")
@@ -107,43 +110,43 @@ class Grouping:
         if op == several:
             return args
         if op in (guarded, "let"):
-            return [t(op, *args[:-1], x, data=term.data) for x in self.cut(args[-1], acts)]
+            return [t(op, *args[:-1], x, data=term.data) for x in self.split_term(args[-1], acts)]
         if op == loop:
-            return self.rounds(term, acts)
-        if op == "all_values" and (part := self.reads.part(args[0])) and part.children:
-            keys = map(t.constant, map(self.parts.heap.value, part.children))
-            return [self.round(term, t.applied(args[0], key)) for key in keys]
+            return self.unroll_loop(term, acts)
+        if op == "all_values" and (part := self.reads.part_at_path(args[0])) and part.children:
+            keys = map(t.constant, map(self.parts.heap.decode, part.children))
+            return [self.loop_iteration(term, t.application(args[0], key)) for key in keys]
         return [term]
 
-    def round(self, loop: Term, element: Term) -> Term:
+    def loop_iteration(self, loop: Term, element: Term) -> Term:
         return self.t("let", element, loop.args[1], data=(loop.data[0], 0))
 
-    def rounds(self, loop: Term, acts: bool) -> list[Term]:
+    def unroll_loop(self, loop: Term, acts: bool) -> list[Term]:
         """Over a part of the state, there is one for each element that it has had, and one that has
         no value if it has another."""
         t, over = self.t, loop.args[0]
         if isinstance(over.value, frozenset) and 0 < len(over.value) <= MOST_ELEMENTS:
-            return [self.round(loop, t.constant(x)) for x in sort_values(over.value)]
-        part = self.reads.part(over)
+            return [self.loop_iteration(loop, t.constant(x)) for x in sort_values(over.value)]
+        part = self.reads.part_at_path(over)
         if not part or part.children or part.path in self.growing:
             return [loop]
-        if not (numbers := self.elements(part)):
+        if not (numbers := self.seen_elements(part)):
             return [loop]
-        elements = [t.constant(self.parts.heap.value(x)) for x in sorted(numbers)]
+        elements = [t.constant(self.parts.heap.decode(x)) for x in sorted(numbers)]
         usual = t.false if acts else t.true
-        found = [t("if", t("in", x, over), self.round(loop, x), usual) for x in elements]
+        found = [t("if", t("in", x, over), self.loop_iteration(loop, x), usual) for x in elements]
         if all(self.reads(x) == self.reads(loop) for x in found):
             return [loop]
         self.assumed[part] = numbers
         found = [
-            t("and", *x.args[:2]) if acts else t("or", t.negated(x.args[0]), x.args[1])
+            t("and", *x.args[:2]) if acts else t("or", t.negation(x.args[0]), x.args[1])
             for x in found
         ]
         return [*found, t("if", t("subset", over, t("set", *elements)), usual, t.bad)]
 
-    def elements(self, leaf: Part) -> set[int] | None:
+    def seen_elements(self, leaf: StatePart) -> set[int] | None:
         heap, found = self.parts.heap, set[int]()
-        for v in self.parts.values(leaf):
+        for v in self.parts.seen_values(leaf):
             if v & 1 or heap.halves[v] != at.SET:
                 return None
             found.update(heap.items(v))
@@ -151,5 +154,7 @@ class Grouping:
                 return None
         return found
 
-    def outgrown(self) -> set[Path]:
-        return {part.path for part, known in self.assumed.items() if self.elements(part) != known}
+    def outgrown_parts(self) -> set[Path]:
+        return {
+            part.path for part, known in self.assumed.items() if self.seen_elements(part) != known
+        }

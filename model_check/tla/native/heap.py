@@ -9,9 +9,9 @@ from ...native.machine.runtime import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value
 from .kernel import layout as at
-from .library import function
+from .library import native_function
 
-__all__ = ["Heap", "Unfit"]
+__all__ = ["Heap", "NotCompilable"]
 
 FIRST_BITS = 12
 MOST_KEPT = 1 << 18
@@ -19,7 +19,7 @@ AMPLE = 1 << 31
 """With so many bytes, a table may take a huge page of which it fills an eighth."""
 
 
-class Unfit(Exception):
+class NotCompilable(Exception):
     """Something that the kernel has no form for; the text says what."""
 
 
@@ -61,7 +61,7 @@ class Heap:
         self.held[memory.address] = memory
         return memory.address
 
-    def table(self, words: int) -> int:
+    def allocate_table(self, words: int) -> int:
         """The same for what will be used all over. That begins with a huge page, and is written to
         first: a page that is read first is faulted in twice."""
         if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
@@ -76,43 +76,46 @@ class Heap:
     def release(self, address: int) -> None:
         self.held.pop(address, None)
 
-    def made(self, shape: int, items: Sequence[int]) -> int:
+    def intern(self, shape: int, items: Sequence[int]) -> int:
         if len(items) > at.LONGEST:
-            raise Unfit(f"a value of more than {at.LONGEST:,} parts")
+            raise NotCompilable(f"a value of more than {at.LONGEST:,} parts")
         self.drafted[: len(items) + 2] = array("i", [shape, len(items), *items])
-        found = function("made")(self.m, at.DRAFT, self.draft)
+        found = native_function("intern_if_draft")(self.m, at.DRAFT, self.draft)
         if found == at.BAD:
             raise MemoryError
         return found
 
-    def number(self, value: Value) -> int:
-        """**Errors** Unfit; what the evaluator raises for a function that is given by a rule."""
+    def encode(self, value: Value) -> int:
+        """**Errors** NotCompilable; what the evaluator raises for a function that is given by a
+        rule."""
         kind = value.__class__
         if kind is int and abs(value) <= at.LARGEST:
             return int(2 * value + 1)
         if kind is bool:
             return at.TRUE if value else at.FALSE
         if kind is str or kind is ModelValue:
-            return self.atoms.get(value) or self.atom(value)
+            return self.atoms.get(value) or self.encode_atom(value)
         if id(value) in self.numbers:
             return self.numbers[id(value)]
         if kind is tuple:
-            return self.made(at.TUPLE, [self.number(x) for x in value])
+            return self.intern(at.TUPLE, [self.encode(x) for x in value])
         if kind is Function:
-            pairs = sorted([(self.number(k), self.number(v)) for k, v in value.items()])
-            domain = self.made(at.SET, [k for k, _ in pairs])
-            return self.made(domain, [v for _, v in pairs])
-        if listable(value):
-            return self.made(at.SET, sorted({self.number(x) for x in value}))
-        if kind is LazyFunction and listable(value.domain):
-            return self.number(value.force())
-        raise Unfit(f"a number beyond {at.LARGEST:,}" if kind is int else "a value without end")
+            pairs = sorted([(self.encode(k), self.encode(v)) for k, v in value.items()])
+            domain = self.intern(at.SET, [k for k, _ in pairs])
+            return self.intern(domain, [v for _, v in pairs])
+        if is_enumerable(value):
+            return self.intern(at.SET, sorted({self.encode(x) for x in value}))
+        if kind is LazyFunction and is_enumerable(value.domain):
+            return self.encode(value.force())
+        raise NotCompilable(
+            f"a number beyond {at.LARGEST:,}" if kind is int else "a value without end"
+        )
 
-    def atom(self, value: str | ModelValue) -> int:
+    def encode_atom(self, value: str | ModelValue) -> int:
         if isinstance(value, str):
-            found = self.made(at.STRING, [2 * ord(letter) + 1 for letter in value])
+            found = self.intern(at.STRING, [2 * ord(letter) + 1 for letter in value])
         else:
-            found = self.made(at.MODEL, [2 * value.number + 1])
+            found = self.intern(at.MODEL, [2 * value.number + 1])
             self.models[found] = value
         self.atoms[value] = found
         return found
@@ -121,24 +124,24 @@ class Heap:
         start = number + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 
-    def value(self, number: int) -> Value:
+    def decode(self, number: int) -> Value:
         if number & 1:
             return number >> 1
         found = self.values.get(number)
         if found is None:
             if len(self.values) > MOST_KEPT:
                 self.values, self.numbers = {}, {}
-            found = self.values[number] = self.read(number)
+            found = self.values[number] = self.decode_uncached(number)
             self.numbers[id(found)] = number
         return found
 
-    def whole(self, value: Value, number: int) -> Value:
+    def check_no_collision(self, value: Value, number: int) -> Value:
         """Note if a set or function has lost a part, because to Python TRUE is 1."""
         self.conflated |= len(value) < self.halves[number + 1]
         return value
 
-    def read(self, number: int) -> Value:
-        items = map(self.value, self.items(number))
+    def decode_uncached(self, number: int) -> Value:
+        items = map(self.decode, self.items(number))
         match self.halves[number]:
             case at.BOOLEAN:
                 return number == at.TRUE
@@ -147,17 +150,17 @@ class Heap:
             case at.MODEL:
                 return self.models[number]
             case at.SET:
-                return self.whole(frozenset(items), number)
+                return self.check_no_collision(frozenset(items), number)
             case at.TUPLE:
                 return tuple(items)
             case domain if domain > at.FUNCTION:
-                keys = map(self.value, self.items(domain))
-                return self.whole(Function(zip(keys, items, strict=True)), number)
+                keys = map(self.decode, self.items(domain))
+                return self.check_no_collision(Function(zip(keys, items, strict=True)), number)
             case _:
-                raise Unfit("an expression without a value")
+                raise NotCompilable("an expression without a value")
 
 
-def listable(value: Value) -> bool:
+def is_enumerable(value: Value) -> bool:
     if isinstance(value, LazySet):
         return value.finite and value.size_bound() <= at.LONGEST
     return isinstance(value, frozenset)

@@ -10,7 +10,7 @@ from .kernel.words import FACTORS
 __all__ = ["INSTRUCTIONS"]
 
 
-def _defined(name: str, parameters: str, body: str) -> tuple[str, str]:
+def _define_function(name: str, parameters: str, body: str) -> tuple[str, str]:
     """``%p.at`` is the parameter ``%p`` as an address."""
     names = parameters.split()
     head = f"define internal i64 @{name}({', '.join(f'i64 %{x}' for x in names)}) alwaysinline"
@@ -18,7 +18,7 @@ def _defined(name: str, parameters: str, body: str) -> tuple[str, str]:
     return name, "\n".join([f"{head} nounwind {{", *addresses, body, "}"])
 
 
-def _repeated(times: int) -> str:
+def _broadcast(times: int) -> str:
     """``%xs`` is so many times ``%x``."""
     row = f"<{times} x i32>"
     return f"""%half = trunc i64 %x to i32
@@ -26,7 +26,7 @@ def _repeated(times: int) -> str:
         %xs = shufflevector {row} %one, {row} poison, {row} zeroinitializer"""
 
 
-def _bits(times: int) -> str:
+def _return_lane_mask(times: int) -> str:
     return f"""%bits = bitcast <{times} x i1> %found to i{times}
         %r = zext i{times} %bits to i64
         ret i64 %r"""
@@ -40,58 +40,58 @@ NEAR = """%x1 = insertelement <8 x i64> poison, i64 %x, i32 0
         %apart = xor <8 x i64> %ps, %xs"""
 
 INSTRUCTIONS = dict([
-    _defined("near8", "p x most", f"""{NEAR}
+    _define_function("near8", "p x most", f"""{NEAR}
         %found = icmp ule <8 x i64> %apart, %mosts
         fence acquire
-        {_bits(8)}"""),
-    _defined("open8", "p x most", f"""{NEAR}
+        {_return_lane_mask(8)}"""),
+    _define_function("open8", "p x most", f"""{NEAR}
         %near = icmp ule <8 x i64> %apart, %mosts
         %empty = icmp eq <8 x i64> %ps, zeroinitializer
         %found = or <8 x i1> %near, %empty
-        {_bits(8)}"""),
-    _defined("summon", "p", """
+        {_return_lane_mask(8)}"""),
+    _define_function("prefetch_l2", "p", """
         call void @llvm.prefetch.p0(ptr %p.at, i32 0, i32 2, i32 1)
         ret i64 0"""),
-    _defined("replaced", "p old new", """
+    _define_function("compare_and_swap", "p old new", """
         %both = cmpxchg ptr %p.at, i64 %old, i64 %new acq_rel acquire
         %done = extractvalue {i64, i1} %both, 1
         %r = zext i1 %done to i64
         ret i64 %r"""),
-    _defined("invoke", "f a b", """
+    _define_function("invoke", "f a b", """
         %r = call i64 %f.at(i64 %a, i64 %b)
         ret i64 %r"""),
-    _defined("invoke_node", "f m n a b c d", """
+    _define_function("invoke_node", "f m n a b c d", """
         %r = call i64 %f.at(i64 %m, i64 %n, i64 %a, i64 %b, i64 %c, i64 %d)
         ret i64 %r"""),
-    _defined("publish", "p i x", """
+    _define_function("store_release", "p i x", """
         %word = getelementptr i64, ptr %p.at, i64 %i
         store atomic i64 %x, ptr %word release, align 8
         ret i64 0"""),
-    _defined("published", "p i", """
+    _define_function("load_acquire", "p i", """
         %word = getelementptr i64, ptr %p.at, i64 %i
         %r = load atomic i64, ptr %word acquire, align 8
         ret i64 %r"""),
-    _defined("copy8", "to p", """
+    _define_function("copy8", "to p", """
         %ps = load <8 x i32>, ptr %p.at, align 4
         store <8 x i32> %ps, ptr %to.at, align 4
         ret i64 0"""),
-    _defined("fill8", "to x", f"""{_repeated(8)}
+    _define_function("fill8", "to x", f"""{_broadcast(8)}
         store <8 x i32> %xs, ptr %to.at, align 4
         ret i64 0"""),
-    _defined("differ8", "p q", f"""
+    _define_function("differ8", "p q", f"""
         %ps = load <8 x i32>, ptr %p.at, align 4
         %qs = load <8 x i32>, ptr %q.at, align 4
         %found = icmp ne <8 x i32> %ps, %qs
-        {_bits(8)}"""),
-    _defined("find16", "p x", f"""{_repeated(16)}
+        {_return_lane_mask(8)}"""),
+    _define_function("find16", "p x", f"""{_broadcast(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp eq <16 x i32> %ps, %xs
-        {_bits(16)}"""),
-    _defined("below16", "p x", f"""{_repeated(16)}
+        {_return_lane_mask(16)}"""),
+    _define_function("below16", "p x", f"""{_broadcast(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp slt <16 x i32> %ps, %xs
-        {_bits(16)}"""),
-    _defined("digest8", "p x", f"""{_repeated(8)}
+        {_return_lane_mask(16)}"""),
+    _define_function("digest8", "p x", f"""{_broadcast(8)}
         %ps = load <8 x i32>, ptr %p.at, align 4
         %within = icmp sgt <8 x i32> %xs, <{", ".join(f"i32 {i}" for i in range(8))}>
         %kept = select <8 x i1> %within, <8 x i32> %ps, <8 x i32> zeroinitializer

@@ -24,7 +24,7 @@ from ...native.machine.runtime import Code
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.machine import State
 from ..evaluate.values import Value, values_equal
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import MOST_NUMBERS
@@ -60,7 +60,7 @@ class NativeLiveness:
         """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
         there is none for sure; else in a small part of the graph, if one is known, then in all."""
         self.kernel.runner.look = poll
-        with suppress(Unfit):
+        with suppress(NotCompilable):
             if self._has_fairness is None:
                 self.graph.complete()
                 self._has_fairness = self._mark_fair_actions()
@@ -91,10 +91,10 @@ class NativeLiveness:
             return False
         self._reallocate(at.ENABLED, self.words[at.LINKED])
         self._reallocate(at.TAKEN, self.words[at.EDGES_USED])
-        anything, bit = self.heap.number(ANYTHING), 1
+        anything, bit = self.heap.encode(ANYTHING), 1
         for fair in self.system.fairness[0]:
             action = kernel.machine.action(fair)
-            node = kernel.program.action(kernel.term(action))
+            node = kernel.program.compile_action(kernel.term(action))
             enabled = self._call_on_rows("mark_action", node, bit, anything)
             if enabled < 0:
                 return False
@@ -113,10 +113,10 @@ class NativeLiveness:
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
             holds = kernel.machine.function(formula, steps=of_step)
-            node = kernel.program.truth(kernel.term(holds))
+            node = kernel.program.boolean_operand(kernel.term(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
             if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
-                raise Unfit("this temporal formula")
+                raise NotCompilable("this temporal formula")
             self._validate_atom(holds, formula[0].at, bit, of_step=of_step)
 
     def _find_fair_behaviour(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> list[int]:
@@ -126,7 +126,7 @@ class NativeLiveness:
         shift = (len(first_moves) - 2).bit_length()
         nodes = self.words[at.LINKED] << shift
         if nodes > min(MOST_NUMBERS, self.heap.room // 2 // NODE_BYTES):
-            raise Unfit("so little memory")
+            raise NotCompilable("so little memory")
         self._mark_atoms(atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
         finder = FairCycleFinder(self._cycle_kernel, nodes, arcs, poll)
@@ -137,8 +137,8 @@ class NativeLiveness:
         finder.meta[Tally.WIDE], finder.meta[Tally.SELF_LOOPS] = 2, 1
         product = {
             at.SHIFT: shift,
-            at.MOVES: self.kernel.program.written(table),
-            at.FIRST_MOVE: self.kernel.program.written(first_moves),
+            at.MOVES: self.kernel.program.store_words(table),
+            at.FIRST_MOVE: self.kernel.program.store_words(first_moves),
             at.PAIR_NODES: pair_nodes.address,
             at.NODE_PAIRS: node_pairs.address,
             at.NODE_ORDER: finder.order.address,
@@ -150,10 +150,10 @@ class NativeLiveness:
             at.LABEL_ROWS: finder.concerns.address + 16 * ROWS,
             at.LABEL_MASK: 2 * labels - 1,
         }
-        address = self.kernel.program.written([product.get(i, 0) for i in range(at.PRODUCT)])
+        address = self.kernel.program.store_words([product.get(i, 0) for i in range(at.PRODUCT)])
         roots = self.kernel.runner.call("build_product", address, len(self.stored.level_range(1)))
         if roots < 0:
-            raise Unfit("so little memory")
+            raise NotCompilable("so little memory")
         component = finder.find_nearest_component(ld(address, at.NODE_COUNT))
         behaviour = {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
         return sorted({n for number in behaviour for n in self.stored.ancestors(number)})
@@ -219,5 +219,5 @@ def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], l
             ]
         first.append(len(table) // 4)
         if max(len(atoms), len(eventualities)) > BITS or first[-1] > MOST_MOVES:
-            raise Unfit("a property with too many parts")
+            raise NotCompilable("a property with too many parts")
     return atoms, first, table

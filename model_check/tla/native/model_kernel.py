@@ -17,12 +17,12 @@ from ..evaluate.values import function as function_of
 from ..model import Claim
 from ..symmetry import doubt
 from ..system import TlaSystem
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld
-from .keys import key_of, parts_of
-from .library import function
-from .runner import Runner
+from .keys import canonical_key, view_components
+from .library import native_function
+from .runner import KernelRunner
 from .terms import Term
 from .thread_pool import ThreadPool
 
@@ -53,14 +53,14 @@ class ModelKernel:
         self, system: TlaSystem, room: int, threads: int | None, poll: Callable[[], None]
     ) -> None:
         self.system, self.machine, self.formulas = system, system.machine, system.formulas
-        self.runner = runner = Runner(self.machine.x, room, poll)
+        self.runner = runner = KernelRunner(self.machine.x, room, poll)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.words, self.width = self.heap.words, len(self.machine.names)
         self.pool = ThreadPool(runner, threads, self._equip)
         self.actions = tuple(dict.fromkeys(system.actions))
         self.action_count = len(self.actions)
         if self.action_count > ACTIONS:
-            raise Unfit(f"more than {ACTIONS} actions")
+            raise NotCompilable(f"more than {ACTIONS} actions")
         self.program.action_numbers = [*map(self.actions.index, system.actions)] or [0]
         self.invariants: Sequence[Claim] = ()
         self.step_claims: Sequence[Claim] = ()
@@ -73,8 +73,8 @@ class ModelKernel:
     def term(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
         """Return the term for a function of the evaluator; TRUE for None."""
         if self.machine.x.impure:
-            raise Unfit(self.machine.x.impure)
-        return self.specialiser.root(of, labelled=labelled)
+            raise NotCompilable(self.machine.x.impure)
+        return self.specialiser.translate_function(of, labelled=labelled)
 
     @property
     def next_term(self) -> Term:
@@ -83,9 +83,9 @@ class ModelKernel:
     def lay_out(self, *, reduced: bool) -> None:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
         formulas, words = self.formulas, self.words
-        words[at.EXCHANGES] = self.heap.number(((), *map(function_of, formulas.group)))
+        words[at.EXCHANGES] = self.heap.encode(((), *map(function_of, formulas.group)))
         if reduced and formulas.view:
-            self._key_parts = parts_of(self.term(formulas.view))
+            self._key_parts = view_components(self.term(formulas.view))
         elif reduced and formulas.group:
             self._key_parts = self.specialiser.now
         key_width = len(self._key_parts)
@@ -114,17 +114,17 @@ class ModelKernel:
 
     def _lay_out_terms(self) -> None:
         words, program, formulas = self.words, self.program, self.formulas
-        words[at.NEXT] = program.action(self.next_term)
-        words[at.HOLDS] = program.invariant(self.term(self.holds))
-        words[at.WITHIN] = program.truth(self.term(formulas.within))
+        words[at.NEXT] = program.compile_action(self.next_term)
+        words[at.HOLDS] = program.invariant_operand(self.term(self.holds))
+        words[at.WITHIN] = program.boolean_operand(self.term(formulas.within))
         if formulas.allowed or self.steps_hold or words[at.STEP_HOLDS]:
-            words[at.ALLOWED] = program.truth(self.term(formulas.allowed))
-            words[at.STEP_HOLDS] = program.truth(self.term(self.steps_hold))
+            words[at.ALLOWED] = program.boolean_operand(self.term(formulas.allowed))
+            words[at.STEP_HOLDS] = program.boolean_operand(self.term(self.steps_hold))
 
     def unroll_if_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
-        if self.runner.work > LONG_WORK and self.specialiser.unroll_more():
-            with suppress(Unfit):  # the terms so far will do
+        if self.runner.work_done > LONG_WORK and self.specialiser.unroll_more():
+            with suppress(NotCompilable):  # the terms so far will do
                 self._lay_out_terms()
 
     def lay_out_keys(self, first: Row) -> None:
@@ -132,8 +132,10 @@ class ModelKernel:
         if not self._key_parts:
             return
         t, now, formulas = self.specialiser.t, self.specialiser.now, self.formulas
-        exchanges = self.heap.value(self.words[at.EXCHANGES])
-        key = key_of(t, self._key_parts, exchanges, dict(zip(now, self.decode(first), strict=True)))
+        exchanges = self.heap.decode(self.words[at.EXCHANGES])
+        key = canonical_key(
+            t, self._key_parts, exchanges, dict(zip(now, self.decode(first), strict=True))
+        )
         if formulas.view and formulas.within:
             # A state outside stands for no other: its key is of a kind that no view has.
             alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
@@ -149,16 +151,16 @@ class ModelKernel:
         words[at.STEPS] = allocate(steps * step_bytes // 8 + at.SLACK)
         words[at.RECORDS] = allocate(steps * record_bytes // 8 + at.SLACK)
         words[at.ORDER] = allocate(steps // 2 + at.SLACK)
-        words[at.PARENTS] = self.program.reserved(at.LANES * self.width // 2 + at.SLACK)
-        words[at.POSITIONS] = self.program.reserved(at.LANES // 2 + at.SLACK)
+        words[at.PARENTS] = self.program.reserve_words(at.LANES * self.width // 2 + at.SLACK)
+        words[at.POSITIONS] = self.program.reserve_words(at.LANES // 2 + at.SLACK)
         for register in (at.TALLY, at.TOTALS):
-            words[register] = self.program.reserved(3 * self.action_count + at.SLACK)
+            words[register] = self.program.reserve_words(3 * self.action_count + at.SLACK)
 
     def set_levels(self, of_parents: int, of_steps: int) -> None:
         """Set what ``TLCGet("level")`` returns in expanded states, and in their successors."""
         REGISTERS["level"] = of_parents
         for i, level in enumerate((of_parents, of_steps) if self.machine.x.asks_level else ()):
-            column = array("i", [self.heap.number(level)]).tobytes() * at.LANES
+            column = array("i", [self.heap.encode(level)]).tobytes() * at.LANES
             memmove(self.words[at.LEVELS] + i * at.COLUMN, column, len(column))
 
     # ----------------------------------------------------------------------------- SYMMETRY
@@ -191,11 +193,11 @@ class ModelKernel:
 
     def expand(self, thread: int, rows: int, parents: int, first: int, end: int) -> Batch:
         m = self.heap.m + thread * at.THREAD
-        return self.batch(function("expand_batch")(m, rows, parents, first, end), thread)
+        return self.batch(native_function("expand_batch")(m, rows, parents, first, end), thread)
 
     def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
         m = self.heap.m + thread * at.THREAD
-        function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
+        native_function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
 
     def batch(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""
@@ -204,10 +206,10 @@ class ModelKernel:
 
     # ------------------------------------------------------------------------ rows and steps
     def decode(self, row: Row) -> State:
-        return tuple(map(self.heap.value, row))
+        return tuple(map(self.heap.decode, row))
 
     def encode(self, values: State) -> Row:
-        return tuple(map(self.heap.number, values))
+        return tuple(map(self.heap.encode, values))
 
     def state_in(self, stored: bytes) -> Row:
         """Return the state in a row of the store."""
@@ -262,7 +264,7 @@ class ModelKernel:
         computed them; otherwise the evaluator did."""
         self.set_levels(1, 1)
         init, formulas = self.term(self.machine.starts()), self.formulas
-        self.words[at.INIT] = self.program.action(init)
+        self.words[at.INIT] = self.program.compile_action(init)
         alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
         if not alone and init.cost >= LONG_INIT and self._divide_initial_states():
             return True

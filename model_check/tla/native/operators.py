@@ -12,9 +12,9 @@ from ..evaluate.values import Value
 from ..evaluate.work_budget import BudgetExceeded, speculative
 from .community import COMMUNITY
 from .kernel import layout as at
-from .terms import Term, Terms
+from .terms import Term, TermFactory
 
-__all__ = ["called", "opened", "record", "set_of", "tuple_of"]
+__all__ = ["call_term", "expand_lazy_constant", "record", "set_of", "tuple_of"]
 
 
 def tuple_of(*items: Value) -> Value:
@@ -25,8 +25,8 @@ def set_of(*items: Value) -> Value:
     return strict.set_of(items)
 
 
-def called(t: Terms, function: Callable[..., Value], *args: Term) -> Term:
-    if all(arg.known for arg in args):
+def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Term:
+    if all(arg.is_constant for arg in args):
         try:
             with speculative():
                 return t.constant(function(*[arg.value for arg in args]))
@@ -39,36 +39,36 @@ def called(t: Terms, function: Callable[..., Value], *args: Term) -> Term:
     if function in COMPOSED:
         return COMPOSED[function](t, *args)
     if function in COMMUNITY:
-        return t.lets(args, lambda *named: COMMUNITY[function](t, *named))
-    return t.lets(args, lambda *named: t.python(function, *named))
+        return t.let_all(args, lambda *named: COMMUNITY[function](t, *named))
+    return t.let_all(args, lambda *named: t.python_call(function, *named))
 
 
-def record(t: Terms, fields: Mapping[str, Term]) -> Term:
+def record(t: TermFactory, fields: Mapping[str, Term]) -> Term:
     return t("record", *fields.values(), data=tuple(fields))
 
 
-def is_a(t: Terms, x: Term, *kinds: int) -> Term:
+def has_kind(t: TermFactory, x: Term, *kinds: int) -> Term:
     return t("is", x, data=(sum(1 << kind for kind in kinds),))
 
 
-def equal(t: Terms, a: Term, b: Term) -> Term:
+def equal(t: TermFactory, a: Term, b: Term) -> Term:
     if a.op == b.op == "tuple" and len(a.args) == len(b.args):
         return t("pairwise", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
     return t("equal", a, b)
 
 
-def compared(t: Terms, a: Term, b: Term) -> Term:
+def strict_equal(t: TermFactory, a: Term, b: Term) -> Term:
     """``a = b`` as a module says it, which has no value for values of different kinds."""
     if a.op == b.op == "tuple" or any(isinstance(x.value, values.ModelValue) for x in (a, b)):
         return equal(t, a, b)
     return t("compared", a, b)
 
 
-def functions(t: Terms, domain: Term, to: Term) -> Term:
+def function_set(t: TermFactory, domain: Term, to: Term) -> Term:
     return t("product", t("function", domain, to, data=(t.depth,)))
 
 
-def opened(t: Terms, s: Term) -> Term:
+def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
     """A constant set that is described, as the term that describes it."""
     k = t.constant
     match s.value:
@@ -77,7 +77,7 @@ def opened(t: Terms, s: Term) -> Term:
         case sets.Sequences(of=of):
             return t("sequences", k(of))
         case sets.Functions(domain=domain, range=to):
-            return functions(t, k(domain), k(to))
+            return function_set(t, k(domain), k(to))
         case sets.Records(fields=fields):
             return t("product", record(t, {name: k(of) for name, of in fields.items()}))
         case sets.Products(parts=parts):
@@ -88,7 +88,7 @@ def opened(t: Terms, s: Term) -> Term:
             return s
 
 
-def contains(t: Terms, s: Term, x: Term) -> Term:
+def contains(t: TermFactory, s: Term, x: Term) -> Term:
     """``x \\in s``, without listing a set that is described."""
     if s.op == "interval":
         return t("between", s.args[0], x, s.args[1])
@@ -98,25 +98,25 @@ def contains(t: Terms, s: Term, x: Term) -> Term:
                 return t("between", t.constant(low), x, t.constant(low + len(s.value) - 1))
     if s.op == "domain":
         return t("has", s.args[0], x)
-    if not s.described:
+    if not s.is_lazy_set:
         return t("in", x, s)
-    return t.let(x, lambda named: fits(t, opened(t, s), named))
+    return t.let(x, lambda named: is_in_described_set(t, expand_lazy_constant(t, s), named))
 
 
 def is_range(s: Value, low: int) -> bool:
     return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
 
 
-def fits(t: Terms, s: Term, x: Term) -> Term:
+def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
     match s.op, s.args:
         case "subsets", (of,):
-            return t.both(is_a(t, x, at.SET), subset(t, x, of))
+            return t.conjunction(has_kind(t, x, at.SET), subset(t, x, of))
         case "sequences", (of,):
-            return t.both(is_a(t, x, at.TUPLE), values_in(t, x, of))
+            return t.conjunction(has_kind(t, x, at.TUPLE), values_in(t, x, of))
         case "cup", (a, b):
             return t.junction("or", [contains(t, a, x), contains(t, b, x)])
         case "minus", (a, b):
-            return t.both(contains(t, a, x), t.negated(contains(t, b, x)))
+            return t.conjunction(contains(t, a, x), t.negation(contains(t, b, x)))
         case "product", (of,):
             if of.op == "function":
                 domain, parts = of.args[0], [values_in(t, x, of.args[1])]
@@ -124,40 +124,40 @@ def fits(t: Terms, s: Term, x: Term) -> Term:
                 keys: Sequence[Value] = of.data or range(1, len(of.args) + 1)
                 domain = t.constant(frozenset(keys))
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
-                parts = [contains(t, part, t.applied(x, key)) for key, part in pairs]
-            if domain.known and not domain.described and is_range(domain.value, 1):
+                parts = [contains(t, part, t.application(x, key)) for key, part in pairs]
+            if domain.is_constant and not domain.is_lazy_set and is_range(domain.value, 1):
                 size = t("size", x, data=(at.TUPLE,))
                 same = t("equal", size, t.constant(len(domain.value)))
-                return t.both(is_a(t, x, at.TUPLE), same, *parts)
+                return t.conjunction(has_kind(t, x, at.TUPLE), same, *parts)
             same = t("equal", t("domain", x), domain)
-            return t.both(is_a(t, x, at.TUPLE, at.FUNCTION), same, *parts)
+            return t.conjunction(has_kind(t, x, at.TUPLE, at.FUNCTION), same, *parts)
         case _ if isinstance(s.value, sets.Integers):
             low = t.constant(max(s.value.low, -at.LARGEST))
-            return t.both(is_a(t, x, at.INTEGER), t("at_most", low, x))
+            return t.conjunction(has_kind(t, x, at.INTEGER), t("at_most", low, x))
         case _:
             assert isinstance(s.value, LazySet)
-            return t.python(operator.contains, s, x)
+            return t.python_call(operator.contains, s, x)
 
 
-def subset(t: Terms, a: Term, b: Term) -> Term:
-    if b.described or isinstance(b.value, frozenset):
+def subset(t: TermFactory, a: Term, b: Term) -> Term:
+    if b.is_lazy_set or isinstance(b.value, frozenset):
         return t.loop("all", a, lambda x: contains(t, b, x))
     return t("subset", a, b)
 
 
-def values_in(t: Terms, f: Term, s: Term) -> Term:
+def values_in(t: TermFactory, f: Term, s: Term) -> Term:
     return t.loop("all_values", f, lambda x: contains(t, s, x))
 
 
-def cap(t: Terms, a: Term, b: Term) -> Term:
-    if a.described:
+def intersection(t: TermFactory, a: Term, b: Term) -> Term:
+    if a.is_lazy_set:
         a, b = b, a
-    return t.loop("filter", a, lambda x: contains(t, b, x)) if b.described else t("cap", a, b)
+    return t.loop("filter", a, lambda x: contains(t, b, x)) if b.is_lazy_set else t("cap", a, b)
 
 
-def minus(t: Terms, a: Term, b: Term) -> Term:
-    if b.described and not a.described:
-        return t.loop("filter", a, lambda x: t.negated(contains(t, b, x)))
+def difference(t: TermFactory, a: Term, b: Term) -> Term:
+    if b.is_lazy_set and not a.is_lazy_set:
+        return t.loop("filter", a, lambda x: t.negation(contains(t, b, x)))
     return t("minus", a, b)
 
 
@@ -175,21 +175,21 @@ DIRECT: dict[object, str] = {
 }  # fmt: skip
 
 COMPOSED: dict[object, Callable[..., Term]] = {
-    strict.equal: compared,
+    strict.equal: strict_equal,
     strict.unchanged: equal,
-    strict.truth: lambda t, x: x if x.boolean else t("truth", x),
+    strict.truth: lambda t, x: x if x.is_boolean else t("truth", x),
     strict.number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
-    operator.not_: Terms.negated,
+    operator.not_: TermFactory.negation,
     strict.member: lambda t, x, s: contains(t, s, x),
-    strict.cap: cap,
-    strict.without: minus,
+    strict.cap: intersection,
+    strict.without: difference,
     strict.subset: subset,
-    operators.equivalent: lambda t, a, b: t("equal", t.negated(a), t.negated(b)),
-    values.apply: Terms.applied,
-    sets.Functions: functions,
+    operators.equivalent: lambda t, a, b: t("equal", t.negation(a), t.negation(b)),
+    values.apply: TermFactory.application,
+    sets.Functions: function_set,
     sets.Products: lambda t, *parts: t("product", t("tuple", *parts)),
     standard_modules.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
     standard_modules.cardinality: lambda t, s: t("size", s, data=(at.SET,)),

@@ -11,12 +11,12 @@ from typing import NamedTuple
 
 from ...native.search.batch import Batch, BatchShard
 from .grouping import Grouping
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, ld32
-from .library import address, function
+from .library import function_address, native_function
 from .model_kernel import BUFFERED, ModelKernel, Row
-from .parts import Parts, Path
+from .state_layout import Path, StateLayout
 from .terms import Term
 
 __all__ = ["Halt", "PackedStore"]
@@ -72,23 +72,23 @@ class PackedStore:
     ) -> None:
         self.kernel, self.shard, self.width = kernel, shard, width
         self.heap, self.words, self.runner = kernel.heap, kernel.words, kernel.runner
-        self.first_new, self.inside = shard.count, shard.inside
-        self.outside = shard.count - shard.inside
+        self.first_new, self.inside = shard.count, shard.inside_count
+        self.outside = shard.count - shard.inside_count
         images = len(kernel.formulas.group) + 1
         self.span = width * images
         if width > at.MOST_WORDS or self.span > at.MOST_SPAN or kernel.depends_on_order:
-            raise Unfit("such states")
-        if self.heap.room < max(LEAST_ROOM, 4 * shard.used()):
-            raise Unfit("so little memory")
+            raise NotCompilable("such states")
+        if self.heap.room < max(LEAST_ROOM, 4 * shard.used_bytes()):
+            raise NotCompilable("so little memory")
         drawn = draw_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
         sample = [kernel.state_in(shard.key(n)) for n in drawn if not shard.is_outside(n)]
         if not sample:
-            raise Unfit("such states")
-        self.parts = Parts(kernel.program, sample, whole, width)
+            raise NotCompilable("such states")
+        self.parts = StateLayout(kernel.program, sample, whole, width)
         twins = max(len(sample) - self.parts.most_values, 1)
         codes = self.parts.most_values**2 // (2 * twins) * images  # by the birthday paradox
         if codes * STATES_PER_CODE > self.inside:
-            raise Unfit("such states")
+            raise NotCompilable("such states")
         self.grouping = Grouping(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
         self.held: list[int] = []
@@ -99,7 +99,7 @@ class PackedStore:
         self.expanded = 0  # the states of the levels that are done
         self._busy = 1  # threads that worked on the last level
         self._numbers = array("i", [0]) * (self.inside + 1)  # of the states that the shard has
-        self._row = kernel.program.reserved(kernel.width + 1)
+        self._row = kernel.program.reserve_words(kernel.width + 1)
         self._counts = array("q", [0]) * (3 * kernel.action_count)
         self._before = self.inside, self.outside, self._counts[:]  # the last level
 
@@ -107,7 +107,7 @@ class PackedStore:
         try:
             self.held.append(self.heap.allocate(words + at.SLACK))
         except MemoryError:
-            raise Unfit("so little memory") from None
+            raise NotCompilable("so little memory") from None
         return self.held[-1]
 
     def fill(self) -> None:
@@ -115,9 +115,9 @@ class PackedStore:
         kernel, words, shard = self.kernel, self.words, self.shard
         room = words[at.PACKED_ROOM] = self.heap.room // 6 // (8 * self.width)
         if shard.count >= room:
-            raise Unfit("so little memory")
+            raise NotCompilable("so little memory")
         words[at.WORDS], words[at.SPAN], words[at.STAMP] = self.width, self.span, 1
-        words[at.PARTS] = kernel.program.written([root.address for root in self.parts.roots])
+        words[at.PARTS] = kernel.program.store_words([root.address for root in self.parts.roots])
         words[at.PACKED], words[at.BIRTHS] = self.allocate(room * self.width), self.allocate(room)
         words[at.CODES] = self.allocate(4 << at.CODE_BITS)
         words[at.MEANINGS] = words[at.CODES] + (16 << at.CODE_BITS)
@@ -129,11 +129,14 @@ class PackedStore:
         rows = shard.keys.address, shard.parents.address, shard.count
         self.runner.call("pack_rows", *rows, self._numbers.buffer_info()[0])
         if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > shard.count:
-            raise Unfit("such states")
+            raise NotCompilable("such states")
         self.grow()
-        self.runner.call("file_all", -self.outside, 0)
-        self.runner.call("file_all", 0, self.inside)
-        words[at.FLIPPING], words[at.COUNTS] = address("flips"), self._counts.buffer_info()[0]
+        self.runner.call("mark_range_seen", -self.outside, 0)
+        self.runner.call("mark_range_seen", 0, self.inside)
+        words[at.FLIPPING], words[at.COUNTS] = (
+            function_address("record_flipped_bits"),
+            self._counts.buffer_info()[0],
+        )
         counts, actions, stride = shard.action_counts(), kernel.action_count, shard.source.actions
         for i in range(3 * actions):
             self._counts[i] = counts[i // actions * stride + i % actions]
@@ -156,13 +159,13 @@ class PackedStore:
         words, threads = self.words, self.threads
         while words[at.SEEN_ROOM] < words[at.STATES] + words[at.OUTSIDE]:
             if 2 * words[at.LINES] > self.most_lines:
-                raise Unfit("so little memory")
+                raise NotCompilable("so little memory")
             words[at.LINES] *= 2
             entries = 8 * words[at.LINES] // self.width
             words[at.SEEN_ROOM] = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
-            self.kernel.pool.run_kernel("touch", threads)
+            self.kernel.pool.run_kernel("prefault_pages", threads)
             if words[at.FLIPPING]:
-                self.kernel.pool.run_kernel("split", threads)
+                self.kernel.pool.run_kernel("split_table_task", threads)
 
     # ------------------------------------------------------------------------------ states
     @property
@@ -183,7 +186,7 @@ class PackedStore:
 
     def unpack(self, packed_at: int) -> Row:
         """Return the packed state at an address."""
-        function("unfold")(self.heap.m, packed_at, self._row)
+        native_function("unpack_row")(self.heap.m, packed_at, self._row)
         return tuple([ld32(self._row, i) for i in range(self.kernel.width)])
 
     def row(self, number: int) -> Row:
@@ -191,7 +194,7 @@ class PackedStore:
 
     def parent(self, number: int) -> int:
         """Return the parent of a state that was found while packed."""
-        return self.number_of(function("parent_of")(self.heap.m, self.index_of(number)))
+        return self.number_of(native_function("parent_of")(self.heap.m, self.index_of(number)))
 
     def action_counts(self) -> list[int]:
         return self._counts.tolist()
@@ -199,7 +202,7 @@ class PackedStore:
     def list_steps(self, first: int, count: int) -> list[tuple[int, int]] | None:
         """Compute the steps out of some states, without taking them. Return the action of each and
         the offset of its state; None if the kernel cannot compute them."""
-        if not self.runner.call("probe", first, count):
+        if not self.runner.call("probe_steps", first, count):
             return None
         words = self.words
         flips = array("q", string_at(words[at.FLIPS], 8 * self.span * words[at.STEPS_USED]))
@@ -226,7 +229,7 @@ class PackedStore:
     def regroup(self, end: int) -> None:
         kernel, words, program = self.kernel, self.words, self.kernel.program
         states = (string_at(self.address_of(v), 8 * self.width) for v in draw_indices(end, SAMPLE))
-        self.grouping.look_at([int.from_bytes(state, "little") for state in states])
+        self.grouping.set_sample([int.from_bytes(state, "little") for state in states])
         roots = {
             at.NEXT_GROUPS: kernel.next_term,
             at.HOLDS_GROUPS: kernel.term(kernel.holds),
@@ -239,14 +242,14 @@ class PackedStore:
         idle = set(self.groups)
         for register, root in roots.items():
             acts = register == at.NEXT_GROUPS
-            terms = self.grouping.groups(root, acts=acts)
+            terms = self.grouping.group_term(root, acts=acts)
             for term, leaves in terms.items():
                 idle.discard((term, acts))
                 if (term, acts) not in self.groups:
                     room = self.heap.room // 256 // len(terms)
                     self.groups[term, acts] = self.group(term, acts, leaves, room)
-                    self.parts.keep(self.groups[term, acts], leaves)
-            words[register] = program.written([*(self.groups[term, acts] for term in terms), 0])
+                    self.parts.track_mask(self.groups[term, acts], leaves)
+            words[register] = program.store_words([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
             self.forget(self.groups.pop(key))
         share = self.heap.room // 128 // len(self.groups) // self.threads
@@ -255,8 +258,8 @@ class PackedStore:
     def group(self, term: Term, acts: bool, leaves: int, room: int) -> int:
         """Its address. What is found directly may take about ``room`` words."""
         program, made = self.kernel.program, [0] * at.GROUP
-        made[at.NODE] = program.action(term) if acts else program.truth(term)
-        made[at.KEPT], made[at.DIRECT_BITS] = program.own(8 * at.GROUP_BOOKS), -1
+        made[at.NODE] = program.compile_action(term) if acts else program.boolean_operand(term)
+        made[at.KEPT], made[at.DIRECT_BITS] = program.reserve_thread_local(8 * at.GROUP_BOOKS), -1
         most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
         if (needed := self.parts.mask(leaves).bit_count()) <= most:
             bits = made[at.DIRECT_BITS] = min(max(needed + 3, 22), most)
@@ -264,8 +267,8 @@ class PackedStore:
             lists = books[at.LISTS_ROOM] = acts * min(room + at.FIRST_LIST, MOST_LISTED)
             made[at.DIRECT] = self.heap.allocate(index + lists)
             books[at.LISTS], books[at.LISTED] = made[at.DIRECT] + 8 * index, at.FIRST_LIST
-            made[at.COMMON] = program.written(books)
-        return program.written(made)
+            made[at.COMMON] = program.store_words(books)
+        return program.store_words(made)
 
     def forget(self, group: int) -> None:
         self.heap.release(ld(group, at.DIRECT))
@@ -284,9 +287,9 @@ class PackedStore:
             self.regroup(end)
         if words[at.STAMP] + words[at.ACTIONS] > at.TAG:
             if end - self.unstamped > words[at.LINES]:
-                self.runner.call("unstamp")
+                self.runner.call("clear_stamps")
             else:
-                self.runner.call("file_all", self.unstamped, end)
+                self.runner.call("mark_range_seen", self.unstamped, end)
             words[at.STAMP], self.unstamped = 1, end
             memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
         threads = self._busy = min(self.kernel.count_threads(len(level)), self.threads)
@@ -296,7 +299,7 @@ class PackedStore:
         for own in self.runner.threads:
             own[at.LEFT] = own[at.LEFT_END] = 0
         while True:
-            self.kernel.pool.run_kernel("dash", threads)
+            self.kernel.pool.run_kernel("expand_level_task", threads)
             if words[at.HALTED]:
                 return False
             pending = (own[at.LEFT] < own[at.LEFT_END] for own in self.runner.threads)
@@ -322,7 +325,9 @@ class PackedStore:
 
     def is_layout_at_fault(self) -> bool:
         """Whether another layout would do better."""
-        return bool(self.parts.overflown or self.parts.misfits() or self.grouping.outgrown())
+        return bool(
+            self.parts.overflown or self.parts.mismatched_parts() or self.grouping.outgrown_parts()
+        )
 
     # ---------------------------------------------------------------------------- unpacking
     def roll_back(self) -> None:

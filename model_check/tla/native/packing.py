@@ -18,7 +18,7 @@ from ...native.search import rounds
 from ...native.search.batch import Batch
 from ...native.search.store import Shard
 from .fallback import disagreement, extend_trail
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 from .model_kernel import BUFFERED, MOST_NUMBERS
 from .probes import PackedProbe, Probe
@@ -26,7 +26,7 @@ from .search import TlaSearch
 
 if TYPE_CHECKING:
     from .packed import PackedStore
-    from .parts import Path
+    from .state_layout import Path
 
 __all__ = ["PackingSearch"]
 
@@ -68,7 +68,7 @@ class PackingSearch(TlaSearch):
 
     def _expand_level(self) -> bool:
         while self.packed or self._is_worth_packing():
-            with suppress(Unfit):
+            with suppress(NotCompilable):
                 if self._expand_packed(self.packed or self._pack()):
                     return self.result.states > self._inside
             if not self._unpack():
@@ -106,7 +106,7 @@ class PackingSearch(TlaSearch):
         levels, end = self.result.levels[-2:], self._inside
         worth = WORTH_PACKING * (1 if levels[-1] > 1.1 * levels[0] else PAUSE)
         worth *= self.packed_width**2
-        long = kernel.runner.work * end >= worth * (end - levels[-1] or end)
+        long = kernel.runner.work_done * end >= worth * (end - levels[-1] or end)
         return long and end >= self._next_attempt and levels[-1] >= WIDE
 
     def _pack(self) -> PackedStore:
@@ -168,8 +168,8 @@ class PackingSearch(TlaSearch):
         if packed is None:
             return False
         at_fault = packed.is_layout_at_fault()
-        self.whole |= packed.parts.misfits()
-        self.growing |= packed.grouping.outgrown()
+        self.whole |= packed.parts.mismatched_parts()
+        self.growing |= packed.grouping.outgrown_parts()
         self.packed_width <<= packed.parts.overflown
         self.failed_layouts += 1
         packed.release_tables()
@@ -195,10 +195,10 @@ class PackingSearch(TlaSearch):
             if end == starts[-1]:
                 for batch in packed.unpack_outside():
                     self._append(batch, Verdict.OUTSIDE)
-            shard.level(first)
+            shard.begin_level(first)
         self.starts[-1] = [shard.count]
         packed.copy_counts_to(shard)
-        if shard.inside != self._inside or shard.meta[Meta.NEXT]:
+        if shard.inside_count != self._inside or shard.meta[Meta.NEXT]:
             raise disagreement("the number of packed states")
 
     def _append(self, batch: Batch | None, verdict: Verdict) -> None:

@@ -59,7 +59,7 @@ class PackedProbe(Probe):
 
     def count_unseen(self) -> int:
         """Return how many of the last :meth:`steps` lead to a state that is not stored."""
-        return self.kernel.runner.call("unseen")
+        return self.kernel.runner.call("count_unseen_targets")
 
     def image(self, step: int, image: int) -> Row:
         """After :meth:`count_unseen`, return a step's target under a permutation, from 1 on."""

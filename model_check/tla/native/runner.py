@@ -10,16 +10,16 @@ from ..evaluate.expressions import ExpressionCompiler
 from .heap import Heap
 from .kernel import layout as at
 from .kernel.words import BINARY, ld32
-from .library import function
-from .program import Program
+from .library import native_function
+from .program import NodeProgram
 from .specialise import Specialiser
 
-__all__ = ["Runner"]
+__all__ = ["KernelRunner"]
 
 WORTH_OPTIMISING = 3 * at.BETWEEN_LOOKS
 
 
-class Runner:
+class KernelRunner:
     """``look`` is called some thirty times a second, and stops the kernel by raising. ``widen``
     gives a leaf of the packed layout another bit."""
 
@@ -27,7 +27,7 @@ class Runner:
         self.look = look
         self.widen: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
-        self.callback = BINARY(self.ask)
+        self.callback = BINARY(self.handle_callback)
         self.heap = heap = Heap(room)
         heap.words[at.ASK] = cast(self.callback, c_void_p).value or 0
         self.threads = [heap.words]  # the registers of each
@@ -35,15 +35,15 @@ class Runner:
         self.retired: list[int] = []
         self.computed = 0
         self.specialiser = Specialiser(x)
-        self.program = Program(heap, self.specialiser.t, self.specialiser.width)
+        self.program = NodeProgram(heap, self.specialiser.t, self.specialiser.width)
 
     @property
-    def work(self) -> int:
+    def work_done(self) -> int:
         return sum(words[at.WORK] for words in self.threads)
 
     def call(self, name: str, *args: int) -> int:
         """A function of the kernel; what was raised while it asked something is raised now."""
-        found = function(name)(self.heap.m, *args)
+        found = native_function(name)(self.heap.m, *args)
         self.finish_call()
         return found
 
@@ -64,29 +64,32 @@ class Runner:
             words[at.FULL] = False
         return look
 
-    def confirms(self, assumption: Callable[[], object]) -> bool:
+    def confirms_assumption(self, assumption: Callable[[], object]) -> bool:
         """Whether a constant expression is TRUE for sure. **Errors** Unfit."""
         return (
-            self.call("evaluate_constant", self.program.operand(self.specialiser.root(assumption)))
+            self.call(
+                "evaluate_constant",
+                self.program.operand(self.specialiser.translate_function(assumption)),
+            )
             == at.TRUE
         )
 
-    def ask(self, what: int, of: int) -> int:
+    def handle_callback(self, what: int, of: int) -> int:
         """No exception passes through machine code: it is kept, and the kernel gives up."""
         try:
-            return 0 if self.heap.words[at.FULL] else self.answer(what, of)
+            return 0 if self.heap.words[at.FULL] else self.serve_request(what, of)
         except BaseException as error:
             self.error = self.error or error
             for words in self.threads:
                 words[at.FULL] = True
             return 0
 
-    def answer(self, what: int, of: int) -> int:
+    def serve_request(self, what: int, of: int) -> int:
         """Who asks for memory may hold a lock that the evaluator needs, so must not wait for it."""
         heap = self.heap
         match what:
             case at.ALLOCATE:
-                return heap.table(of) if of <= heap.largest_table else 0
+                return heap.allocate_table(of) if of <= heap.largest_table else 0
             case at.RETIRE if heap.words[at.THREADS] > 1:
                 self.retired.append(of)
             case at.RELEASE | at.RETIRE:
@@ -94,11 +97,11 @@ class Runner:
             case at.COMPUTE:
                 with self.evaluator:
                     self.computed += 1
-                    return self.program.compute(ld32(of, 0), of + 4)
+                    return self.program.call_python(ld32(of, 0), of + 4)
             case at.LOOK:
                 with self.evaluator:
                     self.look()
-                    if self.work > WORTH_OPTIMISING:
+                    if self.work_done > WORTH_OPTIMISING:
                         self.program.optimise()
             case _:
                 return self.widen(of)

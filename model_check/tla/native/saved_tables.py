@@ -15,7 +15,7 @@ from typing import Any
 from ....spec.lang.errors import CheckpointError
 from ...explore.claims import Claims
 from ...native.machine.cache import key
-from ...native.search.checkpoint import Archive, Header, damaged, read_values
+from ...native.search.checkpoint import CheckpointFiles, Header, damaged_file_error, read_values
 from ..evaluate.values import ModelValue
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
@@ -41,7 +41,9 @@ class SavedTables:
         run if one is drawn at random, or read from a file that has changed."""
         self._constants = sorted(self._kernel.program.constants)
 
-    def save(self, archive: Archive, first: Row, witnesses: dict[int, int]) -> dict[str, Any]:
+    def save(
+        self, archive: CheckpointFiles, first: Row, witnesses: dict[int, int]
+    ) -> dict[str, Any]:
         """Append the new values to the checkpoint, and return the fields for its header."""
         kernel = self._kernel
         heap = kernel.heap
@@ -79,7 +81,7 @@ class SavedTables:
         read_values(self._folder, header, heap.halves[at.FIRST_VALUE : end].cast("B"))
         self._load_model_values(header.generator["model_values"])
         if not kernel.runner.call("index_values", end):
-            raise damaged(self._folder)
+            raise damaged_file_error(self._folder)
         heap.words[at.CUT] = header.generator["cut"]
         kernel.formulas.order_dependent_lines.update(header.generator["order_dependent"])
 

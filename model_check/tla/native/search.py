@@ -150,7 +150,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._resolve_candidates()
         shard.counts[2 * shard.source.actions] = 0  # no action has discovered them
         self._update_statistics()
-        self.result.initial = shard.inside
+        self.result.initial = shard.inside_count
 
     def _insert_initial(self, first: int, count: int) -> None:
         self.shard.has_room_for(count)
@@ -161,7 +161,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if batch is None:
             self.fallback.explain_missing_key([*self.kernel.buffered_rows(first, count)], 1, list)
         self.shard.insert(batch)
-        if not self.shard.base and (status := self.shard.settle()) is not Status.EDGE:
+        if not self.shard.base and (status := self.shard.admit_candidates()) is not Status.EDGE:
             self._stop_at(self.shard, status)
 
     def _configure_shards(self) -> None:
@@ -175,7 +175,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
-        with self.disk.refusals():
+        with self.disk.stop_on_os_error():
             status = self.shard.expand()
         return None if status is Status.EDGE else (self.shard, status)
 
@@ -226,7 +226,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         kernel_bytes = self.kernel.heap.used_bytes
         if self.resources.memory_bytes is None:
             return kernel_bytes
-        used = self.shard.used()
+        used = self.shard.used_bytes()
         if used > SHED_BYTES:
             self.code.shed()
         return max(kernel_bytes, process_bytes() - self.budget.base - used)
@@ -252,7 +252,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._first = tuple(header.generator["first"])
         self.kernel.lay_out_keys(self._first)
         self.checkpointer.load(header, self.budget)
-        self.shard.fill()
+        self.shard.rebuild_table()
         self.expanded_end = header.starts[-2][0]
         for action, number in header.generator["witnesses"]:
             self.note_witness(action, number)
@@ -279,12 +279,12 @@ class TlaSearch(LevelSearch[StoredStates]):
             self._count_steps_up_to(self.shard, self._violating_parent)
         if len(self.starts) == 1:
             self.shard.counts[2 * self.shard.source.actions] = 0
-            result.initial = self.shard.inside
+            result.initial = self.shard.inside_count
         self._update_statistics()
         result.cut = bool(kernel.words[at.CUT])
         kernel.note_order_dependence()
         if stop is None or (isinstance(stop, Stopped) and stop.why not in (Why.MEMORY, Why.DISK)):
-            with self.disk.refusals():
+            with self.disk.stop_on_os_error():
                 self._keep_last_path()
                 if not result.findings:
                     self._validate()

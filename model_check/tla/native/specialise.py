@@ -21,10 +21,10 @@ from ..evaluate.levels import IMPURE
 from ..evaluate.library import MODULES
 from ..evaluate.values import Function, Value, sort_values
 from .community import COMMUNITY, Operator
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
-from .operators import called, record, set_of, tuple_of
-from .terms import Procedure, Term, Terms
+from .operators import call_term, record, set_of, tuple_of
+from .terms import Procedure, Term, TermFactory
 
 __all__ = ["ANYTHING", "Specialiser"]
 
@@ -70,7 +70,7 @@ class Specialiser:
     def __init__(self, x: ExpressionCompiler) -> None:
         self.x = x
         self.width = width = len(x.root.variables)
-        self.t = t = Terms(2 * width + 2)
+        self.t = t = TermFactory(2 * width + 2)
         self.now = tuple(map(t.slot, range(width)))
         self.then = tuple(map(t.slot, range(width, 2 * width)))
         self.copies, self.budget, self.enough = 1, FEW_TERMS, 0
@@ -79,7 +79,9 @@ class Specialiser:
         self.known: dict[object, Term] = {}
         self.open: dict[object, tuple[Procedure, list[Thing | None]]] = {}
 
-    def root(self, function: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
+    def translate_function(
+        self, function: Callable[..., Any] | None, *, labelled: bool = False
+    ) -> Term:
         """A function of no state, one or two; TRUE for None. **Errors** Unfit."""
         if function is None:
             return self.t.true
@@ -88,9 +90,9 @@ class Specialiser:
         names.pop("add", None)
         self.enough = len(self.t.made) + self.budget
         try:
-            return self.block(code.body, names)
+            return self.translate_block(code.body, names)
         except _NoTerm:
-            raise Unfit("an operator in the place of a value") from None
+            raise NotCompilable("an operator in the place of a value") from None
 
     def unroll_more(self) -> bool:
         """Spend more time on the roots to come; whether that changes anything."""
@@ -107,65 +109,80 @@ class Specialiser:
             self.t.depth = before
 
     # -------------------------------------------------------------------------- statements
-    def block(self, body: Sequence[ast.stmt], names: Names) -> Term:
+    def translate_block(self, body: Sequence[ast.stmt], names: Names) -> Term:
         if isinstance(body[0], ast.Return) and body[0].value is not None:
-            return self.term(body[0].value, names)
-        return self.t.junction("or", self.statements(body, names))
+            return self.translate_expression(body[0].value, names)
+        return self.t.junction("or", self.translate_statements(body, names))
 
-    def statements(self, body: Sequence[ast.stmt], names: Names) -> Iterator[Term]:
+    def translate_statements(self, body: Sequence[ast.stmt], names: Names) -> Iterator[Term]:
         t = self.t
         for i, statement in enumerate(body):
             match statement:
                 case ast.Assign([ast.Name("found" | "add")]) | ast.Return(ast.Name("found")):
                     pass
                 case ast.Assign([ast.Name(name)], ast.Subscript() as variable):
-                    names = {**names, name: self.term(variable, names)}
+                    names = {**names, name: self.translate_expression(variable, names)}
                 case ast.Assign([ast.Name(name)], value):
-                    yield self.assigned(name, value, body[i + 1 :], names)
+                    yield self.translate_assignment(name, value, body[i + 1 :], names)
                     return
                 case ast.FunctionDef(name):
                     names = {**names, name: Closure(statement, names, t.depth)}
                 case ast.If(test, then, orelse):
-                    guard = self.term(test, names)
-                    yes = t.false if guard is t.false else self.block(then, names)
-                    no = self.block(orelse, names) if orelse and guard is not t.true else t.false
-                    yield t.both(guard, yes) if no is t.false else t("if", guard, yes, no)
+                    guard = self.translate_expression(test, names)
+                    yes = t.false if guard is t.false else self.translate_block(then, names)
+                    no = (
+                        self.translate_block(orelse, names)
+                        if orelse and guard is not t.true
+                        else t.false
+                    )
+                    yield t.conjunction(guard, yes) if no is t.false else t("if", guard, yes, no)
                 case ast.For():
-                    yield self.chosen(statement, names)
+                    yield self.translate_choice(statement, names)
                 case ast.Expr(value) | ast.Return(ast.expr() as value):
-                    yield self.plain(value, names)
+                    yield self.translate_natively(value, names)
                 case _:
                     assert isinstance(statement, ast.Pass)
 
-    def assigned(self, name: str, value: ast.expr, rest: Sequence[ast.stmt], names: Names) -> Term:
-        def then(things: list[Thing]) -> Term:
-            return self.t.junction("or", self.statements(rest, {**names, name: things[0]}))
+    def translate_assignment(
+        self, name: str, value: ast.expr, rest: Sequence[ast.stmt], names: Names
+    ) -> Term:
+        def translate_rest(things: list[Thing]) -> Term:
+            return self.t.junction(
+                "or", self.translate_statements(rest, {**names, name: things[0]})
+            )
 
-        return self.given([(name, value)], names, then)
+        return self.bind_arguments([(name, value)], names, translate_rest)
 
-    def chosen(self, loop: ast.For, names: Names) -> Term:
-        over = self.domain(loop.iter, names)
-        return self.loop(
-            "any", loop.target, over, names, lambda n: self.block(loop.body, n), MOST_ACTIONS
+    def translate_choice(self, loop: ast.For, names: Names) -> Term:
+        over = self.translate_domain(loop.iter, names)
+        return self.translate_loop(
+            "any",
+            loop.target,
+            over,
+            names,
+            lambda n: self.translate_block(loop.body, n),
+            MOST_ACTIONS,
         )
 
-    def step(self, e: ast.expr, names: Names) -> Term:
+    def translate_step(self, e: ast.expr, names: Names) -> Term:
         label = 0
         if self.labelled:
             assert isinstance(e, ast.Tuple)
             label, e = ast.literal_eval(e.elts[0]), e.elts[1]
-        changed = {i: x for i, x in enumerate(self.state(e, names)) if x is not self.now[i]}
+        changed = {
+            i: x for i, x in enumerate(self.translate_state(e, names)) if x is not self.now[i]
+        }
         origin = self.t.slot(2 * self.width)
         return self.t("step", origin, *changed.values(), data=(label, *changed))
 
     # ------------------------------------------------------------------------- expressions
-    def term(self, e: ast.expr, names: Names) -> Term:
+    def translate_expression(self, e: ast.expr, names: Names) -> Term:
         try:
-            return self.plain(e, names)
+            return self.translate_natively(e, names)
         except _NoTerm:
-            return self.by_python(e, names)
+            return self.fall_back_to_python(e, names)
 
-    def plain(self, e: ast.expr, names: Names) -> Term:
+    def translate_natively(self, e: ast.expr, names: Names) -> Term:
         t = self.t
         match e:
             case ast.Name(name):
@@ -175,17 +192,24 @@ class Specialiser:
             case ast.Constant(value):
                 return t.constant(ANYTHING if value is None else value)
             case ast.Call(function, args):
-                return self.call(function, args, names)
+                return self.translate_call(function, args, names)
             case ast.Subscript(of, ast.Constant(int(index))):
-                return self.state(of, names)[index]
+                return self.translate_state(of, names)[index]
             case ast.IfExp(test, then, orelse):
-                guard = self.term(test, names)
+                guard = self.translate_expression(test, names)
                 if guard in (t.true, t.false):
-                    return self.term(then if guard is t.true else orelse, names)
-                return t("if", guard, self.term(then, names), self.term(orelse, names))
+                    return self.translate_expression(then if guard is t.true else orelse, names)
+                return t(
+                    "if",
+                    guard,
+                    self.translate_expression(then, names),
+                    self.translate_expression(orelse, names),
+                )
             case ast.BoolOp(op, parts):
                 joined = "and" if isinstance(op, ast.And) else "or"
-                return t.junction(joined, (self.term(part, names) for part in parts))
+                return t.junction(
+                    joined, (self.translate_expression(part, names) for part in parts)
+                )
             case ast.Compare(left, [ast.AST() as which], [right]) | ast.BinOp(left, which, right):
                 return self.apply(SIGNS[type(which)], [left, right], names)
             case ast.UnaryOp(prefix, of):
@@ -197,127 +221,154 @@ class Specialiser:
         raise _NoTerm
 
     def apply(self, function: Callable[..., Value], args: Sequence[ast.expr], names: Names) -> Term:
-        return called(self.t, function, *[self.term(arg, names) for arg in args])
+        return call_term(self.t, function, *[self.translate_expression(arg, names) for arg in args])
 
-    def state(self, e: ast.expr, names: Names) -> tuple[Term, ...]:
+    def translate_state(self, e: ast.expr, names: Names) -> tuple[Term, ...]:
         match e:
             case ast.Name(name) if isinstance(found := names[name], tuple):
                 return found
             case ast.Tuple(items):
-                return tuple([self.term(item, names) for item in items])
+                return tuple([self.translate_expression(item, names) for item in items])
             case ast.BinOp(left, _, right):
-                return self.state(left, names) + self.state(right, names)
+                return self.translate_state(left, names) + self.translate_state(right, names)
             case _:
                 raise _NoTerm
 
-    def call(self, function: ast.expr, args: list[ast.expr], names: Names) -> Term:
+    def translate_call(self, function: ast.expr, args: list[ast.expr], names: Names) -> Term:
         if not isinstance(function, ast.Name):
-            return self.enter(Closure(function, names, self.t.depth), args, names)
+            return self.call_closure(Closure(function, names, self.t.depth), args, names)
         name = function.id
         if name in names:
-            return self.enter(names[name], args, names)
+            return self.call_closure(names[name], args, names)
         if name in self.x.sources:
-            return self.defined(self.x.sources[name], args, names)
+            return self.inline_definition(self.x.sources[name], args, names)
         if name in USUAL:
             return self.apply(self.x.globals[name], args, names)
         if impure := IMPURE_NAMES.get(self.x.globals.get(name)):
-            raise Unfit(impure)
-        found = self.collected(name, args, names) or self.special(name, args, names)
+            raise NotCompilable(impure)
+        found = self.translate_comprehension(name, args, names) or self.translate_intrinsic(
+            name, args, names
+        )
         if found is not None:
             return found
-        if any(self.closure(arg, names) for arg in args):
-            return self.higher(function, args, names)
+        if any(self.make_closure(arg, names) for arg in args):
+            return self.call_higher_order(function, args, names)
         return self.apply(self.x.globals[name], args, names)
 
-    def special(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
+    def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
             case "level", []:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:
-                return self.step(state, names)
-            case "apply", [of, key] if (rule := self.closure(of, names)) is not None:
-                return t.let(self.term(key, names), lambda x: self.by_rule(rule, x))
+                return self.translate_step(state, names)
+            case "apply", [of, key] if (rule := self.make_closure(of, names)) is not None:
+                return t.let(
+                    self.translate_expression(key, names),
+                    lambda x: self.apply_recursive_function(rule, x),
+                )
             case "update_path", [of, ast.Tuple(path), new]:
-                parts = [self.term(x, names) for x in (of, *path)]
-                return t.lets(parts, lambda f, *keys: self.altered(f, keys, new, names))
+                parts = [self.translate_expression(x, names) for x in (of, *path)]
+                return t.let_all(parts, lambda f, *keys: self.translate_except(f, keys, new, names))
             case "choose", [over, test]:
-                return t.loop("choose", self.term(over, names), lambda x: self.of(test, x, names))
+                return t.loop(
+                    "choose",
+                    self.translate_expression(over, names),
+                    lambda x: self.apply_lambda(test, x, names),
+                )
             case "Function" | "Records", [ast.Dict(keys, items)]:
                 pairs = zip(keys, items, strict=True)
-                fields = {ast.literal_eval(k): self.term(v, names) for k, v in pairs if k}
+                fields = {
+                    ast.literal_eval(k): self.translate_expression(v, names) for k, v in pairs if k
+                }
                 if name == "Records":
                     return t("product", record(t, fields))
-                if all(field.known for field in fields.values()):
+                if all(field.is_constant for field in fields.values()):
                     return t.constant(Function({k: v.value for k, v in fields.items()}))
                 return record(t, fields)
             case "chosen", [ast.Constant(line), over, test, ast.Constant(field)]:
-                return self.watched(
-                    line, field, self.term(over, names), lambda x: self.of(test, x, names)
+                return self.translate_watched_choose(
+                    line,
+                    field,
+                    self.translate_expression(over, names),
+                    lambda x: self.apply_lambda(test, x, names),
                 )
             case "watched", [ast.Constant(line), over]:
-                return t.let(self.term(over, names), lambda s: t("watched", s, s, data=(line,)))
+                return t.let(
+                    self.translate_expression(over, names),
+                    lambda s: t("watched", s, s, data=(line,)),
+                )
             case _:
                 return None
 
-    def watched(self, line: object, field: object, over: Term, test: Operator) -> Term:
+    def translate_watched_choose(
+        self, line: object, field: object, over: Term, test: Operator
+    ) -> Term:
         """A CHOOSE that notes if several elements fit, and differ in the field that is used."""
         t = self.t
         if over.op == "interval":
             return t.loop("choose", over, test)
 
-        def among(fitting: Term) -> Term:
+        def choose_among(fitting: Term) -> Term:
             first = t("head", t("ordered", fitting))
             found = t("otherwise", first, t.loop("choose", over, test))
             if field:
-                seen = t.loop("image", fitting, lambda x: t.applied(x, t.constant(field)))
+                seen = t.loop("image", fitting, lambda x: t.application(x, t.constant(field)))
                 one = t("equal", t("size", seen, data=(at.SET,)), t.constant(1))
                 return t("watched", t("if", one, seen, fitting), found, data=(line,))
             return t("watched", fitting, found, data=(line,))
 
-        return t.let(t.loop("filter", over, test), among, needed=False)
+        return t.let(t.loop("filter", over, test), choose_among, needed=False)
 
-    def altered(self, f: Term, keys: Sequence[Term], new: ast.expr, names: Names) -> Term:
+    def translate_except(self, f: Term, keys: Sequence[Term], new: ast.expr, names: Names) -> Term:
         if not keys:
-            return self.of(new, f, names)
+            return self.apply_lambda(new, f, names)
         t, key = self.t, keys[0]
-        inner = self.altered(t.applied(f, key), keys[1:], new, names)
+        inner = self.translate_except(t.application(f, key), keys[1:], new, names)
         return t("put", f, key, inner, data=(1,))
 
     # ------------------------------------------------------------------------------- loops
-    def collected(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
+    def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         """Quantifiers, and the sets and functions that are made element by element."""
         match name, args:
             case "all" | "any", [ast.GeneratorExp(body, loops)]:
-                return self.nested(name, loops, body, names)
+                return self.translate_nested_loops(name, loops, body, names)
             case "set_of", [ast.Tuple(items)]:
                 return self.apply(set_of, items, names)
             case "set_of", [ast.ListComp(_, [ast.comprehension(ifs=[test])] as loops)]:
-                return self.nested("filter", loops, test, names)
+                return self.translate_nested_loops("filter", loops, test, names)
             case "set_of", [ast.ListComp(body, loops)]:
-                return self.nested("image", loops, body, names)
+                return self.translate_nested_loops("image", loops, body, names)
             case _, [ast.ListComp(body, [_] as loops) | ast.DictComp(_, body, [_] as loops)]:
-                return self.nested("function", loops, body, names)
+                return self.translate_nested_loops("function", loops, body, names)
             case _, [ast.DictComp(_, body, loops)]:
-                over = called(self.t, sets.Products, *[self.domain(g.iter, names) for g in loops])
+                over = call_term(
+                    self.t, sets.Products, *[self.translate_domain(g.iter, names) for g in loops]
+                )
                 target = ast.Tuple([g.target for g in loops], ast.Store())
-                return self.loop("function", target, over, names, lambda n: self.term(body, n))
+                return self.translate_loop(
+                    "function", target, over, names, lambda n: self.translate_expression(body, n)
+                )
             case _:
                 return None
 
-    def nested(self, op: str, loops: list[ast.comprehension], body: ast.expr, names: Names) -> Term:
+    def translate_nested_loops(
+        self, op: str, loops: list[ast.comprehension], body: ast.expr, names: Names
+    ) -> Term:
         if not loops:
-            return self.term(body, names)
+            return self.translate_expression(body, names)
         first, *rest = loops
-        over = self.domain(first.iter, names)
-        made = self.loop(op, first.target, over, names, lambda n: self.nested(op, rest, body, n))
+        over = self.translate_domain(first.iter, names)
+        made = self.translate_loop(
+            op, first.target, over, names, lambda n: self.translate_nested_loops(op, rest, body, n)
+        )
         return self.t("union", made) if rest and op == "image" else made
 
-    def domain(self, e: ast.expr, names: Names) -> Term:
+    def translate_domain(self, e: ast.expr, names: Names) -> Term:
         """The set that a loop goes through."""
         match e:
             case ast.Call(ast.Name("each" | "iterate_constant_set"), [inner]):
-                return self.domain(inner, names)
+                return self.translate_domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
             case ast.Call(ast.Name("range"), [_, ast.Constant(int(end))]):
@@ -325,9 +376,9 @@ class Specialiser:
             case ast.Name(name) if name in self.x.sorted:
                 return self.t.constant(self.x.sorted[name])
             case _:
-                return self.term(e, names)
+                return self.translate_expression(e, names)
 
-    def loop(
+    def translate_loop(
         self,
         op: str,
         target: ast.expr,
@@ -338,19 +389,19 @@ class Specialiser:
     ) -> Term:
         t, copies = self.t, self.copies
 
-        def of(x: Term) -> Term:
-            return self.matched(target, x, names, body)
+        def body_for_element(x: Term) -> Term:
+            return self.bind_pattern(target, x, names, body)
 
         short = isinstance(over.value, frozenset) and copies * len(over.value) <= most
         if op not in ("any", "all") or not short or target in self.rolled:
-            return t.loop(op, over, of)
+            return t.loop(op, over, body_for_element)
         if len(t.made) > self.enough and len(over.value) > 1:
             self.rolled.add(target)
-            return t.loop(op, over, of)
+            return t.loop(op, over, body_for_element)
         self.copies *= len(over.value)
         try:
             before = len(t.made)
-            parts = (of(t.constant(x)) for x in sort_values(over.value))
+            parts = (body_for_element(t.constant(x)) for x in sort_values(over.value))
             first = list(islice(parts, 1))
             if (
                 len(over.value) < 3
@@ -360,9 +411,9 @@ class Specialiser:
         finally:
             self.copies = copies
         self.rolled.add(target)
-        return t.loop(op, over, of)
+        return t.loop(op, over, body_for_element)
 
-    def matched(
+    def bind_pattern(
         self, target: ast.expr, x: Term, names: Names, body: Callable[[Names], Term]
     ) -> Term:
         """A body in which a name stands for a value, or several for the parts of a tuple."""
@@ -371,28 +422,32 @@ class Specialiser:
         assert isinstance(target, ast.Tuple)
         t, parts = self.t, target.elts
 
-        def rest(i: int, known: Names) -> Term:
+        def bind_remaining(i: int, known: Names) -> Term:
             if i == len(parts):
                 return body(known)
-            item = called(t, values.apply, x, t.constant(i + 1))
-            return self.matched(parts[i], item, known, lambda more: rest(i + 1, more))
+            item = call_term(t, values.apply, x, t.constant(i + 1))
+            return self.bind_pattern(
+                parts[i], item, known, lambda more: bind_remaining(i + 1, more)
+            )
 
         fits = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(parts)))
-        return t("if", fits, rest(0, names), t.bad)
+        return t("if", fits, bind_remaining(0, names), t.bad)
 
-    def of(self, function: ast.expr, x: Term, names: Names) -> Term:
+    def apply_lambda(self, function: ast.expr, x: Term, names: Names) -> Term:
         """A function of one value that is written in place, applied."""
         match function:
             case ast.Lambda(ast.arguments(args=[only]), body):
-                return self.term(body, {**names, only.arg: x})
+                return self.translate_expression(body, {**names, only.arg: x})
             case ast.Call(ast.Name("unpack_argument"), [ast.Lambda(_, body) as inner]):
                 target = ast.Tuple([self.x.code.store(n) for n in parameters(inner)], ast.Store())
-                return self.matched(target, x, names, lambda n: self.term(body, n))
+                return self.bind_pattern(
+                    target, x, names, lambda n: self.translate_expression(body, n)
+                )
             case _:
                 raise _NoTerm
 
     # ------------------------------------------------------------------------- definitions
-    def closure(self, e: ast.expr, names: Names) -> Closure | None:
+    def make_closure(self, e: ast.expr, names: Names) -> Closure | None:
         match e:
             case ast.Name(name) if isinstance(found := names.get(name), Closure):
                 return found
@@ -411,7 +466,7 @@ class Specialiser:
                 pass
         return None
 
-    def given(
+    def bind_arguments(
         self,
         args: Sequence[tuple[str, ast.expr]],
         names: Names,
@@ -422,32 +477,40 @@ class Specialiser:
             return body([])
         name, e = args[0]
 
-        def then(first: Thing) -> Term:
-            return self.given(args[1:], names, lambda rest: body([first, *rest]))
+        def bind_remaining(first: Thing) -> Term:
+            return self.bind_arguments(args[1:], names, lambda rest: body([first, *rest]))
 
         match e:
             case _ if name in self.x.code.states:
-                return then(self.state(e, names))
+                return bind_remaining(self.translate_state(e, names))
             case ast.Call(ast.Name("defer_error"), [ast.Lambda(_, value)]):
-                return self.t.let(self.term(value, names), then, needed=False)
+                return self.t.let(
+                    self.translate_expression(value, names), bind_remaining, needed=False
+                )
             case _:
-                code = self.closure(e, names)
-                return then(code) if code else self.t.let(self.term(e, names), then)
+                code = self.make_closure(e, names)
+                return (
+                    bind_remaining(code)
+                    if code
+                    else self.t.let(self.translate_expression(e, names), bind_remaining)
+                )
 
-    def enter(self, closure: Thing, args: list[ast.expr], names: Names) -> Term:
+    def call_closure(self, closure: Thing, args: list[ast.expr], names: Names) -> Term:
         if not isinstance(closure, Closure):
             raise _NoTerm
         match closure.code:
             case ast.Call(ast.Name("Thunk"), [ast.Lambda() as later]):
                 with self.at_depth(self.t.depth if self.open else closure.depth):
-                    return self.body(closure, later, [])
+                    return self.translate_body(closure, later, [])
             case ast.Lambda() | ast.FunctionDef() as code if len(code.args.args) == len(args):
                 pairs = list(zip(parameters(code), args, strict=True))
-                return self.given(pairs, names, lambda things: self.body(closure, code, things))
+                return self.bind_arguments(
+                    pairs, names, lambda things: self.translate_body(closure, code, things)
+                )
             case _:
                 raise _NoTerm
 
-    def body(
+    def translate_body(
         self, closure: Closure | None, code: ast.Lambda | ast.FunctionDef, things: list[Thing]
     ) -> Term:
         key = (closure or code, self.t.depth, *things, *[p for p, _ in self.open.values()])
@@ -455,25 +518,29 @@ class Specialiser:
             names = dict(closure.names) if closure else {}
             names.update(zip(parameters(code), things, strict=True))
             if isinstance(code, ast.Lambda):
-                self.known[key] = self.term(code.body, names)
+                self.known[key] = self.translate_expression(code.body, names)
             else:
-                self.known[key] = self.block(code.body, names)
+                self.known[key] = self.translate_block(code.body, names)
         return self.known[key]
 
-    def defined(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
+    def inline_definition(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
-            lowest = max([2 * self.width + 2, *map(depth_of, things)])
+            lowest = max([2 * self.width + 2, *map(first_free_slot, things)])
             with self.at_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
-                    return self.recursive(code, things, lambda xs: self.body(None, code, xs))
-                return self.body(None, code, things)
+                    return self.call_recursive(
+                        code, things, lambda xs: self.translate_body(None, code, xs)
+                    )
+                return self.translate_body(None, code, things)
 
         if len(args) != len(code.args.args):
             raise _NoTerm
-        return self.given(list(zip(parameters(code), args, strict=True)), names, called_with)
+        return self.bind_arguments(
+            list(zip(parameters(code), args, strict=True)), names, called_with
+        )
 
-    def recursive(
+    def call_recursive(
         self, which: object, things: list[Thing], body: Callable[[list[Thing]], Term]
     ) -> Term:
         """A call of what calls itself. States and operators must be the same in all its calls."""
@@ -500,7 +567,7 @@ class Specialiser:
             if around == procedure.around:
                 return t("call", *args, data=(procedure,))
 
-    def by_rule(self, f: Closure, x: Term) -> Term:
+    def apply_recursive_function(self, f: Closure, x: Term) -> Term:
         """``f[x]`` for ``f[x \\in S] == ...`` that speaks of itself."""
         match f.code:
             case ast.Call(_, [over, ast.Lambda(ast.arguments(args=[itself]), rule)]):
@@ -511,51 +578,53 @@ class Specialiser:
         def body(things: list[Thing]) -> Term:
             (key,) = things
             assert isinstance(key, Term)
-            inside = called(self.t, strict.member, key, self.term(over, names))
-            return self.t("if", inside, self.of(rule, key, names), self.t.bad)
+            inside = call_term(self.t, strict.member, key, self.translate_expression(over, names))
+            return self.t("if", inside, self.apply_lambda(rule, key, names), self.t.bad)
 
-        return self.recursive(f, [x], body)
+        return self.call_recursive(f, [x], body)
 
     # ------------------------------------------------------------------------------ Python
-    def higher(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
+    def call_higher_order(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
         """A built-in operator that takes operators. Unless it has a term, it is Python's, of values
         that the kernel finds."""
         code, make = self.x.code, COMMUNITY.get(self.x.globals[function.id])
         pairs = [(f"argument{i}", arg) for i, arg in enumerate(args)]
         call = code.call(function, *[code.name(name) for name, _ in pairs])
 
-        def of(things: list[Thing]) -> Term:
-            given = [x if isinstance(x, Term) else self.operator(x) for x in things]
+        def call_with_operands(things: list[Thing]) -> Term:
+            given = [x if isinstance(x, Term) else self.operator_argument(x) for x in things]
             if make is not None and all(given):
                 return make(self.t, *given)
-            return self.by_python(call, {f"argument{i}": x for i, x in enumerate(things)})
+            return self.fall_back_to_python(call, {f"argument{i}": x for i, x in enumerate(things)})
 
-        return self.given(pairs, names, of)
+        return self.bind_arguments(pairs, names, call_with_operands)
 
-    def operator(self, thing: Thing) -> Operator | None:
+    def operator_argument(self, thing: Thing) -> Operator | None:
         if not isinstance(thing, Closure) or not isinstance(code := thing.code, ast.Lambda):
             return None
 
-        def applied(*args: Term) -> Term:
+        def apply_operator(*args: Term) -> Term:
             if len(args) != len(code.args.args):
                 raise _NoTerm
-            return self.body(thing, code, list(args))
+            return self.translate_body(thing, code, list(args))
 
-        return applied
+        return apply_operator
 
-    def by_python(self, e: ast.expr, names: Names) -> Term:
+    def fall_back_to_python(self, e: ast.expr, names: Names) -> Term:
         if self.x.impure:  # its results would be remembered
-            raise Unfit(self.x.impure)
+            raise NotCompilable(self.x.impure)
         needed: dict[Term, int] = {}
-        make = self.rebuilt(Closure(e, names, 0), needed)
-        return self.t.python(lambda *given: make(given), *needed)
+        make = self.python_builder(Closure(e, names, 0), needed)
+        return self.t.python_call(lambda *given: make(given), *needed)
 
-    def rebuilt(self, thing: Thing, needed: dict[Term, int]) -> Callable[[Sequence[Value]], Value]:
+    def python_builder(
+        self, thing: Thing, needed: dict[Term, int]
+    ) -> Callable[[Sequence[Value]], Value]:
         """How Python gets a thing from the values of terms, which are added to those needed."""
         if isinstance(thing, Term):
             return operator.itemgetter(needed.setdefault(thing, len(needed)))
         if isinstance(thing, tuple):
-            parts = [self.rebuilt(x, needed) for x in thing]
+            parts = [self.python_builder(x, needed) for x in thing]
             return lambda given: tuple([part(given) for part in parts])
         if isinstance(thing.code, ast.FunctionDef):
             raise _NoTerm
@@ -565,15 +634,15 @@ class Specialiser:
             for n in nodes
             if isinstance(n, ast.Name) and n.id in thing.names
         }
-        read = self.variables(nodes)
+        read = self.variables_read(nodes)
         for name, x in used.items():
             if isinstance(x, tuple):
                 used[name] = tuple(v if i in read else self.t.false for i, v in enumerate(x))
         function = self.x.run_code(self.x.code.lambda_(list(used), thing.code))
-        parts = [self.rebuilt(x, needed) for x in used.values()]
+        parts = [self.python_builder(x, needed) for x in used.values()]
         return lambda given: function(*[part(given) for part in parts])
 
-    def variables(self, nodes: list[ast.AST]) -> set[object]:
+    def variables_read(self, nodes: list[ast.AST]) -> set[object]:
         """The variables that some code reads, also by way of definitions."""
         found: set[object] = set()
         seen: set[str] = set()
@@ -582,7 +651,7 @@ class Specialiser:
                 case ast.Subscript(ast.Name(name), ast.Constant(i)) if name in self.x.code.states:
                     found.add(i)
                 case ast.Name("level"):
-                    raise Unfit("TLCGet")
+                    raise NotCompilable("TLCGet")
                 case ast.Name(name) if name in self.x.sources and name not in seen:
                     seen.add(name)
                     nodes += ast.walk(self.x.sources[name])
@@ -603,7 +672,7 @@ def is_recursive(e: ast.expr) -> bool:
     )
 
 
-def depth_of(thing: Thing) -> int:
+def first_free_slot(thing: Thing) -> int:
     """The first slot after all that it reads."""
     if isinstance(thing, tuple):
         return max([x.slots for x in thing], default=0).bit_length()

@@ -11,10 +11,10 @@ from typing import Any
 
 from ..evaluate.sets import LazySet
 from ..evaluate.values import LazyFunction, Value
-from .heap import Unfit
+from .heap import NotCompilable
 from .kernel import layout as at
 
-__all__ = ["LOOPS", "Procedure", "Term", "Terms", "slots_of"]
+__all__ = ["LOOPS", "Procedure", "Term", "TermFactory", "slots_of"]
 
 LOOPS = frozenset(
     {"any", "all", "all_values", "choose", "filter", "select_seq", "image", "function"}
@@ -74,20 +74,20 @@ class Term:
         self.path: bool = path
 
     @property
-    def known(self) -> bool:
+    def is_constant(self) -> bool:
         return self.op == "constant"
 
     @property
-    def boolean(self) -> bool:
+    def is_boolean(self) -> bool:
         if self.op in ("let", "if"):
-            return all(arg.boolean for arg in self.args[1:])
+            return all(arg.is_boolean for arg in self.args[1:])
         return self.op in TRUTHS or isinstance(self.value, bool)
 
     @property
-    def described(self) -> bool:
+    def is_lazy_set(self) -> bool:
         """Whether it is a set that had better not be listed."""
         if self.op in ("cup", "minus"):
-            return any(arg.described for arg in self.args)
+            return any(arg.is_lazy_set for arg in self.args)
         return self.op in ("subsets", "product", "sequences") or isinstance(self.value, LazySet)
 
 
@@ -105,7 +105,7 @@ def slots_of(bits: int) -> Iterator[int]:
         bits &= bits - 1
 
 
-class Terms:
+class TermFactory:
     """Makes terms. ``depth`` is the first slot that no name around has."""
 
     def __init__(self, depth: int) -> None:
@@ -119,7 +119,7 @@ class Terms:
         found = self.made.get(key)
         if found is None:
             if len(self.made) > MOST_TERMS:
-                raise Unfit("definitions that are too large when they are written out")
+                raise NotCompilable("definitions that are too large when they are written out")
             found = self.made[key] = Term(op, args, data, len(self.made))
         return found
 
@@ -131,10 +131,10 @@ class Terms:
 
     def slot(self, number: int) -> Term:
         if at.SLOTS + number >= at.CONSTANTS:
-            raise Unfit("too many names, one inside the other")
+            raise NotCompilable("too many names, one inside the other")
         return self("slot", data=(number,))
 
-    def python(self, function: Callable[..., Value], *args: Term) -> Term:
+    def python_call(self, function: Callable[..., Value], *args: Term) -> Term:
         return self("python", *args, data=(function,))
 
     # ------------------------------------------------------------------------------- logic
@@ -154,24 +154,24 @@ class Terms:
         plain = found[0].path and found[0] is not decisive  # which may be no truth value
         return found[0] if len(found) == 1 and not plain else self(op, *found)
 
-    def both(self, *parts: Term) -> Term:
+    def conjunction(self, *parts: Term) -> Term:
         return self.junction("and", parts)
 
-    def negated(self, of: Term) -> Term:
+    def negation(self, of: Term) -> Term:
         if of in (self.true, self.false):
             return self.constant(of is self.false)
         return self("not", of)
 
-    def applied(self, f: Term, key: Term) -> Term:
+    def application(self, f: Term, key: Term) -> Term:
         if isinstance(f.value, LazyFunction):
-            return self.python(LazyFunction.apply, f, key)
+            return self.python_call(LazyFunction.apply, f, key)
         if f.op == "tuple" and type(key.value) is int and 0 < key.value <= len(f.args):
             if all(part.op == "slot" for part in f.args):
                 return f.args[key.value - 1]
-        return self("field" if key.known and not key.described else "apply", f, key)
+        return self("field" if key.is_constant and not key.is_lazy_set else "apply", f, key)
 
     # ------------------------------------------------------------------------------- names
-    def inside(self, body: Callable[[Term], Term]) -> Term:
+    def with_next_slot(self, body: Callable[[Term], Term]) -> Term:
         """A body that is given the next slot."""
         self.depth += 1
         try:
@@ -181,26 +181,26 @@ class Terms:
 
     def let(self, value: Term, body: Callable[[Term], Term], *, needed: bool = True) -> Term:
         """A body with a value that is computed once; unless ``needed`` it may have none."""
-        if value.op in ("slot", "constant") or value.described or (value.path and not needed):
+        if value.op in ("slot", "constant") or value.is_lazy_set or (value.path and not needed):
             return body(value)
         if value.op == "tuple" and all(part.op == "slot" for part in value.args):
             return body(value)
-        return self("let", value, self.inside(body), data=(self.depth, int(not needed)))
+        return self("let", value, self.with_next_slot(body), data=(self.depth, int(not needed)))
 
-    def lets(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
+    def let_all(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
         if not values:
             return body()
-        return self.let(values[0], lambda x: self.lets(values[1:], lambda *xs: body(x, *xs)))
+        return self.let(values[0], lambda x: self.let_all(values[1:], lambda *xs: body(x, *xs)))
 
     def loop(self, op: str, over: Term, body: Callable[[Term], Term]) -> Term:
         """One of the LOOPS. Its set gets a name, so that results are remembered by that. If the
         body begins by asking about the element alone, as for the type of a message, the set is
         sieved first: what is left is the same in many states."""
-        if not over.path and not over.described and over.op != "tuple":
+        if not over.path and not over.is_lazy_set and over.op != "tuple":
             return self.let(over, lambda named: self.loop(op, named, body))
-        made, slot = self.inside(body), self.depth
+        made, slot = self.with_next_slot(body), self.depth
 
-        def through(elements: Term, inside: Term) -> Term:
+        def loop_over(elements: Term, inside: Term) -> Term:
             listed = self("ordered", elements) if op == "choose" else elements
             return self(op, listed, inside, data=(slot,))
 
@@ -208,7 +208,7 @@ class Terms:
         parts = made.args if made.op == joined else (made,)
         own = next((i for i, p in enumerate(parts) if p.acts or p.slots & ~(1 << slot)), 0)
         if not own or op not in ("any", "all", "choose", "filter"):
-            return through(over, made)
+            return loop_over(over, made)
         sieve, rest = self.junction(joined, parts[:own]), self.junction(joined, parts[own:])
-        left = self("filter", over, self.negated(sieve) if op == "all" else sieve, data=(slot,))
-        return self("let", left, through(self.slot(slot), rest), data=(slot, 1))
+        left = self("filter", over, self.negation(sieve) if op == "all" else sieve, data=(slot,))
+        return self("let", left, loop_over(self.slot(slot), rest), data=(slot, 1))

@@ -9,12 +9,12 @@ from contextvars import copy_context
 from ctypes import PYFUNCTYPE, c_void_p, cast, pythonapi
 
 from ...explore.resources import processors
-from ...native.search.team import Team
+from ...native.search.thread_pool import ShardThreads
 from ..large_stack import STACK_BYTES
 from .kernel import layout as at
-from .library import function
+from .library import native_function
 from .program import WORK
-from .runner import Runner
+from .runner import KernelRunner
 
 __all__ = ["ThreadPool"]
 
@@ -36,12 +36,12 @@ class ThreadPool:
     """``equip`` gives a thread's registers their buffers, as a share of the given bytes."""
 
     def __init__(
-        self, runner: Runner, threads: int | None, equip: Callable[[memoryview, int], None]
+        self, runner: KernelRunner, threads: int | None, equip: Callable[[memoryview, int], None]
     ) -> None:
         self._runner, self._equip, self._words = runner, equip, runner.heap.words
         self.wanted = min(threads or min(processors(), USUAL_THREADS), at.MOST_THREADS)
         self._words[at.THREADS] = 1
-        self._team = Team(1)
+        self._team = ShardThreads(1)
         self._locks: list[int] = []
 
     def start(self) -> None:
@@ -56,10 +56,10 @@ class ThreadPool:
         with suppress(MemoryError):
             for i in range(1, self.wanted):
                 own = words[i * at.SLOTS_END :]
-                runner.program.equip(own, runner.heap.room // self.wanted)
+                runner.program.initialise_thread(own, runner.heap.room // self.wanted)
                 self._equip(own, runner.heap.room // self.wanted)
                 runner.threads.append(own)
-        self._team = Team(len(runner.threads))
+        self._team = ShardThreads(len(runner.threads))
 
     def _new_lock(self) -> int:
         if not (lock := NEW_LOCK()):
@@ -72,7 +72,7 @@ class ThreadPool:
         runner = self._runner
         if self.wanted == 1 or states < 2 * FEWEST:
             return False
-        return runner.work >= max(WORTH_THREADS, PYTHON_WORK * runner.computed)
+        return runner.work_done >= max(WORTH_THREADS, PYTHON_WORK * runner.computed)
 
     def count_threads(self, states: int) -> int:
         """Start the threads, and return how many of them this many states can keep busy."""
@@ -91,7 +91,7 @@ class ThreadPool:
             contexts = [copy_context() for _ in range(threads)]  # for the time limit
             stack_bytes = threading.stack_size(STACK_BYTES)  # for threads that start now
             try:
-                self._team.each(lambda i: contexts[i].run(task, i), range(threads))
+                self._team.run_each(lambda i: contexts[i].run(task, i), range(threads))
             finally:
                 threading.stack_size(stack_bytes)
                 self._words[at.THREADS] = 1
@@ -99,7 +99,7 @@ class ThreadPool:
 
     def run_kernel(self, name: str, threads: int) -> None:
         """Call a function of the kernel on each thread."""
-        task, first = function(name), self._runner.heap.m
+        task, first = native_function(name), self._runner.heap.m
         self.run(lambda i: task(first + i * at.THREAD, 0), threads)
 
     def _copy_registers(self, threads: int) -> None:

@@ -46,7 +46,7 @@ class WalkBatch:
             at.EXPANDED: most_states // 8,
         }
         self._at = {word: allocate(size + at.SLACK) for word, size in sizes.items()}
-        self._walks = kernel.program.written([self._at.get(i, 0) for i in range(at.WALKS)])
+        self._walks = kernel.program.store_words([self._at.get(i, 0) for i in range(at.WALKS)])
         self._rows = allocate(at.LANES * kernel.row_words + at.SLACK)
         self._alive = allocate(at.LANES // 2)  # 0 or -1, as the parent of a stored row
         self._words[at.WEIGHTS], self._words[at.STUTTERS] = allocate(at.LANES // 8), True

@@ -131,13 +131,13 @@ class NativeWalks(Search):
             assert batch is not None  # there are no keys
             self.batch.digest_records()
             of_batch = self._hash_words(batch)
-            visited.reserve(visited.held + batch.size)
+            visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
-            visited.settle()
+            visited.admit_candidates()
             visited.locate(batch, hashed=True)
             digests.update(zip(self._hash_words(batch), of_batch, strict=True))
         inside = (
-            n for n in digests if visited.inside == visited.count or not visited.is_outside(n)
+            n for n in digests if visited.inside_count == visited.count or not visited.is_outside(n)
         )
         self._initial = sorted(inside, key=digests.__getitem__)
         kernel.runner.call("begin_batch")
@@ -193,7 +193,7 @@ class NativeWalks(Search):
     def _visit(self, batch: Batch, verdict: Verdict) -> None:
         """Count the new states among the targets of some steps."""
         if batch.size:
-            self._visited.reserve(self._visited.held + batch.size)
+            self._visited.reserve(self._visited.resident_count + batch.size)
             self._visited.insert(batch)
             self._visited.admit_unchecked(verdict)
             self._visited.locate(batch, hashed=True)
@@ -201,7 +201,7 @@ class NativeWalks(Search):
     def _enforce_state_limit(self) -> None:
         if not self._counts_states:
             return
-        if self.limits.states is not None and self._visited.inside > self.limits.states:
+        if self.limits.states is not None and self._visited.inside_count > self.limits.states:
             raise Stopped(Why.STATES)
         if self._visited.count > MOST_KEPT:
             self._update_statistics()
@@ -210,12 +210,15 @@ class NativeWalks(Search):
     def _update_statistics(self) -> None:
         result, visited = self.result, self._visited
         if self._counts_states:
-            result.states, result.outside = visited.inside, visited.count - visited.inside
+            result.states, result.outside = (
+                visited.inside_count,
+                visited.count - visited.inside_count,
+            )
         for i, count in enumerate(result.actions.values()):
             count.transitions = self._steps_before[i] + self.batch.steps_taken(i)
             if self._counts_states:
                 count.enabled_in = self._enabled_in(i)
-                initial = (result.initial if self._initial else visited.inside) * (i == 0)
+                initial = (result.initial if self._initial else visited.inside_count) * (i == 0)
                 count.discovered = visited.counts[2 * visited.source.actions + i] - initial
             count.enabled_in = max(count.enabled_in, i not in self._never_enabled)
         result.transitions = sum(count.transitions for count in result.actions.values())

@@ -136,7 +136,9 @@ def test_a_search_gets_no_more_memory_than_the_container(
 ) -> None:
     install("0::/", V2, {"v2/memory.max": str(200 * MIB)})
     assert memory.machine_bytes() == 200 * MIB
-    assert memory.Budget(asked and asked * MIB).limit == int(granted * MIB * (1 - memory.SPARE))
+    assert memory.MemoryBudget(asked and asked * MIB).limit == int(
+        granted * MIB * (1 - memory.SPARE)
+    )
 
 
 def test_no_larger_memory_option_is_advised_if_the_container_is_too_small(install: Install) -> None:

@@ -26,8 +26,8 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
-from ballotproof.model_check.native.search import checkpoint, levels, store
-from ballotproof.model_check.native.search.checkpoint import Archive
+from ballotproof.model_check.native.search import checkpoint, program_search, store
+from ballotproof.model_check.native.search.checkpoint import CheckpointFiles
 from ballotproof.model_check.native.search.store import Shard
 from ballotproof.spec.lang.errors import CheckpointError
 
@@ -46,8 +46,8 @@ CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
 def room_for_few(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shards that hold a few hundred states, and edges after about as many steps."""
     for name in ("BUDGET", "SHARED_BUDGET"):
-        monkeypatch.setattr(levels, name, 100)
-    monkeypatch.setattr(levels, "BOX", 1)
+        monkeypatch.setattr(program_search, name, 100)
+    monkeypatch.setattr(program_search, "BOX", 1)
     monkeypatch.setattr(store, "MOST_HELD", 300)
     monkeypatch.setattr(store, "WINDOW", 64)
 
@@ -76,8 +76,8 @@ def test_with_every_access_to_memory_checked(threads: int) -> None:
 
 def test_states_beyond_a_constraint(monkeypatch: pytest.MonkeyPatch) -> None:
     whole = shards_explored(CONSTRAINED.model, 1, code=Compiled)
-    monkeypatch.setattr(levels, "SHARED_BUDGET", 2_000)
-    monkeypatch.setattr(levels, "BOX", 1)
+    monkeypatch.setattr(program_search, "SHARED_BUDGET", 2_000)
+    monkeypatch.setattr(program_search, "BOX", 1)
     monkeypatch.setattr(store, "MOST_HELD", 40_000)
     few = shards_explored(CONSTRAINED.model, 2, code=Compiled)
     assert few.disk_bytes > 0
@@ -89,8 +89,8 @@ def test_states_beyond_a_constraint(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_random_specifications_agree_with_the_interpreter(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(levels, "BUDGET", 10)
-    monkeypatch.setattr(levels, "SHARED_BUDGET", 10)
+    monkeypatch.setattr(program_search, "BUDGET", 10)
+    monkeypatch.setattr(program_search, "SHARED_BUDGET", 10)
     monkeypatch.setattr(store, "WINDOW", 5)
     for seed in range(60, 69):
         monkeypatch.setattr(store, "MOST_HELD", random.Random(seed).choice((1, 7, 20)))
@@ -113,8 +113,8 @@ def test_shipped_models_agree_with_the_interpreter(
 @pytest.mark.usefixtures("room_for_few")
 def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store, "MOST_HELD", 5)
-    monkeypatch.setattr(levels, "BUDGET", 5)
-    monkeypatch.setattr(levels, "SHARED_BUDGET", 5)
+    monkeypatch.setattr(program_search, "BUDGET", 5)
+    monkeypatch.setattr(program_search, "SHARED_BUDGET", 5)
     for found in shipped_models():
         if found.identity in (
             "broken.paxos_own_value/3-acceptors-2-ballots",
@@ -145,10 +145,10 @@ def test_limits_are_exact(threads: int) -> None:
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("how", ["cut", "changed"])
 def test_a_damaged_file_is_noticed(how: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    append = Archive.append
+    append = CheckpointFiles.append
     done: list[int] = []
 
-    def damage(self: Archive, shard: Shard) -> None:
+    def damage(self: CheckpointFiles, shard: Shard) -> None:
         append(self, shard)
         done.append(1)
         if len(done) == 3:
@@ -161,7 +161,7 @@ def test_a_damaged_file_is_noticed(how: str, monkeypatch: pytest.MonkeyPatch) ->
                 keys.seek(50)
                 keys.write(bytes([old ^ 4]))
 
-    monkeypatch.setattr(Archive, "append", damage)
+    monkeypatch.setattr(CheckpointFiles, "append", damage)
     with pytest.raises(CheckpointError, match=r"keys is damaged"):
         explored(FIVE)
 
@@ -178,7 +178,7 @@ def test_a_full_disk_ends_the_search(
     resources = Resources(threads=1, checkpoint=tmp_path, every_s=0.0)
     if not keeping:
         resources = Resources(threads=1, disk=tmp_path)
-    write = checkpoint._write
+    write = checkpoint._write_all
     left = [25_000]
 
     def full(file: Any, data: memoryview) -> str:
@@ -189,7 +189,7 @@ def test_a_full_disk_ends_the_search(
         return write(file, data)
 
     with monkeypatch.context() as patch:
-        patch.setattr(checkpoint, "_write", full)
+        patch.setattr(checkpoint, "_write_all", full)
         found = explored(FIVE, resources)
     assert found.stopped is Why.DISK
     assert 300 < found.states < 8_832

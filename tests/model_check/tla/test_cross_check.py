@@ -80,13 +80,13 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
 def test_a_key_that_merges_too_much_is_found(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
     assert checked(path, "native")[0].evidence.cross_checked > 5
-    key_of = model_kernel.key_of
+    key_of = model_kernel.canonical_key
 
     def forgetful(t, parts, *args):
         return key_of(t, [t.true, *parts[1:]], *args)
 
     with (
-        patch.object(model_kernel, "key_of", forgetful),
+        patch.object(model_kernel, "canonical_key", forgetful),
         pytest.raises(InternalError, match="same st"),
     ):
         checked(path, "native")

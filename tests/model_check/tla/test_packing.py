@@ -16,7 +16,7 @@ import pytest
 from ballotproof.model_check.check import Mistake
 from ballotproof.model_check.explore.search import Limits, Why
 from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
-from ballotproof.model_check.tla.native.heap import Unfit
+from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.packed import PackedStore
 
 from .drawn import of_processes, of_values
@@ -191,7 +191,7 @@ Inv == x # <<9, 10, 19>>"""
     def runs_out(store, level, most):
         done = expand_level(store, level, most)
         if level.stop > 1000:
-            raise Unfit("so little memory")
+            raise NotCompilable("so little memory")
         return done
 
     with packing_at_once(), patch.object(PackedStore, "expand_level", runs_out):

@@ -90,7 +90,7 @@ def little_memory():
         eager(7),
         patch("ballotproof.model_check.native.search.batch.ROUND_CANDIDATES", 20),
         patch("ballotproof.model_check.native.search.store.WINDOW", 64),
-        patch.object(TlaSearch, "_has_room", lambda s: s.shard.held < 50 and has_room(s)),
+        patch.object(TlaSearch, "_has_room", lambda s: s.shard.resident_count < 50 and has_room(s)),
     ):
         yield
 

@@ -9,12 +9,12 @@ evaluator.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import having
-from .control import computed, into
+from .columns import lanes_equal_to
+from .control import evaluate_into, evaluate_node
 from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
-from .threads import chief
-from .values import alike, copy, fill
+from .threads import main_thread
+from .values import copy, fill, items_equal
 from .words import div, ld, ld8, ld32, st8, sto, sto32
 
 
@@ -25,8 +25,8 @@ def count_batches(count: int) -> int:
 
 def holds_in_all(m: int, register: int, lanes: int, count: int, free: int) -> int:
     """Test whether the formula in a register is true in all these lanes."""
-    found = computed(m, ld(m, register), lanes, count, free, free + COLUMN)
-    return having(found, TRUE, lanes, count, free + COLUMN) == count
+    found = evaluate_node(m, ld(m, register), lanes, count, free, free + COLUMN)
+    return lanes_equal_to(found, TRUE, lanes, count, free + COLUMN) == count
 
 
 def list_changing_steps(m: int, count: int) -> int:
@@ -60,7 +60,7 @@ def list_changing_steps(m: int, count: int) -> int:
             sto(own, 1, ld(own, 1) + (weight & (ld(own, 2) != lane + 1)))
             sto(own, 2, lane + 1)
             sto32(order, changing, step)
-            changing += keeps_all | 1 - alike(row, parent, width)
+            changing += keeps_all | 1 - items_equal(row, parent, width)
         done = ld32(ends, lane)
     return changing
 
@@ -82,16 +82,16 @@ def filter_allowed_steps(m: int, listed: int) -> int:
         bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
         if not holds_in_all(m, at.STEP_HOLDS, every, count, free):
             return -1
-        allowed = computed(m, ld(m, at.ALLOWED), every, count, free, free + COLUMN)
-        yes = having(allowed, TRUE, every, count, lanes)
+        allowed = evaluate_node(m, ld(m, at.ALLOWED), every, count, free, free + COLUMN)
+        yes = lanes_equal_to(allowed, TRUE, every, count, lanes)
         if yes < count:
             cut = free + COLUMN
-            no = having(allowed, FALSE, every, count, cut)
+            no = lanes_equal_to(allowed, FALSE, every, count, cut)
             set_level(m, 1)
             bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, cut, no)
             if yes + no < count or not holds_in_all(m, at.HOLDS, cut, no, cut + COLUMN):
                 return -1
-            sto(chief(m), at.CUT, 1)
+            sto(main_thread(m), at.CUT, 1)
         for i in range(yes):
             sto32(ld(m, at.ORDER), kept + i, ld32(steps, ld32(lanes, i)))
         kept += yes
@@ -209,8 +209,8 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
         bind_inputs(
             m, 0, rows + stride * first + ld(m, at.STATE_OFFSET), stride, every, every, count
         )
-        into(m, ld(m, at.WITHIN), every, count, within, free)
-        holds = computed(m, ld(m, at.HOLDS), every, count, free, free + COLUMN)
+        evaluate_into(m, ld(m, at.WITHIN), every, count, within, free)
+        holds = evaluate_node(m, ld(m, at.HOLDS), every, count, free, free + COLUMN)
         for i in range(count):
             verdict = at.IS_INSIDE if ld32(within, i) == TRUE else at.IS_OUTSIDE
             undecided = (ld32(holds, i) != TRUE) | (ld32(within, i) == at.BAD)

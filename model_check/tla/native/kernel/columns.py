@@ -10,7 +10,7 @@ from __future__ import annotations
 from .words import copy8, ctz, find16, ld32, sto32
 
 
-def sieved(column: int, v: int, wanted: int, lanes: int, count: int, to: int) -> int:
+def filter_lanes(column: int, v: int, wanted: int, lanes: int, count: int, to: int) -> int:
     found = 0
     done = 0
     if count > 16 and ld32(lanes, count - 1) - ld32(lanes, 0) == count - 1:
@@ -34,9 +34,9 @@ def sieved(column: int, v: int, wanted: int, lanes: int, count: int, to: int) ->
     return found
 
 
-def having(column: int, v: int, lanes: int, count: int, to: int) -> int:
-    return sieved(column, v, 1, lanes, count, to)
+def lanes_equal_to(column: int, v: int, lanes: int, count: int, to: int) -> int:
+    return filter_lanes(column, v, 1, lanes, count, to)
 
 
-def lacking(column: int, v: int, lanes: int, count: int, to: int) -> int:
-    return sieved(column, v, 0, lanes, count, to)
+def lanes_not_equal_to(column: int, v: int, lanes: int, count: int, to: int) -> int:
+    return filter_lanes(column, v, 0, lanes, count, to)

@@ -9,36 +9,36 @@ FAILED.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import having
+from .columns import lanes_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
 from .values import (
-    argument,
-    ask,
-    drafted,
-    drafted_set,
+    argument_index,
+    call_host,
+    clear_queue,
+    enqueue_draft,
+    finish_draft,
+    finish_set_draft,
+    intern_queue,
     items,
     next_draft,
-    no_drafts,
-    queued,
-    settle,
 )
 from .words import ctz, invoke_node, ld, ld32, sto, sto32
 
 
-def spend(m: int, work: int) -> None:
+def count_work(m: int, work: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + work)
     if ld(m, at.WORK) > ld(m, at.LOOK_AT):
         sto(m, at.LOOK_AT, ld(m, at.WORK) + at.BETWEEN_LOOKS)
-        ask(m, at.LOOK, 0)
+        call_host(m, at.LOOK, 0)
 
 
-def computed(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
+def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
     """The column of an operand: ``out``, or one that has it already."""
     if x < at.SLOTS_END:
         return ld(m, x)
     if not count:
         return out
-    spend(m, count * ld(x, at.COST) + 8)
+    count_work(m, count * ld(x, at.COST) + 8)
     if ld(m, at.FULL) or free > ld(m, at.STACK) + at.STACK_FULL:
         sto(m, at.FULL, 1)
         return ld(m, at.CONSTANTS)  # which is BAD
@@ -46,23 +46,23 @@ def computed(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int
     return other if other > 0 else out
 
 
-def operand(m: int, n: int, i: int, lanes: int, count: int, free: int) -> int:
+def evaluate_operand(m: int, n: int, i: int, lanes: int, count: int, free: int) -> int:
     """Its column, which takes the room of one at most."""
-    return computed(m, ld(n, OPERANDS + i), lanes, count, free, free + COLUMN)
+    return evaluate_node(m, ld(n, OPERANDS + i), lanes, count, free, free + COLUMN)
 
 
-def into(m: int, x: int, lanes: int, count: int, out: int, free: int) -> None:
-    found = computed(m, x, lanes, count, out, free)
+def evaluate_into(m: int, x: int, lanes: int, count: int, out: int, free: int) -> None:
+    found = evaluate_node(m, x, lanes, count, out, free)
     if found != out:
         for i in range(count):
             sto32(out, ld32(lanes, i), ld32(found, ld32(lanes, i)))
 
 
-def operands(m: int, n: int, first: int, lanes: int, count: int, free: int) -> int:
+def evaluate_operands(m: int, n: int, first: int, lanes: int, count: int, free: int) -> int:
     """List the columns of all operands from one on at ``free``; what is free after that."""
     after = free + 8 * ld(n, COUNT)
     for i in range(first, ld(n, COUNT)):
-        sto(free, i, operand(m, n, i, lanes, count, after))
+        sto(free, i, evaluate_operand(m, n, i, lanes, count, after))
         after += COLUMN * (ld(free, i) == after)
     return after
 
@@ -72,26 +72,26 @@ def do_junction(m: int, n: int, lanes: int, count: int, out: int, free: int) -> 
     """The first operand that is not X, or the last."""
     for i in range(ld(n, COUNT)):
         if i:
-            count = having(out, ld(n, X), lanes, count, free)
+            count = lanes_equal_to(out, ld(n, X), lanes, count, free)
             lanes = free
         if not count:
             return
-        into(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
+        evaluate_into(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
 
 
 def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    into(m, ld(n, OPERANDS), lanes, count, out, free)
-    no = having(out, FALSE, lanes, count, free)
-    yes = having(out, TRUE, lanes, count, free + COLUMN)
-    into(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
-    into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
+    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    no = lanes_equal_to(out, FALSE, lanes, count, free)
+    yes = lanes_equal_to(out, TRUE, lanes, count, free + COLUMN)
+    evaluate_into(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
+    evaluate_into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
 def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """A conjunction of which every part must have a value."""
-    into(m, ld(n, OPERANDS), lanes, count, out, free)
+    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
     for j in range(1, ld(n, COUNT)):
-        part = operand(m, n, j, lanes, count, free)
+        part = evaluate_operand(m, n, j, lanes, count, free)
         for i in range(count):
             lane = ld32(lanes, i)
             sto32(out, lane, min(ld32(out, lane), ld32(part, lane)))
@@ -101,10 +101,10 @@ def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> 
 def do_let(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The second operand with the first in slot X. With Y that may be BAD, if it is not used. With
     Z the second is an action."""
-    value = operand(m, n, 0, lanes, count, free)
+    value = evaluate_operand(m, n, 0, lanes, count, free)
     before = ld(m, ld(n, X))
     sto(m, ld(n, X), value)
-    into(m, ld(n, OPERANDS + 1), lanes, count, out, free + COLUMN)
+    evaluate_into(m, ld(n, OPERANDS + 1), lanes, count, out, free + COLUMN)
     sto(m, ld(n, X), before)
     if not ld(n, Y):
         for i in range(count):
@@ -125,10 +125,10 @@ def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
     if ld(m, at.CALLS) >= at.DEEPEST or free > ld(m, at.STACK) + at.STACK_DEEP:
         sto(m, at.CALLS, at.DEEPEST)
         return ld(m, at.CONSTANTS)
-    after = operands(m, n, 0, lanes, count, free)
+    after = evaluate_operands(m, n, 0, lanes, count, free)
     swap(m + 8 * ld(n, X), free, ld(n, COUNT))
     sto(m, at.CALLS, ld(m, at.CALLS) + 1)
-    into(m, ld(ld(n, Y), 0), lanes, count, out, after)
+    evaluate_into(m, ld(ld(n, Y), 0), lanes, count, out, after)
     if ld(m, at.CALLS) < at.DEEPEST:  # or else no call is tried any more for these states
         sto(m, at.CALLS, ld(m, at.CALLS) - 1)
     swap(m + 8 * ld(n, X), free, ld(n, COUNT))
@@ -141,9 +141,11 @@ def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> in
     frame = ld(m, at.FRAME)
     column = ld(m, at.OWN) + ld(n, X)
     if not frame or (ld(column, -1) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
-        return computed(m, ld(n, OPERANDS), lanes, count, out, free)
+        return evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     if ld(column, -1) != frame:
-        into(m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), column, free)
+        evaluate_into(
+            m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), column, free
+        )
         sto(column, -1, frame)
     return column
 
@@ -151,13 +153,13 @@ def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> in
 # -------------------------------------------------------------------------- values with parts
 def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """A function applied to the constant X. Mostly it has the shape and size of the last one."""
-    functions = operand(m, n, 0, lanes, count, free)
+    functions = evaluate_operand(m, n, 0, lanes, count, free)
     heap = items(m, 0)
     end = lanes + 4 * count
     while lanes < end:
         lane = ld32(lanes, 0)
         f = ld32(functions, lane)
-        place = argument(m, f, ld(n, X))
+        place = argument_index(m, f, ld(n, X))
         if place < 0:
             sto32(out, lane, BAD)
             lanes += 4
@@ -177,34 +179,34 @@ def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
 
 def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The value of the shape X whose items are the operands."""
-    queue = operands(m, n, 0, lanes, count, free)
-    waiting = no_drafts(queue)
+    queue = evaluate_operands(m, n, 0, lanes, count, free)
+    waiting = clear_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
         to = next_draft(queue, waiting)
         for j in range(ld(n, COUNT)):
             sto32(to + ITEMS, j, ld32(ld(free, j), lane))
-        drafted(to, ld(n, X), ld(n, COUNT))
+        finish_draft(to, ld(n, X), ld(n, COUNT))
         if ld(n, X) == at.SET:
-            drafted_set(m, to, ld(n, COUNT))
-        waiting = queued(m, queue, waiting, lane, out)
-    settle(m, queue, waiting, out)
+            finish_set_draft(m, to, ld(n, COUNT))
+        waiting = enqueue_draft(m, queue, waiting, lane, out)
+    intern_queue(m, queue, waiting, out)
 
 
 def do_python(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """What the function number X of the evaluator makes of the operands."""
-    to = operands(m, n, 0, lanes, count, free)
+    to = evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
         sto32(to, 0, ld(n, X))
         for j in range(ld(n, COUNT)):
             sto32(to, j + 1, ld32(ld(free, j), ld32(lanes, i)))
-        sto32(out, ld32(lanes, i), ask(m, at.COMPUTE, to))
+        sto32(out, ld32(lanes, i), call_host(m, at.COMPUTE, to))
 
 
 # ----------------------------------------------------------------------------------- actions
 def do_either(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     for i in range(ld(n, COUNT)):
-        computed(m, ld(n, OPERANDS + i), lanes, count, out, free)
+        evaluate_node(m, ld(n, OPERANDS + i), lanes, count, out, free)
 
 
 def do_fail(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -213,10 +215,10 @@ def do_fail(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
 
 def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The second operand where the first is true; the third, if there is one, elsewhere."""
-    guard = computed(m, ld(n, OPERANDS), lanes, count, out, free)
+    guard = evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     no = 0
     if ld(n, COUNT) > 2:
-        no = having(guard, FALSE, lanes, count, free)
+        no = lanes_equal_to(guard, FALSE, lanes, count, free)
     chosen = free + 4 * no
     yes = 0
     total = 0
@@ -228,9 +230,9 @@ def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
         total += v
     if total != TRUE * yes + FALSE * (count - yes):
         sto(m, at.FAILED, 1)
-    computed(m, ld(n, OPERANDS + 1), chosen, yes, out, free + COLUMN)
+    evaluate_node(m, ld(n, OPERANDS + 1), chosen, yes, out, free + COLUMN)
     if no:
-        computed(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
+        evaluate_node(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
 def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -240,7 +242,7 @@ def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     for i in range(count):
         sto32(out, ld32(lanes, i), 1)
     for j in range(ld(n, COUNT)):
-        guard = operand(m, n, j, lanes, count, free)
+        guard = evaluate_operand(m, n, j, lanes, count, free)
         bit = 2 * (bits & -bits)
         for i in range(count):
             lane = ld32(lanes, i)
@@ -256,7 +258,7 @@ def do_select(m: int, n: int, lanes: int, count: int, out: int, free: int) -> No
     for j in range(ld(n, X)):
         sto(free, j, lists + j * COLUMN)
     for j in range(ld(n, X), ld(n, COUNT)):
-        opened = computed(m, ld(n, OPERANDS + j), lanes, count, out, after)
+        opened = evaluate_node(m, ld(n, OPERANDS + j), lanes, count, out, after)
         for i in range(count):
             lane = ld32(lanes, i)
             bits = ld32(opened, lane) - 1 >> 1
@@ -271,6 +273,6 @@ def do_select(m: int, n: int, lanes: int, count: int, out: int, free: int) -> No
     for j in range(ld(n, X)):
         some = lists + j * COLUMN
         if ld(n, Y) >> j & 1:
-            computed(m, ld(n, OPERANDS + j), some, ld(free, j) - some >> 2, out, after)
+            evaluate_node(m, ld(n, OPERANDS + j), some, ld(free, j) - some >> 2, out, after)
         else:
-            computed(m, ld(n, OPERANDS + j), lanes, count, out, after)
+            evaluate_node(m, ld(n, OPERANDS + j), lanes, count, out, after)

@@ -14,10 +14,10 @@ condition that is enabled everywhere, and taken by each edge that does not postp
 from __future__ import annotations
 
 from . import layout as at
-from .control import computed, spend
+from .control import count_work, evaluate_node
 from .layout import BAD, COLUMN, LANES, TRUE, WIDTH
 from .steps import bind_inputs, generate_steps, load_parents, step_at
-from .values import mixed
+from .values import mix_hash
 from .words import ld, ld32, lshr, sto, sto32
 
 
@@ -112,7 +112,7 @@ def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int
         first = load_parents(m, rows, parents, first, ld(m, at.LINKED))
         count = ld(m, at.PARENT_COUNT)
         bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
-        found = computed(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
+        found = evaluate_node(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
         for i in range(count):
             v = ld32(ld(m, at.POSITIONS), i)
             if ld32(found, i) == BAD:
@@ -138,7 +138,7 @@ def mark_step_atom(m: int, rows: int, _: int, atom: int, bit: int) -> int:
             sto32(sources, i, v)
         bind_inputs(m, 1, states, ld(m, at.ROW_BYTES), ld(m, at.EDGES) + 4 * first, every, count)
         bind_inputs(m, 0, states, ld(m, at.ROW_BYTES), sources, every, count)
-        found = computed(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
+        found = evaluate_node(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
         for i in range(count):
             if ld32(found, i) == BAD:
                 return 0
@@ -155,7 +155,7 @@ def intern_label(p: int, fairness: int, eventualities: int) -> int:
     index = ld(p, at.LABEL_INDEX)
     rows = ld(p, at.LABEL_ROWS)
     mask = ld(p, at.LABEL_MASK)
-    place = lshr(mixed(mixed(0, fairness), eventualities), 32) & mask
+    place = lshr(mix_hash(mix_hash(0, fairness), eventualities), 32) & mask
     while ld32(index, place):
         label = ld32(index, place) - 1
         if ld(rows, 2 * label) == fairness and ld(rows, 2 * label + 1) == eventualities:
@@ -211,7 +211,7 @@ def add_product_edges(m: int, p: int, node: int) -> int:
                 sto(edges, used, label << 32 | to)
                 used += 1
     sto(ld(p, at.FIRST_ARC), node + 1, used)
-    spend(m, 5 * most)
+    count_work(m, 5 * most)
     return not ld(m, at.FULL)
 
 

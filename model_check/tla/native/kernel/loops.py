@@ -9,21 +9,21 @@ body; above it has a bit for each kind that may be gone through.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lacking
-from .control import into, operand
+from .columns import lanes_not_equal_to
+from .control import evaluate_into, evaluate_operand
 from .layout import BAD, COLUMN, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
-from .threads import place_of
+from .threads import thread_index
 from .values import (
+    clear_queue,
     copy,
-    drafted,
-    drafted_set,
+    enqueue_draft,
     fill,
+    finish_draft,
+    finish_set_draft,
+    intern_queue,
     items,
     kind,
     next_draft,
-    no_drafts,
-    queued,
-    settle,
     shape,
     shape_for,
     size,
@@ -31,7 +31,7 @@ from .values import (
 from .words import ld, ld32, sto, sto32
 
 
-def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
     """List the body for each element; the names around are those of the lane that owns it."""
     slots = ld(n, Y)
     saved = out + 4 * total + at.SLACK + 7 & -8
@@ -55,7 +55,7 @@ def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> 
             sto(m, ld(slots, j + 1), free)
             free += COLUMN
         sto(m, ld(n, X), elements + 4 * first)
-        into(m, ld(n, OPERANDS + 1), ld(m, at.EVERY), count, out + 4 * first, free)
+        evaluate_into(m, ld(n, OPERANDS + 1), ld(m, at.EVERY), count, out + 4 * first, free)
         first += count
     for j in range(ld(slots, 0)):
         sto(m, ld(slots, j + 1), ld(saved, j))
@@ -64,29 +64,31 @@ def bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> 
     sto(m, at.WORK, ld(m, at.WORK) + total * (2 + ld(slots, 0)))
 
 
-def divided(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
     """All threads have come here with the same choices of an action; each goes on with its part."""
     least = ld(m, at.UNDIVIDED)
     mine = 0
-    i = place_of(m)
+    i = thread_index(m)
     while i < total:
         sto32(elements, mine, ld32(elements, i))
         sto32(owners, mine, ld32(owners, i))
         mine += 1
         i += ld(m, at.THREADS)
     sto(m, at.UNDIVIDED, 0)
-    bodies(m, n, elements, owners, mine, out)
+    evaluate_bodies(m, n, elements, owners, mine, out)
     sto(m, at.UNDIVIDED, least)
 
 
-def decide(m: int, what: int, elements: int, owners: int, total: int, found: int, out: int) -> None:
+def reduce_quantifier(
+    m: int, what: int, elements: int, owners: int, total: int, found: int, out: int
+) -> None:
     """Give each lane its first result that is not the usual one."""
     usual = TRUE if what == at.ALL else FALSE
     unusual = found + 4 * total
     while total:
         count = min(total, LANES)
         total -= count
-        count = lacking(found + 4 * total, usual, ld(m, at.EVERY), count, unusual)
+        count = lanes_not_equal_to(found + 4 * total, usual, ld(m, at.EVERY), count, unusual)
         while count:
             count -= 1
             i = total + ld32(unusual, count)
@@ -94,11 +96,11 @@ def decide(m: int, what: int, elements: int, owners: int, total: int, found: int
             sto32(out, ld32(owners, i), ld32(elements, i) if what == at.CHOOSE and v else v)
 
 
-def collect(
+def collect_results(
     m: int, what: int, over: int, lanes: int, count: int, found: int, out: int, queue: int
 ) -> None:
     """Give each lane the value that its results make."""
-    waiting = no_drafts(queue)
+    waiting = clear_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
         s = ld32(over, lane)
@@ -109,19 +111,19 @@ def collect(
                 v = ld32(found, j)
                 sto32(to + ITEMS, kept, ld32(items(m, s), j) * (v >> 3))
                 kept += v != FALSE
-            drafted(to, shape(m, s), kept)
+            finish_draft(to, shape(m, s), kept)
         else:
             copy(to + ITEMS, found, size(m, s))
             if what == at.IMAGE:
-                drafted_set(m, to, size(m, s))
+                finish_set_draft(m, to, size(m, s))
             else:
-                drafted(to, shape_for(m, s), size(m, s))
+                finish_draft(to, shape_for(m, s), size(m, s))
         found += 4 * size(m, s)
-        waiting = queued(m, queue, waiting, lane, out)
-    settle(m, queue, waiting, out)
+        waiting = enqueue_draft(m, queue, waiting, lane, out)
+    intern_queue(m, queue, waiting, out)
 
 
-def sweep(
+def run_loop_range(
     m: int, n: int, over: int, lanes: int, count: int, low: int, high: int, out: int, free: int
 ) -> None:
     """The loop for the elements from ``low`` to ``high``, in as many lanes at a time as fit."""
@@ -142,13 +144,13 @@ def sweep(
             taken += 1
         found = owners + 4 * total + at.SLACK
         if what == at.EACH and 0 < ld(m, at.UNDIVIDED) <= total:
-            divided(m, n, free, owners, total, found)
+            evaluate_thread_share(m, n, free, owners, total, found)
         else:
-            bodies(m, n, free, owners, total, found)
+            evaluate_bodies(m, n, free, owners, total, found)
         if what > at.CHOOSE:
-            collect(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
+            collect_results(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
         elif what != at.EACH:
-            decide(m, what, free, owners, total, found, out)
+            reduce_quantifier(m, what, free, owners, total, found, out)
         lanes += 4 * taken
         count -= taken
 
@@ -156,7 +158,7 @@ def sweep(
 def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """One that may end early takes more and more elements at a time."""
     what = ld(n, Z) & 255
-    over = operand(m, n, 0, lanes, count, free)
+    over = evaluate_operand(m, n, 0, lanes, count, free)
     left = free + COLUMN
     usual = TRUE if what == at.ALL else at.DRAFT if what == at.CHOOSE else FALSE
     busy = 0
@@ -173,7 +175,7 @@ def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     low = 0
     high = 32 if what == at.ALL else 4 if what in (at.ANY, at.CHOOSE) else at.LONGEST
     while busy:
-        sweep(m, n, over, left, busy, low, high, out, left + COLUMN)
+        run_loop_range(m, n, over, left, busy, low, high, out, left + COLUMN)
         before = busy if high < at.LONGEST else 0
         busy = 0
         for i in range(before):

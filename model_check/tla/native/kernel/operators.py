@@ -10,27 +10,27 @@ from __future__ import annotations
 from . import layout as at
 from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
-    argument,
+    argument_index,
+    clear_queue,
     copy,
-    derived,
     domain_of,
-    drafted,
-    drafted_set,
-    integer,
+    draft_interval,
+    element_index,
+    encode_boolean,
+    encode_integer,
+    enqueue_draft,
+    finish_draft,
+    finish_set_draft,
+    intern_if_draft,
+    intern_queue,
     item,
     items,
     kind,
-    made,
     next_draft,
-    no_drafts,
-    numbers,
-    position,
-    queued,
-    settle,
+    permute_or_order,
     shape,
     shape_for,
     size,
-    truth,
 )
 from .words import below16, ctz, div, ld, mod, sto, sto32
 
@@ -51,7 +51,7 @@ def op_equal(a: int, b: int) -> int:
 def op_compared(m: int, a: int, b: int) -> int:
     """BAD also for kinds of which TLA+ does not say whether they are equal."""
     if a & b & 1:
-        return truth(a == b)
+        return encode_boolean(a == b)
     return FALSE * (at.COMPARABLE >> 8 * kind(m, a) + kind(m, b) & 1) << (a == b)
 
 
@@ -62,7 +62,7 @@ def op_same(m: int, x: int, a: int) -> int:
 
 def op_is(m: int, x: int, a: int) -> int:
     """Whether the kind of a value is among the bits X."""
-    return truth(x >> kind(m, a) & 1) if a else BAD
+    return encode_boolean(x >> kind(m, a) & 1) if a else BAD
 
 
 def op_size(m: int, x: int, a: int) -> int:
@@ -71,51 +71,51 @@ def op_size(m: int, x: int, a: int) -> int:
 
 # ----------------------------------------------------------------------------------- numbers
 def op_less(a: int, b: int) -> int:
-    return truth(a < b) if a & b & 1 else BAD
+    return encode_boolean(a < b) if a & b & 1 else BAD
 
 
 def op_at_most(a: int, b: int) -> int:
-    return truth(a <= b) if a & b & 1 else BAD
+    return encode_boolean(a <= b) if a & b & 1 else BAD
 
 
 def op_plus(a: int, b: int) -> int:
-    return integer((a >> 1) + (b >> 1)) if a & b & 1 else BAD
+    return encode_integer((a >> 1) + (b >> 1)) if a & b & 1 else BAD
 
 
 def op_times(a: int, b: int) -> int:
-    return integer((a >> 1) * (b >> 1)) if a & b & 1 else BAD
+    return encode_integer((a >> 1) * (b >> 1)) if a & b & 1 else BAD
 
 
 def op_subtract(a: int, b: int) -> int:
-    return integer((a >> 1) - (b >> 1)) if a & b & 1 else BAD
+    return encode_integer((a >> 1) - (b >> 1)) if a & b & 1 else BAD
 
 
 def op_quotient(a: int, b: int) -> int:
-    return integer(div(a >> 1, b >> 1)) if a & b & 1 and b >> 1 else BAD
+    return encode_integer(div(a >> 1, b >> 1)) if a & b & 1 and b >> 1 else BAD
 
 
 def op_remainder(a: int, b: int) -> int:
-    return integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
+    return encode_integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
 
 
 def op_interval(a: int, b: int, to: int) -> int:
-    return numbers(a >> 1, b >> 1, to) if a & b & 1 else BAD
+    return draft_interval(a >> 1, b >> 1, to) if a & b & 1 else BAD
 
 
 def op_between(m: int, a: int, b: int, c: int) -> int:
-    return truth(b & (a <= b) & (b <= c)) if a & c & (b != BAD) else BAD
+    return encode_boolean(b & (a <= b) & (b <= c)) if a & c & (b != BAD) else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
 def op_in(m: int, a: int, b: int) -> int:
-    return truth(position(m, b, a) >= 0) if a and shape(m, b) == SET else BAD
+    return encode_boolean(element_index(m, b, a) >= 0) if a and shape(m, b) == SET else BAD
 
 
 def op_subset(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     for i in range(size(m, a)):
-        if position(m, b, item(m, a, i)) < 0:
+        if element_index(m, b, item(m, a, i)) < 0:
             return FALSE
     return TRUE
 
@@ -124,7 +124,7 @@ def op_with(m: int, a: int, b: int, to: int) -> int:
     """``a \\cup {b}``"""
     if shape(m, a) != SET or b == BAD:
         return BAD
-    if position(m, a, b) >= 0:
+    if element_index(m, a, b) >= 0:
         return a
     below = 0
     while below + 16 < size(m, a) and item(m, a, below + 15) < b:
@@ -133,14 +133,14 @@ def op_with(m: int, a: int, b: int, to: int) -> int:
     copy(to + ITEMS, items(m, a), size(m, a))
     sto32(to + ITEMS, below, b)
     copy(to + ITEMS + 4 * below + 4, items(m, a) + 4 * below, size(m, a) - below)
-    return drafted(to, SET, size(m, a) + 1)
+    return finish_draft(to, SET, size(m, a) + 1)
 
 
 def op_cup(m: int, a: int, b: int, to: int) -> int:
-    return united(m, a, b, to)
+    return set_union(m, a, b, to)
 
 
-def united(m: int, a: int, b: int, to: int) -> int:
+def set_union(m: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     end = to + ITEMS
@@ -155,7 +155,7 @@ def united(m: int, a: int, b: int, to: int) -> int:
         j += y <= x
     end = copy(copy(end, items(m, a) + 4 * i, size(m, a) - i), items(m, b) + 4 * j, size(m, b) - j)
     count = end - to - ITEMS >> 2
-    return a if count == size(m, a) else drafted(to, SET, count)
+    return a if count == size(m, a) else finish_draft(to, SET, count)
 
 
 def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -166,8 +166,8 @@ def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
     for i in range(size(m, a)):
         v = item(m, a, i)
         sto32(to + ITEMS, count, v)
-        count += (position(m, b, v) >= 0) == x
-    return a if count == size(m, a) else drafted(to, SET, count)
+        count += (element_index(m, b, v) >= 0) == x
+    return a if count == size(m, a) else finish_draft(to, SET, count)
 
 
 def op_union(m: int, a: int, to: int) -> int:
@@ -179,7 +179,7 @@ def op_union(m: int, a: int, to: int) -> int:
         if shape(m, part) != SET or end - to > 8 * at.LONGEST:
             return BAD
         end = copy(end, items(m, part), size(m, part))
-    return drafted_set(m, to, end - to - ITEMS >> 2)
+    return finish_set_draft(m, to, end - to - ITEMS >> 2)
 
 
 def op_subsets(m: int, a: int, to: int) -> int:
@@ -191,8 +191,8 @@ def op_subsets(m: int, a: int, to: int) -> int:
         for i in range(size(m, a)):
             sto32(part + ITEMS, count, item(m, a, i))
             count += chosen >> i & 1
-        sto32(to + ITEMS, chosen, made(m, drafted(part, SET, count), part))
-    return drafted_set(m, to, 1 << size(m, a))
+        sto32(to + ITEMS, chosen, intern_if_draft(m, finish_draft(part, SET, count), part))
+    return finish_set_draft(m, to, 1 << size(m, a))
 
 
 def op_product(m: int, a: int, to: int) -> int:
@@ -207,7 +207,7 @@ def op_product(m: int, a: int, to: int) -> int:
         if count > at.LONGEST:
             return BAD
     queue = to + ITEMS + 4 * count
-    waiting = no_drafts(queue)
+    waiting = clear_queue(queue)
     for chosen in range(count):
         rest = chosen
         part = next_draft(queue, waiting)
@@ -215,25 +215,25 @@ def op_product(m: int, a: int, to: int) -> int:
             s = item(m, a, i)
             sto32(part + ITEMS, i, item(m, s, mod(rest, size(m, s))))
             rest = div(rest, size(m, s))
-        drafted(part, shape(m, a), size(m, a))
-        waiting = queued(m, queue, waiting, chosen, to + ITEMS)
-    settle(m, queue, waiting, to + ITEMS)
-    return drafted_set(m, to, count)
+        finish_draft(part, shape(m, a), size(m, a))
+        waiting = enqueue_draft(m, queue, waiting, chosen, to + ITEMS)
+    intern_queue(m, queue, waiting, to + ITEMS)
+    return finish_set_draft(m, to, count)
 
 
 def op_ordered(m: int, a: int, to: int) -> int:
-    return derived(m, a, 0, to) if shape(m, a) == SET else BAD
+    return permute_or_order(m, a, 0, to) if shape(m, a) == SET else BAD
 
 
 # --------------------------------------------------------------------------------- functions
 def op_apply(m: int, a: int, b: int) -> int:
-    i = argument(m, a, b)
+    i = argument_index(m, a, b)
     return BAD if i < 0 else item(m, a, i)
 
 
 def op_has(m: int, a: int, b: int) -> int:
-    i = argument(m, a, b)
-    return BAD if i < -1 else truth(i >= 0)
+    i = argument_index(m, a, b)
+    return BAD if i < -1 else encode_boolean(i >= 0)
 
 
 def op_domain(m: int, a: int, to: int) -> int:
@@ -244,12 +244,12 @@ def op_range(m: int, a: int, to: int) -> int:
     if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
     copy(to + ITEMS, items(m, a), size(m, a))
-    return drafted_set(m, to, size(m, a))
+    return finish_set_draft(m, to, size(m, a))
 
 
 def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     """With X, the new value is needed only within the domain."""
-    i = argument(m, a, b)
+    i = argument_index(m, a, b)
     if i < 0:
         return a if i == -1 and (x or c) else BAD
     if item(m, a, i) == c:
@@ -260,9 +260,9 @@ def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
 
 
 def op_merge(m: int, a: int, b: int, to: int) -> int:
-    first = made(m, domain_of(m, a, to), to)
-    second = made(m, domain_of(m, b, to), to)
-    domain = made(m, united(m, first, second, to), to)
+    first = intern_if_draft(m, domain_of(m, a, to), to)
+    second = intern_if_draft(m, domain_of(m, b, to), to)
+    domain = intern_if_draft(m, set_union(m, first, second, to), to)
     if domain == BAD:
         return BAD
     i = 0
@@ -273,7 +273,7 @@ def op_merge(m: int, a: int, b: int, to: int) -> int:
         sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
         i += in_first
         j += (j < size(m, b)) & (item(m, second, j) == key)
-    return drafted(to, shape_for(m, domain), size(m, domain))
+    return finish_draft(to, shape_for(m, domain), size(m, domain))
 
 
 # --------------------------------------------------------------------------------- sequences
@@ -281,14 +281,14 @@ def op_append(m: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != TUPLE:
         return BAD
     sto32(copy(to + ITEMS, items(m, a), size(m, a)), 0, b)
-    return drafted(to, TUPLE, size(m, a) + 1)
+    return finish_draft(to, TUPLE, size(m, a) + 1)
 
 
 def op_concat(m: int, a: int, b: int, to: int) -> int:
     of = shape(m, a)
     if of == shape(m, b) and of in (TUPLE, at.STRING):
         copy(copy(to + ITEMS, items(m, a), size(m, a)), items(m, b), size(m, b))
-        return drafted(to, of, size(m, a) + size(m, b))
+        return finish_draft(to, of, size(m, a) + size(m, b))
     return BAD
 
 
@@ -300,18 +300,18 @@ def op_tail(m: int, a: int, to: int) -> int:
     if shape(m, a) != TUPLE or not size(m, a):
         return BAD
     copy(to + ITEMS, items(m, a) + 4, size(m, a) - 1)
-    return drafted(to, TUPLE, size(m, a) - 1)
+    return finish_draft(to, TUPLE, size(m, a) - 1)
 
 
 def op_sub_seq(m: int, a: int, b: int, c: int, to: int) -> int:
     if shape(m, a) != TUPLE or not b & c & 1:
         return BAD
     if b > c:
-        return drafted(to, TUPLE, 0)
+        return finish_draft(to, TUPLE, 0)
     if b >> 1 < 1 or c >> 1 > size(m, a):
         return BAD
     copy(to + ITEMS, items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
-    return drafted(to, TUPLE, (c - b >> 1) + 1)
+    return finish_draft(to, TUPLE, (c - b >> 1) + 1)
 
 
 # ---------------------------------------------------------------------------------- symmetry
@@ -322,19 +322,19 @@ def op_least(m: int, a: int, b: int, to: int) -> int:
     best = 1 << 32
     kept = 0
     for j in range(size(m, a)):
-        v = derived(m, b, item(m, a, j), to + ITEMS + 4 * size(m, a))
+        v = permute_or_order(m, b, item(m, a, j), to + ITEMS + 4 * size(m, a))
         if v < best:
             best = v
             kept = 0
         sto32(to + ITEMS, kept, item(m, a, j))
         kept += v == best
     sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, a))
-    return drafted(to, TUPLE, kept)
+    return finish_draft(to, TUPLE, kept)
 
 
 def op_exchanged(m: int, a: int, b: int, to: int) -> int:
     """What the first of such a tuple makes of it."""
-    return derived(m, b, item(m, a, 0), to) if a else BAD
+    return permute_or_order(m, b, item(m, a, 0), to) if a else BAD
 
 
 def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -344,8 +344,8 @@ def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
     if b and not s:
         sto(x, 0, 1)
     if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
-        ordered = derived(m, s, 0, to)
+        ordered = permute_or_order(m, s, 0, to)
         for j in range(size(m, ld(m, at.EXCHANGES))):
-            if derived(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
+            if permute_or_order(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
                 sto(x, 0, 1)
     return b

@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from . import layout as at
 from .batch import count_batches
-from .codes import imaged, packed_at, present, scratch
-from .columns import having, lacking
-from .control import spend
-from .groups import stepped, verdicts
+from .columns import lanes_equal_to, lanes_not_equal_to
+from .control import count_work
+from .encoding import lane_images, load_lanes, packed_state_address, scratch_address
+from .group_cache import evaluate_properties, generate_group_steps
 from .layout import LANES, TAG, TRUE
-from .seen import copy_key, file_away, line_of, sighted, write_key
-from .threads import await_turn, chief, pass_turn
+from .seen_table import copy_key, home_line, insert_keys, mark_lanes_seen, write_key
+from .threads import await_turn, main_thread, pass_turn
 from .values import fill
 from .words import div, ld, ld8, ld32, popcount, st8, sto, sto32
 
 
-def moves_of(m: int, images: int, w: int, span: int) -> int:
+def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
     c = ld(m, at.SCRATCH)
     steps = ld(m, at.FLIPS)
     stamp = ld(m, at.STAMP)
@@ -34,7 +34,7 @@ def moves_of(m: int, images: int, w: int, span: int) -> int:
                 changes |= ld(step, j)
         key = c + at.SOUGHT + 8 * w * moving
         first = write_key(key, images + 8 * span * lane, step, stamp + action, w, span)
-        sto32(c + at.HOMES, moving, line_of(first, key, lines, w))
+        sto32(c + at.HOMES, moving, home_line(first, key, lines, w))
         sto32(c + at.MOVERS, moving, i)
         sto(c + at.TAKINGS, action, ld(c + at.TAKINGS, action) + 1)
         st8(c + at.ENABLERS, LANES * action + lane, 1)
@@ -42,25 +42,25 @@ def moves_of(m: int, images: int, w: int, span: int) -> int:
     return moving
 
 
-def moves(m: int) -> int:
+def list_changing_moves(m: int) -> int:
     """Count all steps. List those that change something as MOVERS, with their keys; how many."""
-    images = imaged(m)
+    images = lane_images(m)
     if ld(m, at.SPAN) == 1:
-        return moves_of(m, images, 1, 1)
+        return scan_changing_steps(m, images, 1, 1)
     if ld(m, at.WORDS) == 1 and ld(m, at.SPAN) == 2:
-        return moves_of(m, images, 1, 2)
+        return scan_changing_steps(m, images, 1, 2)
     if ld(m, at.WORDS) == 1:
-        return moves_of(m, images, 1, ld(m, at.SPAN))
-    return moves_of(m, images, ld(m, at.WORDS), ld(m, at.SPAN))
+        return scan_changing_steps(m, images, 1, ld(m, at.SPAN))
+    return scan_changing_steps(m, images, ld(m, at.WORDS), ld(m, at.SPAN))
 
 
-def stuck_lane(m: int, count: int) -> int:
+def find_deadlocked_lane(m: int, count: int) -> int:
     """One without a step, or -1. The TAKINGS get the number of ENABLERS as their high halves."""
-    some = scratch(m, at.UNKNOWN)
-    takings = scratch(m, at.TAKINGS)
+    some = scratch_address(m, at.UNKNOWN)
+    takings = scratch_address(m, at.TAKINGS)
     fill(some, 0, LANES >> 2)
     for action in range(ld(m, at.ACTIONS)):
-        lanes = scratch(m, at.ENABLERS) + LANES * action
+        lanes = scratch_address(m, at.ENABLERS) + LANES * action
         enabled = 0
         for i in range(count + 7 >> 3 if ld(takings, action) else 0):
             enabled += popcount(ld(lanes, i))
@@ -73,7 +73,7 @@ def stuck_lane(m: int, count: int) -> int:
     return -1
 
 
-def write_fresh(m: int, new: int) -> None:
+def write_new_states(m: int, new: int) -> None:
     """The new states, tagged with the lanes of their parents and in that order: relatives that stay
     together meet the same results and successors while these are in the cache."""
     c = ld(m, at.SCRATCH)
@@ -104,19 +104,21 @@ def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
         copy_key(to + 8 * w * i, states + 8 * w * ld32(lanes, i), w)
 
 
-def admit(m: int, first: int, states: int, count: int) -> None:
+def admit_new_states(m: int, first: int, states: int, count: int) -> None:
     """Judge and store some new states. DOUBT is the address of one that may break an invariant.
     Those past MOST_STATES are SURPLUS, and count for no action."""
-    c = chief(m)
+    c = main_thread(m)
     w = ld(m, at.WORDS)
     every = ld(m, at.EVERY)
-    lanes = scratch(m, at.UNKNOWN)
-    present(m, states, count)
-    if lacking(verdicts(m, ld(m, at.HOLDS_GROUPS)), TRUE, every, count, lanes):
+    lanes = scratch_address(m, at.UNKNOWN)
+    load_lanes(m, states, count)
+    if lanes_not_equal_to(
+        evaluate_properties(m, ld(m, at.HOLDS_GROUPS)), TRUE, every, count, lanes
+    ):
         sto(m, at.DOUBT, states + 8 * w * ld32(lanes, 0))
-    within = verdicts(m, ld(m, at.WITHIN_GROUPS))
-    inside = having(within, TRUE, every, count, lanes)
-    outside = having(within, at.FALSE, every, count, lanes + 4 * inside)
+    within = evaluate_properties(m, ld(m, at.WITHIN_GROUPS))
+    inside = lanes_equal_to(within, TRUE, every, count, lanes)
+    outside = lanes_equal_to(within, at.FALSE, every, count, lanes + 4 * inside)
     await_turn(m)
     low = ld(c, at.STATES)
     high = ld(m, at.PACKED_ROOM) - ld(c, at.OUTSIDE) - outside
@@ -134,61 +136,61 @@ def admit(m: int, first: int, states: int, count: int) -> None:
     sto(ld(m, at.BIRTHS), ld(c, at.BORN), low << 32 | first)
     sto(c, at.BORN, ld(c, at.BORN) + (kept > 0))
     pass_turn(m)
-    copy_states(packed_at(m, low), states, lanes, kept, w)
+    copy_states(packed_state_address(m, low), states, lanes, kept, w)
     for i in range(kept, inside):
-        present(m, states + 8 * w * ld32(lanes, i), 1)
-        file_away(m)
+        load_lanes(m, states + 8 * w * ld32(lanes, i), 1)
+        mark_lanes_seen(m)
     if outside:
-        copy_states(packed_at(m, high), states, lanes + 4 * inside, outside, w)
-        present(m, packed_at(m, high), outside)
-        file_away(m)
+        copy_states(packed_state_address(m, high), states, lanes + 4 * inside, outside, w)
+        load_lanes(m, packed_state_address(m, high), outside)
+        mark_lanes_seen(m)
 
 
-def is_amiss(m: int) -> int:
+def must_halt(m: int) -> int:
     return ld(m, at.FAILED) | ld(m, at.FULL) | ld(m, at.DOUBT) | ld(m, at.STUCK)
 
 
-def advance(m: int) -> None:
+def expand_packed_batch(m: int) -> None:
     """Take the steps out of some of the states that are LEFT: so few that all fit the cache."""
     first = ld(m, at.LEFT)
     count = min(ld(m, at.LEFT_END) - first, ld(m, at.PACE))
-    present(m, packed_at(m, first), count)
-    fits = stepped(m, ld(m, at.NEXT_GROUPS))
+    load_lanes(m, packed_state_address(m, first), count)
+    fits = generate_group_steps(m, ld(m, at.NEXT_GROUPS))
     pace = div(count * (at.MOST_STEPS >> 2), ld(m, at.STEPS_USED) + 1)
     sto(m, at.PACE, max(min(pace, LANES), 1))
-    spend(m, 20 * count + 10 * ld(m, at.STEPS_USED))
-    if not fits or is_amiss(m):
+    count_work(m, 20 * count + 10 * ld(m, at.STEPS_USED))
+    if not fits or must_halt(m):
         sto(m, at.FAILED, ld(m, at.FAILED) | (count == 1))
         return
-    moving = moves(m)
-    stuck = stuck_lane(m, count)
+    moving = list_changing_moves(m)
+    stuck = find_deadlocked_lane(m, count)
     sto(m, at.STUCK, 0 if stuck < 0 else first + stuck + 1)
-    new = 0 if is_amiss(m) else sighted(m, moving)
-    write_fresh(m, new)
+    new = 0 if must_halt(m) else insert_keys(m, moving)
+    write_new_states(m, new)
     for part in range(count_batches(new)):
-        states = scratch(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
-        admit(m, first, states, min(new - LANES * part, LANES))
-    if not is_amiss(m):
+        states = scratch_address(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
+        admit_new_states(m, first, states, min(new - LANES * part, LANES))
+    if not must_halt(m):
         sto(m, at.LEFT, first + count)
 
 
-def probe(m: int, first: int, count: int) -> int:
+def probe_steps(m: int, first: int, count: int) -> int:
     """Note the steps out of some states without taking them; whether all could be computed."""
     sto(m, at.FAILED, 0)
-    present(m, packed_at(m, first), count)
-    return stepped(m, ld(m, at.NEXT_GROUPS)) and not ld(m, at.FAILED) | ld(m, at.FULL)
+    load_lanes(m, packed_state_address(m, first), count)
+    return generate_group_steps(m, ld(m, at.NEXT_GROUPS)) and not ld(m, at.FAILED) | ld(m, at.FULL)
 
 
-def unseen(m: int) -> int:
+def count_unseen_targets(m: int) -> int:
     """How many of the steps that ``probe`` has noted lead to a new state."""
-    return sighted(m, moves(m))
+    return insert_keys(m, list_changing_moves(m))
 
 
-def dash(m: int, _: int) -> None:
+def expand_level_task(m: int, _: int) -> None:
     """The task of taking the steps out of the states from DEALT to END, until the table is full."""
-    c = chief(m)
-    takings = scratch(m, at.TAKINGS)
-    found = scratch(m, at.CREDITS) + 8 * ld(m, at.STAMP)
+    c = main_thread(m)
+    takings = scratch_address(m, at.TAKINGS)
+    found = scratch_address(m, at.CREDITS) + 8 * ld(m, at.STAMP)
     actions = ld(m, at.ACTIONS)
     while True:
         await_turn(m)
@@ -199,7 +201,7 @@ def dash(m: int, _: int) -> None:
             sto(counts, 2 * actions, ld(counts, 2 * actions) + ld(found, action))
             sto(takings, action, 0)
             sto(found, action, 0)
-        if is_amiss(m):
+        if must_halt(m):
             sto(c, at.HALTED, 1)
         elif ld(m, at.LEFT) == ld(m, at.LEFT_END):
             sto(m, at.LEFT, ld(c, at.DEALT))
@@ -210,13 +212,13 @@ def dash(m: int, _: int) -> None:
         pass_turn(m)
         if stop or ld(m, at.LEFT) == ld(m, at.LEFT_END):
             return
-        advance(m)
+        expand_packed_batch(m)
 
 
-def file_all(m: int, first: int, end: int) -> None:
+def mark_range_seen(m: int, first: int, end: int) -> None:
     """Let some states be seen, and count for no action. Those outside have negative numbers."""
     while first < end:
-        states = packed_at(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
-        present(m, states, min(end - first, LANES))
-        file_away(m)
+        states = packed_state_address(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
+        load_lanes(m, states, min(end - first, LANES))
+        mark_lanes_seen(m)
         first += LANES

@@ -7,9 +7,9 @@ SYMMETRY its key: what the VIEW sees, or the least of all its permutations.
 from __future__ import annotations
 
 from . import layout as at
-from .control import computed, operand, operands
+from .control import evaluate_node, evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, SLOTS, STEP_BYTES, TRUE, WIDTH
-from .threads import chief
+from .threads import main_thread
 from .values import copy, fill
 from .words import invoke_node, ld, ld32, sto, sto32
 
@@ -56,10 +56,10 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
         return
     used = ld(m, at.STEPS_USED)
     if used + count > ld(m, at.STEPS_ROOM):
-        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != chief(m) else at.FULL, 1)
+        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != main_thread(m) else at.FULL, 1)
         return
     sto(m, at.STEPS_USED, used + count)
-    origins = operand(m, n, 0, lanes, count, free)
+    origins = evaluate_operand(m, n, 0, lanes, count, free)
     rows = step_at(m, used)
     parents = ld(m, at.PARENTS)
     stride = ld(m, STEP_BYTES)
@@ -71,7 +71,7 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
         sto32(row, -1, ld(n, at.X))
         copy(row, parents + 4 * width * origin, width)
     for j in range(1, ld(n, at.COUNT)):
-        values = operand(m, n, j, lanes, count, free)
+        values = evaluate_operand(m, n, j, lanes, count, free)
         to = rows + 4 * ld(ld(n, at.Y), j - 1)
         for i in range(count):
             v = ld32(values, ld32(lanes, i))
@@ -82,7 +82,7 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
 
 def do_key(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Write the keys of the steps that TARGET lists. It is true if all parts have values."""
-    operands(m, n, 0, lanes, count, free)
+    evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
         lane = ld32(lanes, i)
         key = step_at(m, ld32(ld(m, at.TARGET), lane)) + 4 * ld(m, WIDTH)
@@ -117,7 +117,7 @@ def generate_steps(m: int, action: int, count: int) -> int:
     sto(m, at.FAILED, 0)
     set_level(m, 0)
     bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
-    computed(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
+    evaluate_node(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
     return not ld(m, at.FAILED) | ld(m, at.FULL)
 
 
@@ -132,7 +132,9 @@ def generate_initial_states(m: int, _: int) -> None:
 def evaluate_constant(m: int, x: int) -> int:
     """Return the value of an operand that reads no variable."""
     sto(m, at.CALLS, 0)
-    return ld32(computed(m, x, ld(m, at.EVERY), 1, ld(m, at.STACK), ld(m, at.STACK) + COLUMN), 0)
+    return ld32(
+        evaluate_node(m, x, ld(m, at.EVERY), 1, ld(m, at.STACK), ld(m, at.STACK) + COLUMN), 0
+    )
 
 
 def order_by_parent(m: int, count: int, ends: int) -> None:

@@ -6,13 +6,13 @@ from . import layout as at
 from .words import div, invoke, ld
 
 
-def chief(m: int) -> int:
+def main_thread(m: int) -> int:
     """The first thread."""
     return m & -at.HEAP
 
 
-def place_of(m: int) -> int:
-    return div(m - chief(m), at.THREAD)
+def thread_index(m: int) -> int:
+    return div(m - main_thread(m), at.THREAD)
 
 
 def acquire(m: int, lock: int) -> None:

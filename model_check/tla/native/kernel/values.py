@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
-from .threads import acquire, chief, release
+from .threads import acquire, main_thread, release
 from .words import (
     copy8,
     ctz,
@@ -19,18 +19,18 @@ from .words import (
     invoke,
     ld,
     ld32,
+    load_acquire,
     lshr,
     prefetch,
-    publish,
-    published,
     sto,
     sto32,
+    store_release,
     wmul,
 )
 
 
 def shape(m: int, v: int) -> int:
-    return at.INTEGER if v & 1 else ld32(chief(m) + HEAP, v)
+    return at.INTEGER if v & 1 else ld32(main_thread(m) + HEAP, v)
 
 
 def kind(m: int, v: int) -> int:
@@ -38,26 +38,26 @@ def kind(m: int, v: int) -> int:
 
 
 def size(m: int, v: int) -> int:
-    return ld32(chief(m) + HEAP, v + 1)
+    return ld32(main_thread(m) + HEAP, v + 1)
 
 
 def items(m: int, v: int) -> int:
-    return chief(m) + HEAP + ITEMS + 4 * v
+    return main_thread(m) + HEAP + ITEMS + 4 * v
 
 
 def item(m: int, v: int, i: int) -> int:
     return ld32(items(m, 0), v + i)
 
 
-def integer(i: int) -> int:
+def encode_integer(i: int) -> int:
     return 2 * i + 1 if -at.LARGEST <= i <= at.LARGEST else BAD
 
 
-def truth(holds: int) -> int:
+def encode_boolean(holds: int) -> int:
     return FALSE + FALSE * (holds != 0)
 
 
-def ask(m: int, what: int, of: int) -> int:
+def call_host(m: int, what: int, of: int) -> int:
     return invoke(ld(m, at.ASK), what, of)
 
 
@@ -82,7 +82,7 @@ def fill(to: int, x: int, count: int) -> None:
             return
 
 
-def alike(p: int, q: int, count: int) -> int:
+def items_equal(p: int, q: int, count: int) -> int:
     differs = 0
     while count > 8:
         differs |= differ8(p, q)
@@ -92,15 +92,15 @@ def alike(p: int, q: int, count: int) -> int:
     return (differs | differ8(p, q) & ((1 << count) - 1)) == 0
 
 
-def mixed(h: int, v: int) -> int:
+def mix_hash(h: int, v: int) -> int:
     return wmul(h + v, at.MIX)
 
 
-def hashed(p: int, count: int) -> int:
+def hash_items(p: int, count: int) -> int:
     """The 31 bits of a hash that tables keep."""
     h = 0
     while count > 0:
-        h = mixed(h, digest8(p, count))
+        h = mix_hash(h, digest8(p, count))
         p += 32
         count -= 8
     return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
@@ -110,15 +110,15 @@ def hashed(p: int, count: int) -> int:
 def grow_values(m: int, more: int) -> None:
     """Make the table of values at most half full with ``more`` further entries. Other threads may
     go on reading the old table."""
-    old = ld(chief(m), at.VALUES) >> 6
-    bits = ld(chief(m), at.VALUES) & 63
-    needed = 2 * (ld(chief(m), at.VALUES_USED) + more)
+    old = ld(main_thread(m), at.VALUES) >> 6
+    bits = ld(main_thread(m), at.VALUES) & 63
+    needed = 2 * (ld(main_thread(m), at.VALUES_USED) + more)
     if needed <= 1 << bits or ld(m, at.FULL):
         return
     wider = bits + (2 if bits < 20 else 1)
     while needed > 1 << wider:
         wider += 1
-    new = ask(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
+    new = call_host(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
     if not new:
         sto(m, at.FULL, 1)
         return
@@ -135,37 +135,37 @@ def grow_values(m: int, more: int) -> None:
                 to = (to + 1) & ((1 << wider) - 1)
             sto(new, to, entry)
             used &= used - 1
-    publish(chief(m), at.VALUES, new << 6 | wider)
-    ask(m, at.RETIRE, old)
+    store_release(main_thread(m), at.VALUES, new << 6 | wider)
+    call_host(m, at.RETIRE, old)
 
 
-def drafted(to: int, of: int, count: int) -> int:
+def finish_draft(to: int, of: int, count: int) -> int:
     """Give the items of a draft their shape and size."""
     sto32(to, 0, of)
     sto32(to, 1, count)
     return DRAFT
 
 
-def sought(m: int, values: int, draft: int, h: int) -> int:
+def find_value(m: int, values: int, draft: int, h: int) -> int:
     """The value of a draft with this hash, or the complement of the place for it in a table."""
     count = ld32(draft, 1)
     bits = values & 63
     place = h >> (31 - bits)
     while True:
-        entry = published(values >> 6, place)
+        entry = load_acquire(values >> 6, place)
         if not entry:
             return ~place
         if entry >> 32 == h:
             v = entry & 0xFFFFFFFF
-            if size(m, v) == count and alike(items(m, v) - ITEMS, draft, count + 2):
+            if size(m, v) == count and items_equal(items(m, v) - ITEMS, draft, count + 2):
                 return v
         place = (place + 1) & ((1 << bits) - 1)
 
 
-def interned(m: int, draft: int, h: int) -> int:
+def intern_draft(m: int, draft: int, h: int) -> int:
     """The value of a draft with this hash. The table has room."""
-    c = chief(m)
-    found = sought(m, ld(c, at.VALUES), draft, h)
+    c = main_thread(m)
+    found = find_value(m, ld(c, at.VALUES), draft, h)
     if found > 0:
         return found
     count = ld32(draft, 1)
@@ -179,22 +179,22 @@ def interned(m: int, draft: int, h: int) -> int:
             return BAD
     copy(items(m, v) - ITEMS, draft, count + 2)
     sto(c, at.HEAP_USED, (v + count + 3) & -2)
-    publish(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
+    store_release(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
 
 
-def made(m: int, v: int, draft: int) -> int:
+def intern_if_draft(m: int, v: int, draft: int) -> int:
     """``v``, or the value of the draft if it says DRAFT."""
     if v != DRAFT:
         return v
     sto(m, at.WORK, ld(m, at.WORK) + 30)
-    h = hashed(draft, ld32(draft, 1) + 2)
-    v = sought(m, published(chief(m), at.VALUES), draft, h)
+    h = hash_items(draft, ld32(draft, 1) + 2)
+    v = find_value(m, load_acquire(main_thread(m), at.VALUES), draft, h)
     if v < 0:
         acquire(m, ld(m, at.MAKING))
         grow_values(m, 1)
-        v = interned(m, draft, h)
+        v = intern_draft(m, draft, h)
         release(m, ld(m, at.MAKING))
     return v
 
@@ -204,33 +204,33 @@ def index_values(m: int, end: int) -> int:
     whether each has got its old number."""
     v = at.FIRST_VALUE
     while v < end:
-        if made(m, DRAFT, items(m, v) - ITEMS) != v:
+        if intern_if_draft(m, DRAFT, items(m, v) - ITEMS) != v:
             return 0
         v = ld(m, at.HEAP_USED)
     return v == end
 
 
-def settle(m: int, queue: int, count: int, out: int) -> None:
+def intern_queue(m: int, queue: int, count: int, out: int) -> None:
     """Make the values of many drafts, asking memory for all of them before any is needed. A queue
     is two columns, the place of each draft from there and its lane; then the drafts."""
-    values = published(chief(m), at.VALUES)
+    values = load_acquire(main_thread(m), at.VALUES)
     table = values >> 6
     shift = 31 - (values & 63)
     lanes = queue + at.COLUMN
     for i in range(count):
         draft = queue + ld32(queue, i)
-        h = hashed(draft, ld32(draft, 1) + 2)
+        h = hash_items(draft, ld32(draft, 1) + 2)
         sto32(out, ld32(lanes, i), h)
         prefetch(table, h >> shift)
     if shift < 16:
         for i in range(count):
-            v = published(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF
+            v = load_acquire(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF
             prefetch(items(m, v), -1)
             prefetch(items(m, v), ld32(queue + ld32(queue, i), 1) >> 1)
     new = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        v = sought(m, values, queue + ld32(queue, i), ld32(out, lane))
+        v = find_value(m, values, queue + ld32(queue, i), ld32(out, lane))
         if v > 0:
             sto32(out, lane, v)
         else:
@@ -242,9 +242,9 @@ def settle(m: int, queue: int, count: int, out: int) -> None:
         grow_values(m, new)
         for i in range(new):
             lane = ld32(lanes, i)
-            sto32(out, lane, interned(m, queue + ld32(queue, i), ld32(out, lane)))
+            sto32(out, lane, intern_draft(m, queue + ld32(queue, i), ld32(out, lane)))
         release(m, ld(m, at.MAKING))
-    no_drafts(queue)
+    clear_queue(queue)
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
 
 
@@ -252,18 +252,18 @@ def next_draft(queue: int, count: int) -> int:
     return queue + ld32(queue, count)
 
 
-def queued(m: int, queue: int, count: int, lane: int, out: int) -> int:
+def enqueue_draft(m: int, queue: int, count: int, lane: int, out: int) -> int:
     """Add the next draft to a queue of so many; how many wait then."""
     end = ld32(queue, count) + ITEMS + 4 * ld32(next_draft(queue, count), 1)
     sto32(queue + at.COLUMN, count, lane)
     sto32(queue, count + 1, end)
     if end < 4 * at.COLUMN:
         return count + 1
-    settle(m, queue, count + 1, out)
+    intern_queue(m, queue, count + 1, out)
     return 0
 
 
-def no_drafts(queue: int) -> int:
+def clear_queue(queue: int) -> int:
     sto32(queue, 0, 2 * at.COLUMN)
     return 0
 
@@ -279,7 +279,9 @@ def sort(m: int, p: int, count: int, free: int) -> None:
         for i in range(gap, count):
             v = ld32(p, i)
             j = i - gap
-            while j >= 0 and (compared(m, ld32(p, j), v, free) if free else ld32(p, j) - v) > 0:
+            while (
+                j >= 0 and (compare_values(m, ld32(p, j), v, free) if free else ld32(p, j) - v) > 0
+            ):
                 sto32(p, j + gap, ld32(p, j))
                 j -= gap
             sto32(p, j + gap, v)
@@ -305,7 +307,7 @@ def sort_many(p: int, count: int) -> None:
         to = other
 
 
-def drafted_set(m: int, to: int, count: int) -> int:
+def finish_set_draft(m: int, to: int, count: int) -> int:
     """Of items that come in any order, and any number of times."""
     p = to + ITEMS
     sort(m, p, count, 0)
@@ -316,7 +318,7 @@ def drafted_set(m: int, to: int, count: int) -> int:
         sto32(p, kept, v)
         kept += new
     sto(m, at.WORK, ld(m, at.WORK) + 6 * count)
-    return drafted(to, SET, kept)
+    return finish_draft(to, SET, kept)
 
 
 def shape_for(m: int, domain: int) -> int:
@@ -328,7 +330,7 @@ def shape_for(m: int, domain: int) -> int:
 
 
 # ----------------------------------------------------------------------------------- looking
-def position(m: int, s: int, v: int) -> int:
+def element_index(m: int, s: int, v: int) -> int:
     """Which element of a set a value is; -1 if none."""
     low = 0
     count = size(m, s)
@@ -341,35 +343,35 @@ def position(m: int, s: int, v: int) -> int:
     return low + i | (count - 1 - i) >> 63
 
 
-def argument(m: int, f: int, v: int) -> int:
+def argument_index(m: int, f: int, v: int) -> int:
     """Which item of a function belongs to an argument; -1 if none, -2 if there is no saying."""
     of = shape(m, f)
     if of > FUNCTION and v != BAD:
-        return position(m, of, v)
+        return element_index(m, of, v)
     if of == TUPLE and v != BAD:
         count = size(m, f)
         return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= count else -1
     return -2
 
 
-def numbers(low: int, high: int, to: int) -> int:
+def draft_interval(low: int, high: int, to: int) -> int:
     count = max(high - low + 1, 0)
     if count > at.LONGEST:
         return BAD
     for i in range(count):
         sto32(to + ITEMS, i, 2 * (low + i) + 1)
-    return drafted(to, SET, count)
+    return finish_draft(to, SET, count)
 
 
 def domain_of(m: int, f: int, to: int) -> int:
     of = shape(m, f)
     if of == TUPLE:
-        return numbers(1, size(m, f), to)
+        return draft_interval(1, size(m, f), to)
     return of if of > FUNCTION else BAD
 
 
 # ------------------------------------------------------------------------- order and symmetry
-def derived(m: int, v: int, by: int, to: int) -> int:
+def permute_or_order(m: int, v: int, by: int, to: int) -> int:
     """A value with its model values replaced as the function ``by`` says. If that is 0, the
     elements of a set as a tuple in the order of CHOOSE."""
     if v & 1:
@@ -380,17 +382,23 @@ def derived(m: int, v: int, by: int, to: int) -> int:
         if to > ld(m, at.STACK) + at.STACK_FULL:
             sto(m, at.FULL, 1)
             return BAD
-        sto(entry, 1, made(m, exchanged(m, v, by, to) if by else in_order(m, v, to), to))
+        sto(
+            entry,
+            1,
+            intern_if_draft(
+                m, apply_permutation(m, v, by, to) if by else draft_in_choose_order(m, v, to), to
+            ),
+        )
         sto(entry, 0, key)
     return ld(entry, 1)
 
 
-def in_order(m: int, s: int, to: int) -> int:
+def draft_in_choose_order(m: int, s: int, to: int) -> int:
     sort(m, to + ITEMS, size(m, s), copy(to + ITEMS, items(m, s), size(m, s)))
-    return drafted(to, TUPLE, size(m, s))
+    return finish_draft(to, TUPLE, size(m, s))
 
 
-def compared(m: int, a: int, b: int, to: int) -> int:
+def compare_values(m: int, a: int, b: int, to: int) -> int:
     """Below 0 if CHOOSE looks at the first value before the second, as the evaluator does."""
     of = kind(m, a)
     other = kind(m, b)
@@ -401,30 +409,34 @@ def compared(m: int, a: int, b: int, to: int) -> int:
     if of != at.STRING and size(m, a) != size(m, b):
         return size(m, a) - size(m, b)
     if of == SET:
-        return compared(m, derived(m, a, 0, to), derived(m, b, 0, to), to)
+        return compare_values(m, permute_or_order(m, a, 0, to), permute_or_order(m, b, 0, to), to)
     keys = BAD
     if of == FUNCTION:
         if shape(m, a) != shape(m, b):
-            return compared(m, shape(m, a), shape(m, b), to)
-        keys = derived(m, shape(m, a), 0, to)
+            return compare_values(m, shape(m, a), shape(m, b), to)
+        keys = permute_or_order(m, shape(m, a), 0, to)
     for i in range(min(size(m, a), size(m, b))):
-        j = position(m, shape(m, a), item(m, keys, i)) if keys else i
+        j = element_index(m, shape(m, a), item(m, keys, i)) if keys else i
         if item(m, a, j) != item(m, b, j):
-            return compared(m, item(m, a, j), item(m, b, j), to)
+            return compare_values(m, item(m, a, j), item(m, b, j), to)
     return size(m, a) - size(m, b)
 
 
-def exchanged(m: int, v: int, by: int, to: int) -> int:
+def apply_permutation(m: int, v: int, by: int, to: int) -> int:
     of = shape(m, v)
     if of < SET or not size(m, by):
         return v
     if of == at.MODEL:
-        i = position(m, shape(m, by), v)
+        i = element_index(m, shape(m, by), v)
         return v if i < 0 else item(m, by, i)
-    new = derived(m, of, by, to) if of > FUNCTION else of
+    new = permute_or_order(m, of, by, to) if of > FUNCTION else of
     free = to + ITEMS + 4 * size(m, v)
     for i in range(size(m, v)):
-        j = position(m, new, derived(m, item(m, of, i), by, free)) if of > FUNCTION else i
-        sto32(to + ITEMS, max(j, 0), derived(m, item(m, v, i), by, free))
+        j = (
+            element_index(m, new, permute_or_order(m, item(m, of, i), by, free))
+            if of > FUNCTION
+            else i
+        )
+        sto32(to + ITEMS, max(j, 0), permute_or_order(m, item(m, v, i), by, free))
     sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, v))
-    return drafted_set(m, to, size(m, v)) if of == SET else drafted(to, new, size(m, v))
+    return finish_set_draft(m, to, size(m, v)) if of == SET else finish_draft(to, new, size(m, v))

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import WIDTH
-from .threads import chief
-from .values import copy, item, mixed, shape, size
+from .threads import main_thread
+from .values import copy, item, mix_hash, shape, size
 from .words import ld, ld8, ld32, lshr, st8, sto, sto32
 
 
 def scramble(h: int, x: int) -> int:
-    h = mixed(h, x)
-    h = mixed(0, h ^ lshr(h, 32))
+    h = mix_hash(h, x)
+    h = mix_hash(0, h ^ lshr(h, 32))
     return h ^ lshr(h, 29)
 
 
@@ -30,7 +30,7 @@ def digest_new_values(m: int, w: int) -> None:
     """Compute the digests of the values made since the last call. The parts of a value are older
     than the value. The order within a set or a function follows their numbers, so it is ignored."""
     v = max(ld(w, at.DIGESTED), at.FIRST_VALUE)
-    while v < ld(chief(m), at.HEAP_USED):
+    while v < ld(main_thread(m), at.HEAP_USED):
         of = shape(m, v)
         total = min(of, at.FUNCTION)
         for i in range(size(m, v)):

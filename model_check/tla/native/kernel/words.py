@@ -10,10 +10,37 @@ from ctypes import CFUNCTYPE, c_int32, c_int64, c_uint8, memmove
 from ....native.kernels.intrinsics import ctz, div, gather, lshr, mod, popcount, scatter, wmul
 
 __all__ = [
-    "BINARY", "FACTORS", "copy8", "ctz", "differ8", "digest8", "div", "fill8", "find16", "invoke",
-    "invoke_node", "ld", "ld32", "lshr", "mod", "popcount", "prefetch", "publish", "published",
-    "below16", "sto", "sto32", "wmul", "gather", "scatter", "near8", "open8", "replaced", "st8",
-    "ld8", "summon",
+    "BINARY",
+    "FACTORS",
+    "below16",
+    "compare_and_swap",
+    "copy8",
+    "ctz",
+    "differ8",
+    "digest8",
+    "div",
+    "fill8",
+    "find16",
+    "gather",
+    "invoke",
+    "invoke_node",
+    "ld",
+    "ld8",
+    "ld32",
+    "load_acquire",
+    "lshr",
+    "mod",
+    "near8",
+    "open8",
+    "popcount",
+    "prefetch",
+    "prefetch_l2",
+    "scatter",
+    "st8",
+    "sto",
+    "sto32",
+    "store_release",
+    "wmul",
 ]  # fmt: skip
 
 BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
@@ -30,12 +57,12 @@ def sto(p: int, i: int, x: int) -> None:
     c_int64.from_address(p + 8 * i).value = x
 
 
-def publish(p: int, i: int, x: int) -> None:
+def store_release(p: int, i: int, x: int) -> None:
     """A thread that finds it ``published`` also sees all that was written before."""
     sto(p, i, x)
 
 
-def published(p: int, i: int) -> int:
+def load_acquire(p: int, i: int) -> int:
     return ld(p, i)
 
 
@@ -55,7 +82,7 @@ def st8(p: int, i: int, x: int) -> None:
     c_uint8.from_address(p + i).value = x
 
 
-def replaced(p: int, old: int, new: int) -> int:
+def compare_and_swap(p: int, old: int, new: int) -> int:
     """Compare and swap, as one step for all threads; whether the word was the old one."""
     if same := ld(p, 0) == old:
         sto(p, 0, new)
@@ -75,7 +102,7 @@ def prefetch(p: int, i: int) -> None:
     """Begin to load a word that is needed soon."""
 
 
-def summon(p: int) -> None:
+def prefetch_l2(p: int) -> None:
     """The same into the second cache, which can wait for more lines at once."""
 
 

@@ -21,7 +21,7 @@ from ballotproof.model_check.native.lower import element_patterns, layout
 from ballotproof.model_check.native.lower.element_patterns import ElementPatterns, element_relations
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
-from ballotproof.model_check.native.search import room
+from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import (
@@ -140,8 +140,8 @@ THERE = Model(name="there and back", protocol=There, sizes={Place: 4, Walker: 2}
 
 def shown_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     """A few states beforehand, from which much is concluded."""
-    monkeypatch.setattr(room, "SAMPLE", 6)
-    monkeypatch.setattr(room, "WALKS", 0)
+    monkeypatch.setattr(bound_estimation, "SAMPLE", 6)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(element_patterns, "FEWEST", 1)
     monkeypatch.setattr(layout, "FEWEST_BITS", 1)
 

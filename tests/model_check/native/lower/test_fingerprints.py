@@ -32,7 +32,7 @@ from ballotproof.model_check.native.lower.fingerprints import Fingerprinter, fin
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.program import programs
-from ballotproof.model_check.native.search import levels, store
+from ballotproof.model_check.native.search import program_search, store
 from ballotproof.spec.lang import Model
 
 from ....agree.random_specs import from_seed
@@ -58,9 +58,9 @@ def always(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     """Edges after a few states, and little room at first."""
-    monkeypatch.setattr(levels, "BUDGET", 50)
-    monkeypatch.setattr(levels, "SHARED_BUDGET", 40)
-    monkeypatch.setattr(levels, "BOX", 1)
+    monkeypatch.setattr(program_search, "BUDGET", 50)
+    monkeypatch.setattr(program_search, "SHARED_BUDGET", 40)
+    monkeypatch.setattr(program_search, "BOX", 1)
     monkeypatch.setattr(store, "STATES", 100)
 
 
@@ -241,15 +241,15 @@ def test_limits_are_exact(threads: int) -> None:
 
 @pytest.mark.usefixtures("always")
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(levels, "processors", lambda: 2)
-    monkeypatch.setattr(levels, "STATES_TO_DIVIDE", 2_000)
+    monkeypatch.setattr(program_search, "processors", lambda: 2)
+    monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 2_000)
     assert figures(explored(FIVE, None)) == figures(explored(FIVE, seed=None))
 
 
 @pytest.mark.usefixtures("always")
 def test_memory_that_is_full_ends_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
     """And nothing goes to disk."""
-    monkeypatch.setattr(levels, "BUDGET", 100)
+    monkeypatch.setattr(program_search, "BUDGET", 100)
     monkeypatch.setattr(store, "MOST_HELD", 300)
     found = explored(FIVE)
     assert (found.stopped, found.disk_bytes) == (Why.MEMORY, 0)

@@ -7,7 +7,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer, helper_calls, scratch_areas
 from ballotproof.model_check.native.machine.runtime import Interpreted
-from ballotproof.model_check.native.search import room
+from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.passes import inline
 
 from ....agree.random_specs import from_seed
@@ -72,7 +72,7 @@ def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
     ):
         monkeypatch.setattr(module, name, 0)
     monkeypatch.setattr(helper_calls, "TABLE_WORDS", 8)
-    monkeypatch.setattr(room, "WALKS", 0)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
     with loaded(from_seed(seed).text) as (model,):
         assert Interpreter(read(model.protocol, model), model).premises() == premises
         programs_of(model, states=50)
@@ -80,5 +80,5 @@ def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
 
 def test_a_search_that_lasts_gets_a_program_that_is_written_out(monkeypatch):
     monkeypatch.setattr(code_writer, "AT_FIRST", 0)
-    monkeypatch.setattr(room, "LONG", 10)
+    monkeypatch.setattr(bound_estimation, "LONG", 10)
     assert ["end = o + " in text for text in programs_of(TWO_PHASE)] == [True, False]

@@ -15,7 +15,7 @@ from ballotproof.model_check.native.lower import (
     shapes,
 )
 from ballotproof.model_check.native.machine.runtime import Interpreted
-from ballotproof.model_check.native.search import room
+from ballotproof.model_check.native.search import bound_estimation
 
 from ....agree.test_constructs import text_of
 from ....agree.test_native import agree
@@ -26,8 +26,8 @@ EVERY = pytest.mark.parametrize("every", [7, pytest.param(1, marks=pytest.mark.s
 
 @pytest.fixture(autouse=True)
 def unsampled(monkeypatch):
-    monkeypatch.setattr(room, "WALKS", 0)
-    monkeypatch.setattr(room, "SAMPLE", 10)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
+    monkeypatch.setattr(bound_estimation, "SAMPLE", 10)
 
 
 def compare(text, states=60):

@@ -24,7 +24,7 @@ from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.program.programs import ProgramCache
 from ballotproof.model_check.native.search import search
-from ballotproof.model_check.native.search.room import sample
+from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import (
@@ -104,10 +104,10 @@ def count(monkeypatch: pytest.MonkeyPatch) -> Count:
 
     def sampled(system: Interpreter, bounds: Bounds) -> None:
         found.sampled += 1
-        sample(system, bounds)
+        estimate_bounds(system, bounds)
 
     monkeypatch.setattr(programs, "build_program", made)
-    monkeypatch.setattr(search, "sample", sampled)
+    monkeypatch.setattr(search, "estimate_bounds", sampled)
     return found
 
 
@@ -138,7 +138,7 @@ def test_the_doubling_number_starts_again() -> None:
     """So that the test above is also one of a search that does."""
     system = system_of(DOUBLING)
     bounds = Bounds()
-    sample(system, bounds)
+    estimate_bounds(system, bounds)
     assert bounds.high["at"] < 1000
 
 
@@ -152,7 +152,7 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
             for _ in range(2):
                 bounds = Bounds()
                 if not kept.load_sampled_bounds(bounds):
-                    sample(system, bounds)
+                    estimate_bounds(system, bounds)
                     bounds.equalise_related_ints()
                     kept.save_sampled_bounds(bounds)
                 sources.append(kept.program(Claims(system), bounds, symmetry))

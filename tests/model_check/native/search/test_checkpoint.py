@@ -28,7 +28,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, Why
 from ballotproof.model_check.native.machine.runtime import Compiled
-from ballotproof.model_check.native.search import checkpoint, levels, store
+from ballotproof.model_check.native.search import checkpoint, program_search, store
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.consensus import Value
@@ -76,8 +76,8 @@ def figures(found: Exploration) -> dict[str, Any]:
 def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     """Edges after a few states, so that there are many moments to stop at."""
     for name in ("BUDGET", "SHARED_BUDGET"):
-        monkeypatch.setattr(levels, name, 150)
-    monkeypatch.setattr(levels, "BOX", 1)
+        monkeypatch.setattr(program_search, name, 150)
+    monkeypatch.setattr(program_search, "BOX", 1)
 
 
 @pytest.mark.usefixtures("in_small_steps")
@@ -162,7 +162,7 @@ def test_a_full_disk_ends_the_search_and_costs_nothing(
 ) -> None:
     resources = Resources(threads=1, checkpoint=tmp_path, every_s=0.0)
     explored(FIVE, resources, Limits(states=2_000))
-    write = checkpoint._write
+    write = checkpoint._write_all
     left = [20_000]
 
     def full(file: Any, data: memoryview) -> str:
@@ -173,7 +173,7 @@ def test_a_full_disk_ends_the_search_and_costs_nothing(
         return write(file, data)
 
     with monkeypatch.context() as patch:
-        patch.setattr(checkpoint, "_write", full)
+        patch.setattr(checkpoint, "_write_all", full)
         found = explored(FIVE, replace(resources, resume=True))
     assert found.stopped is Why.DISK
     assert 2_000 < found.states < 8_832
@@ -202,7 +202,7 @@ def dying(patch: pytest.MonkeyPatch, operations: int) -> list[str]:
 
         return instead
 
-    patch.setattr(checkpoint, "_write", counted("write", checkpoint._write))
+    patch.setattr(checkpoint, "_write_all", counted("write", checkpoint._write_all))
     patch.setattr(checkpoint, "open", counted("open", open), raising=False)
     for of, name in ((os, "fsync"), (os, "replace"), (Path, "unlink")):
         patch.setattr(of, name, counted(name, getattr(of, name)))
@@ -272,7 +272,7 @@ def test_a_write_may_be_short() -> None:
             return min(7, len(data))
 
     data = random.Random(0).randbytes(1_000)
-    checkpoint._write(Slow(), memoryview(data))
+    checkpoint._write_all(Slow(), memoryview(data))
     assert bytes(written) == data
 
 

@@ -6,7 +6,7 @@ from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.machine.runtime import Interpreted
-from ballotproof.model_check.native.search import reached, room
+from ballotproof.model_check.native.search import bound_estimation, carry_over
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model, Protocol, action, constraint, invariant, reachable
 
@@ -62,9 +62,9 @@ def test_the_first_are_kept_and_one_that_was_looked_for():
 
 
 def test_a_checkpoint_knows_that_some_are_missing(tmp_path, monkeypatch):
-    monkeypatch.setattr(reached, "WORTH", 0)  # also after y has outgrown its room
-    monkeypatch.setattr(room, "WALKS", 0)
-    monkeypatch.setattr(room, "SAMPLE", 1)
+    monkeypatch.setattr(carry_over, "WORTH", 0)  # also after y has outgrown its room
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
+    monkeypatch.setattr(bound_estimation, "SAMPLE", 1)
     searched("at_the_tree", 10, forget_outside=True, checkpoint=tmp_path)
     resumed = searched("at_the_tree", checkpoint=tmp_path, resume=True)
     assert (resumed.states, resumed.outside_at_least) == (40, True)

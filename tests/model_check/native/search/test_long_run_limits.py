@@ -14,7 +14,8 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Search, Why
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.machine import runtime
-from ballotproof.model_check.native.search import long_run, memory, search
+from ballotproof.model_check.native.search import liveness as long_run
+from ballotproof.model_check.native.search import memory, search
 
 from ... import fair_lock
 
@@ -54,7 +55,7 @@ def test_an_interrupted_judgement_is_resumed_elsewhere_with_new_time(monkeypatch
 
 
 def test_the_limit_that_is_advised_will_do(monkeypatch):
-    monkeypatch.setattr(long_run._Graph, "needed_bytes", lambda *_: 1 << 30)
+    monkeypatch.setattr(long_run._StateGraph, "needed_bytes", lambda *_: 1 << 30)
     said = run("check own_lock.py/strong --checkpoint c --memory 1GiB", 20)
     (advice,) = re.findall(r"--memory \w+", said)
     assert "as expected" in run(f"resume c {advice}", 0)

@@ -17,7 +17,14 @@ from ballotproof.model_check.native.lower import canonical, fingerprints
 from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
 from ballotproof.model_check.native.program import source
-from ballotproof.model_check.native.search import judge, levels, reached, room, search, store
+from ballotproof.model_check.native.search import (
+    bound_estimation,
+    carry_over,
+    confirmation,
+    program_search,
+    search,
+    store,
+)
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import (
     Const,
@@ -103,7 +110,7 @@ def test_a_leader_is_no_reason_to_try_all_permutations(monkeypatch):
 
 def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
     monkeypatch.setattr(interface, "MANY_INITIAL_STATES", 0)
-    monkeypatch.setattr(judge, "SOWN", 4)
+    monkeypatch.setattr(confirmation, "SOWN", 4)
     agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
     monkeypatch.setattr(source.Source, "MOST_PENDING", 1)
     agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
@@ -115,15 +122,17 @@ def test_a_counterexample_where_orbits_have_several_representatives(
 ):
     """It leads through widenings too, which keep the states unless these are fingerprints."""
     monkeypatch.setattr(canonical, "MOST_TIED", 1)
-    monkeypatch.setattr(search, "sample", lambda *_: None)
-    monkeypatch.setattr(reached, "WORTH", 1)
-    monkeypatch.setattr(room, "WALKS", 0)
+    monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
+    monkeypatch.setattr(carry_over, "WORTH", 1)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(fingerprints, "LEAST", 0)
     if on_disk:
         monkeypatch.setattr(store, "MOST_HELD", 3)
-    starts, start = [], levels.Native._store_initial_states
+    starts, start = [], program_search.ProgramSearch._store_initial_states
     monkeypatch.setattr(
-        levels.Native, "_store_initial_states", lambda self: starts.append(start(self))
+        program_search.ProgramSearch,
+        "_store_initial_states",
+        lambda self: starts.append(start(self)),
     )
     system = interpreter(model(Pointers, {Node: 5}))
     options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
@@ -154,11 +163,11 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
     def stop(_):
         raise Stopped(Why.TIME)
 
-    monkeypatch.setattr(search, "sample", lambda *_: None)
+    monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
     monkeypatch.setattr(
-        levels.Native,
-        "observe_last",
-        lambda _: monkeypatch.setattr(levels.Native, "_store_initial_states", stop),
+        program_search.ProgramSearch,
+        "widen_for_last_states",
+        lambda _: monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", stop),
     )
     system = interpreter(model(Pointers, {Node: 3}))
     found = native(system, Claims(system), code=Interpreted)

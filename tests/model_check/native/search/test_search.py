@@ -15,7 +15,7 @@ from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.layout import Layout
 from ballotproof.model_check.native.machine.runtime import Interpreted
-from ballotproof.model_check.native.search import room, search, store
+from ballotproof.model_check.native.search import bound_estimation, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -116,8 +116,8 @@ def counting(most: int, nodes: int = 2, protocol: type[Protocol] = Counting) -> 
 
 def test_bounds_grow_until_everything_has_a_place(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a sample beforehand nothing is known of the ints but that 0 and 1 occur."""
-    monkeypatch.setattr(search, "sample", lambda system, bounds: None)
-    monkeypatch.setattr(room, "WALKS", 0)
+    monkeypatch.setattr(search, "estimate_bounds", lambda system, bounds: None)
+    monkeypatch.setattr(bound_estimation, "WALKS", 0)
     widened: list[tuple[str, str]] = []
     widen = Bounds.widen
 
@@ -139,7 +139,7 @@ def test_states_survive_packing() -> None:
     for model in (counting(2), replication.MODELS[0], ongaro.MODELS[0]):
         system = interpreter(model)
         bounds = Bounds()
-        search.sample(system, bounds)
+        search.estimate_bounds(system, bounds)
         made = Layout(inline(system.spec), system.codec, bounds)
         states = list(system.initial())
         for state in states[:1]:

@@ -39,8 +39,8 @@ from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.program.programs import build_program
 from ballotproof.model_check.native.search import walks as native
-from ballotproof.model_check.native.search.room import cells_of, sample
-from ballotproof.model_check.native.search.walks import Plan, compiled, native_walks
+from ballotproof.model_check.native.search.bound_estimation import cells_of, estimate_bounds
+from ballotproof.model_check.native.search.walks import WalkPlan, compile_walks, native_walks
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
@@ -82,7 +82,7 @@ class Order:
     def __init__(self, system: Interpreter) -> None:
         self.system = system
         self.bounds = Bounds(find_int_flow_groups(inline(system.spec)))
-        sample(system, self.bounds)
+        estimate_bounds(system, self.bounds)
         self.bounds.equalise_related_ints()
         self.source = build_program(system, Claims(system), self.bounds, None, walks=True)
         self.code = Interpreted(self.source.text)
@@ -114,7 +114,7 @@ class Order:
 class Reference(RandomWalks):
     """The interpreter's walks, with the order and the numbers of the native engine."""
 
-    def __init__(self, system: Interpreter, claims: Claims, plan: Plan, order: Order) -> None:
+    def __init__(self, system: Interpreter, claims: Claims, plan: WalkPlan, order: Order) -> None:
         super().__init__(system, claims, Limits(), keep_going=False, report=None)
         self.plan, self.order = plan, order
         self.length = plan.steps
@@ -196,7 +196,7 @@ def figures(found: Exploration) -> dict[str, Any]:
     }
 
 
-def compare(model: Model, plan: Plan, **settings: Any) -> Exploration | None:
+def compare(model: Model, plan: WalkPlan, **settings: Any) -> Exploration | None:
     """**Errors** AssertionError where the walks differ; Unsupported."""
     system = system_of(model)
     claims = Claims(system, deadlock=model.deadlock)
@@ -238,7 +238,7 @@ def by_cpython(source: str) -> Interpreted:
 @pytest.mark.parametrize("identity", IDENTITIES)
 def test_walk_by_walk_as_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped_models() if f.identity == identity]
-    seen = compare(found.model, Plan(seed=5, walks=4, steps=25, first=2), code=by_cpython)
+    seen = compare(found.model, WalkPlan(seed=5, walks=4, steps=25, first=2), code=by_cpython)
     assert seen is not None
     assert seen.transitions
 
@@ -246,13 +246,13 @@ def test_walk_by_walk_as_the_interpreter(identity: str) -> None:
 def test_machine_code_takes_the_same_walks() -> None:
     model = find_models(IDENTITIES[0])[0].model
     system = system_of(model)
-    plan = Plan(seed=1, walks=30, steps=40)
+    plan = WalkPlan(seed=1, walks=30, steps=40)
     made = [
         figures(native_walks(system, Claims(system), plan, code=code, checked=checked))
         for code, checked in (
             (by_cpython, True),
-            (lambda text: compiled(text, checked=True, cache=False), True),
-            (compiled, False),
+            (lambda text: compile_walks(text, checked=True, cache=False), True),
+            (compile_walks, False),
         )
     ]
     assert made[0] == made[1] == made[2]
@@ -263,7 +263,7 @@ def test_random_specifications() -> None:
     for seed in range(17):
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
-                plan = Plan(seed=seed, walks=3, steps=12)
+                plan = WalkPlan(seed=seed, walks=3, steps=12)
                 compared += compare(model, plan, code=by_cpython, checked=True) is not None
             except (AssertionError, SpecError) as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
@@ -273,9 +273,9 @@ def test_random_specifications() -> None:
 def test_a_walk_can_be_taken_alone() -> None:
     model = find_models("broken.paxos_own_value")[0].model
     system = system_of(model)
-    found = native_walks(system, Claims(system), Plan(seed=1, walks=1_000, steps=100))
+    found = native_walks(system, Claims(system), WalkPlan(seed=1, walks=1_000, steps=100))
     assert found.halted
-    plan = Plan(seed=1, walks=1, steps=100, first=found.walks)
+    plan = WalkPlan(seed=1, walks=1, steps=100, first=found.walks)
     alone = native_walks(system, Claims(system), plan)
     assert [f.path for f in alone.findings] == [f.path for f in found.findings]
 
@@ -285,7 +285,7 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
 ) -> None:
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
-    plan = Plan(seed=1, walks=2_000, steps=60)
+    plan = WalkPlan(seed=1, walks=2_000, steps=60)
     everything = native_walks(system, Claims(system), plan)
     assert not everything.at_least
     monkeypatch.setattr(native, "FIRST_KEPT", 1)  # still room for some batches
@@ -298,7 +298,7 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     ]
     broken = find_models("broken.paxos_own_value")[0].model
     system = system_of(broken)
-    plan = Plan(seed=3, walks=500, steps=100)
+    plan = WalkPlan(seed=3, walks=500, steps=100)
     named = {f.name for f in native_walks(system, Claims(system), plan).findings}
     again = native_walks(system, Claims(system), plan, most_kept=1).findings
     assert named
@@ -308,10 +308,10 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
 def test_limits() -> None:
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
-    plan = Plan(seed=1, walks=10, steps=100)
+    plan = WalkPlan(seed=1, walks=10, steps=100)
     found = native_walks(system, Claims(system), plan, Limits(states=50))
     assert (found.stopped, found.states) == (Why.STATES, 51)
-    endless = Plan(seed=1, walks=Walks.MANY, steps=100)
+    endless = WalkPlan(seed=1, walks=Walks.MANY, steps=100)
     found = native_walks(system, Claims(system), endless, Limits(seconds=0.2))
     assert found.stopped is Why.TIME
 

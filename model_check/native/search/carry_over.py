@@ -1,0 +1,172 @@
+"""What a search has reached when a value finds no room, for the wider search that goes on from it.
+
+That one begins the level anew, or goes on from the checkpoint if the level was taken up from one.
+The states until then get new keys, some at a time; what has no room in memory goes to disk.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+
+from ....spec.lang.errors import InternalError, Unsupported
+from ..machine.interface import Meta
+from ..machine.runtime import Code
+from .bound_estimation import BoundExceeded
+from .disk import DiskStore
+from .memory import MemoryBudget
+from .repartitioning import Repartitioner
+from .states import DecodedStates
+from .store import Part, Shard
+from .thread_pool import ShardThreads
+
+__all__ = ["KeyWidener", "PartialSearch"]
+
+WORTH = 100_000
+"""Fewer states are found again sooner than a program is made that rewrites them."""
+WINDOW = 1 << 13
+"""States rewritten at once."""
+
+
+@dataclass(frozen=True)
+class PartialSearch:
+    """A search as it was when a level began, or was taken up."""
+
+    stored: DecodedStates
+    disk: DiskStore
+    sizes: list[int]
+    """Of the levels, as the search goes on to find them; it had ``begun`` so many, and found
+    the ``next`` one so far, if at all."""
+    begun: int
+    next: list[int]
+    ends: list[int]
+    """For each shard, how many states it had; and how many of the level were ``done``."""
+    done: list[int]
+    acts: list[bytes]
+    counts: list[int]
+    witnesses: list[list[int]]
+
+    @classmethod
+    def capture(
+        cls,
+        stored: DecodedStates,
+        disk: DiskStore,
+        levels: list[int],
+        seen: list[list[int]],
+    ) -> PartialSearch | None:
+        """None where it is not worth keeping."""
+        shards, view = stored.shards, stored.code.view
+        if sum(s.inside_count for s in shards) < WORTH:
+            return None
+        return cls(
+            stored,
+            disk,
+            levels,
+            len(stored.starts) - 1,
+            levels[len(stored.starts) - 1 :],
+            [s.count for s in shards],
+            [int(s.meta[Meta.NEXT]) for s in shards],
+            [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
+            [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
+            list(seen),
+        )
+
+    @property
+    def levels(self) -> list[int]:
+        return self.sizes[: self.begun] + self.next
+
+    def used_bytes(self) -> int:
+        """Bytes that it holds."""
+        return sum(s.used_bytes() for s in self.stored.shards)
+
+    def transfer_states(
+        self,
+        to: DecodedStates,
+        rewriter: KeyWidener,
+        disk: DiskStore,
+        budget: MemoryBudget,
+        team: ShardThreads,
+    ) -> None:
+        """Fill empty shards, but not their tables. **Errors** TooNarrow, Stopped."""
+        old, new = self.stored.shards, to.shards
+        if budget.remaining_bytes(new[0].needed_bytes(sum(self.ends))) < 0:
+            before = self.used_bytes()
+            self.disk.spill_states(old)
+            budget.credit_freed_bytes(before - self.used_bytes())
+        for shard, acts in zip(old, self.acts, strict=True):
+            shard.code.view(shard.acts, 0, len(acts))[:] = acts
+
+        def compress_expanded(dealer: Repartitioner) -> None:
+            for shard, end in zip(new, dealer.expanded, strict=True):
+                if not shard.base and shard.freezer.prepare_compression(end, len(new)):
+                    shard.freezer.compress(shard.keys, shard.parents, end)
+            used = sum(s.used_bytes() for s in new) + dealer.used_bytes()
+            budget.update_peak(used)
+            if budget.remaining_bytes(used) < 0 or any(s.is_overfull for s in new):
+                disk.spill_states(new)
+
+        dealer = Repartitioner(old, new, team, rewriter.widen_chunks, compress_expanded)
+        with self.disk.stop_on_os_error():
+            to.starts = dealer.repartition_levels(
+                [*self.stored.starts[: self.begun + 1], self.ends], self.done
+            )
+        if any(s.base for s in new):
+            disk.spill_states(new)
+        for i, count in enumerate(self.counts):
+            new[0].counts[i] = count
+
+    def close(self) -> None:
+        """Give back memory and files, whoever else still knows the shards."""
+        for shard in self.stored.shards:
+            shard.keys = shard.parents = shard.acts = shard.boxes = shard.freezer.memory = None
+            shard.front = shard.reached = None
+        self.stored.shards = []
+        self.disk.close()
+
+
+class KeyWidener:
+    """Of the keys of one search into those of a wider one. **Errors** TooNarrow."""
+
+    def __init__(self, program: Code, scratch_words: int, to: DecodedStates) -> None:
+        self._to, self._widen = to, program.function("widen_states")
+        memory, source = to.code.memory, to.source
+        self._words = memory(WINDOW * source.words + 1)
+        self._scratch = memory(scratch_words), memory(source.scratch)
+        self._keys, self._parents = (
+            memory(WINDOW * source.stride // 8 + 2),
+            memory(WINDOW, half=True),
+        )
+
+    @classmethod
+    def create(
+        cls, old: DecodedStates, to: DecodedStates, code: Callable[[str], Code]
+    ) -> KeyWidener | None:
+        """None if only marks are kept. Where an orbit has several representatives, two may become
+        one, which is then stored and counted twice, as before."""
+        from ..program.widening import widening_program  # noqa: PLC0415  # only when a program is made
+
+        if any(s.marks for s in (*old.shards, *to.shards)):
+            return None
+        try:
+            text, scratch = widening_program(old.source, to.source)
+            return cls(code(text), scratch, to)
+        except Unsupported:
+            return None
+
+    def widen_chunks(self, old: Shard, first: int, end: int) -> Iterator[Part]:
+        """As :meth:`.Shard.read_chunks`."""
+        adopt, view = self._to.code.function("store_states"), self._to.code.view
+        while first < end:
+            keys, parents, start, stop = next(old.read_chunks(first, min(end, first + WINDOW)))
+            some = stop - start
+            failed = self._widen(keys, start, stop, self._words, self._scratch[0])
+            failed = failed or adopt(self._words, some, self._keys, self._scratch[1])
+            if failed:
+                raise BoundExceeded(-2 - failed) if failed < -1 else InternalError("no wider state")
+            view(self._parents, 0, 4 * some)[:] = view(parents, 4 * start, 4 * some)
+            yield self._keys, self._parents, 0, some
+            first += some
+
+    def widen_key(self, old: Shard, number: int) -> bytes:
+        next(self.widen_chunks(old, number, number + 1))
+        return bytes(self._to.code.view(self._keys, 0, self._to.source.stride))

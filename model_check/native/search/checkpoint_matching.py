@@ -1,0 +1,261 @@
+"""Whether the states of a checkpoint are those of today's program, though another one wrote them.
+
+A checkpoint outlives the release of ballotproof that wrote it, and whatever has changed since in
+the programs that are generated. So it is judged by what it holds:
+
+* The sums of all keys are computed anew. The hash that makes them also deals states to shards.
+* The first levels are searched anew: all of them up to a million states. Each has to have the very
+  keys that are stored, and to break no claim.
+* The steps out of the states that were expanded are counted anew, unless these are very many. There
+  have to be as many of each action.
+* Of the states beyond, some from everywhere have to follow from those they were reached from, and
+  to break no claim, by the word of the interpreter.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from bisect import bisect_right
+from collections.abc import Callable, Iterable, Iterator
+from functools import reduce
+from operator import xor
+
+from ....spec.lang.errors import CheckpointError, SpecError
+from ...backends.interpret import Interpreter
+from ...backends.symmetry import SymmetryGroup
+from ...explore.claims import Claims
+from ...explore.system import State
+from ..lower.bounds import OutOfBounds
+from ..machine.cache import key
+from ..machine.interface import Meta, Status
+from ..machine.runtime import Code
+from ..program.programs import describe_model, selected_properties, source_digest
+from ..program.source import Source
+from .checkpoint import CheckpointFiles, Header
+from .states import DecodedStates
+from .store import OUTSIDE, WINDOW, Shard
+
+__all__ = ["is_same_search", "model_digest", "program_digest", "verify_loaded_states"]
+
+SEARCHED = 1_000_000
+"""So many states, about, are searched anew."""
+COUNTED = 100_000_000
+"""The steps out of no more states are counted anew."""
+SOME = 300
+"""So many of the others are looked at."""
+
+Level = tuple[int, int, int]
+"""The states of a level, those of them within the constraint, and the sum of their keys."""
+
+
+def model_digest(system: Interpreter, claims: Claims, symmetry: SymmetryGroup | None) -> str:
+    """A name for a model and what is checked of it, whatever program is made of them."""
+    return key(
+        [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
+    )
+
+
+def program_digest(source: Source) -> str:
+    return hashlib.sha256(source.text.encode()).hexdigest()
+
+
+def is_same_search(
+    header: Header,
+    archive: CheckpointFiles,
+    system: Interpreter,
+    claims: Claims,
+    symmetry: SymmetryGroup | None,
+    source: Source,
+) -> bool:
+    """Whether a checkpoint is of this very search. If not, it has to be compared, as another
+    release wrote it. **Errors** CheckpointError for another search."""
+    today = _is_from_this_release(header)
+    if (
+        (today and header.model != model_digest(system, claims, symmetry))
+        or header.deadlock != claims.deadlock
+        or header.actions not in ([], list(system.actions))  # version 1 did not name them
+        or header.stride != archive.stride
+        or any(len(s.counts) != 3 * source.actions for s in header.shards)
+        or any(len(words) != source.words for words in header.witnesses)
+    ):
+        raise _other_search_error(header, archive)
+    return today and header.program == program_digest(source)
+
+
+def _is_from_this_release(header: Header) -> bool:
+    """Whether this ballotproof wrote a checkpoint: the same model has the same name then."""
+    return bool(header.written_by) and header.written_by == source_digest()
+
+
+def _other_search_error(header: Header, archive: CheckpointFiles) -> CheckpointError:
+    since = "the specification or what is checked has changed since"
+    if not _is_from_this_release(header):
+        since = (
+            "another release of ballotproof wrote it, and its states are not those of the "
+            "specification as it is today"
+        )
+    return CheckpointError(
+        f"{archive.folder} is a checkpoint of another search: {since}; start anew in another "
+        "directory"
+    )
+
+
+def verify_loaded_states(
+    header: Header,
+    archive: CheckpointFiles,
+    system: Interpreter,
+    claims: Claims,
+    states: DecodedStates,
+) -> None:
+    """Compare the states that another program has stored, and that are loaded, with those that this
+    one finds. **Errors** CheckpointError where they are others."""
+    code, source = states.code, states.source
+    initial: dict[tuple[int, ...], tuple[list[int], bool]] = {}
+    try:
+        for state in system.initial():
+            words = states.representative(source.layout.pack(states.field_values(state)))
+            initial.setdefault(tuple(words), (words, system.within(state)))
+    except OutOfBounds:
+        raise _other_search_error(header, archive) from None
+    stored = CheckpointStates(header, archive, code, source)
+    anew = search_first_levels(code, source, initial.values(), deadlock=claims.deadlock)
+    compared = (
+        stored.compare_levels(anew)
+        if stored.checksums_match() and stored.step_counts_match()
+        else None
+    )
+    if compared is None or not _are_sampled_steps_valid(
+        max(1, compared), system, claims.anew(), states
+    ):
+        raise _other_search_error(header, archive)
+
+
+def _are_sampled_steps_valid(
+    level: int, system: Interpreter, claims: Claims, states: DecodedStates
+) -> bool:
+    """Whether some of the states from this level on follow from those they were reached from."""
+    beyond = states.starts[level:]
+    if not beyond:
+        return True
+    step = max(1, (sum(s.count for s in states.shards) - sum(beyond[0])) // SOME)
+    for shard, first in zip(states.shards, beyond[0], strict=True):
+        begin = [start[shard.number] for start in states.starts]
+        for number in range(first, shard.count, step):
+            source = states.state_at(bisect_right(begin, number) - 2, shard.parent(number))
+            target = states.state(shard, number)
+            if not is_valid_step(system, claims, source, target, states.in_same_orbit):
+                return False
+    return True
+
+
+class CheckpointStates:
+    """The states of a checkpoint, read some at a time. **Errors** of all that reads: OSError;
+    CheckpointError for damage."""
+
+    def __init__(
+        self, header: Header, archive: CheckpointFiles, code: Code, source: Source
+    ) -> None:
+        self.header = header
+        self._archive, self._code, self._source = archive, code, source
+        self._size = source.packing.size
+        self._keys = code.memory(WINDOW * self._size // 8 + 2)
+        self._scratch = code.memory(source.scratch)
+
+    def _read(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
+        """Read the keys of some states; for each part of them the first one, and how many."""
+        for at in range(first, end, WINDOW):
+            states = min(WINDOW, end - at)
+            with self._code.view(self._keys, 0, states * self._size) as view:
+                self._archive.read_keys(shard, at, view)
+            yield at, states
+
+    def checksum_keys(self, shard: int, first: int, end: int) -> int:
+        """The sum of keys, whatever their order."""
+        summed = self._code.function("checksum_keys")
+        parts = self._read(shard, first, end)
+        return reduce(xor, (summed(self._keys, 0, n, self._scratch) for _, n in parts), 0)
+
+    def checksums_match(self) -> bool:
+        """Whether the keys have the sums that were written with them."""
+        for number, shard in enumerate(self.header.shards):
+            at = 0
+            for piece in shard.pieces:
+                if self.checksum_keys(number, at, at + piece.states) != piece.sum:
+                    return False
+                at += piece.states
+        return True
+
+    def compare_levels(self, anew: Iterable[Level]) -> int | None:
+        """How many levels were compared with those found anew; None if one is another."""
+        header, compared = self.header, 0
+        reached = zip(header.starts, header.starts[1:], header.levels, strict=False)
+        for (start, end, inside), found in zip(reached, anew, strict=False):
+            ranges = enumerate(zip(start, end, strict=True))
+            total = reduce(xor, (self.checksum_keys(shard, *states) for shard, states in ranges))
+            if found != (sum(end) - sum(start), inside, total):
+                return None
+            compared += 1
+        return compared
+
+    def step_counts_match(self) -> bool:
+        """Whether there are as many steps of each action out of the states that were expanded, and
+        as many states with one. So it is said of too many."""
+        source, code, memory = self._source, self._code, self._code.memory
+        header, figures = self.header, 2 * self._source.actions
+        ends = [s + x.next for s, x in zip(header.starts[-2], header.shards, strict=True)]
+        if sum(ends) > COUNTED:
+            return True
+        parents, meta = memory(WINDOW, half=True), memory(Meta.WITNESS + 64)
+        recount, counts = code.function("recount_steps"), memory(5 * source.actions)
+        for shard, end in enumerate(ends):
+            for first, states in self._read(shard, 0, end):
+                with code.view(parents, 0, states * 4) as view:
+                    self._archive.read_parents(shard, first, view)
+                recount(self._keys, parents, meta, counts, self._scratch, states)
+        written = [sum(s.counts[i] for s in header.shards) for i in range(figures)]
+        return [int(counts[i]) for i in range(figures)] == written
+
+
+def search_first_levels(
+    code: Code, source: Source, initial: Iterable[tuple[list[int], bool]], *, deadlock: bool
+) -> Iterator[Level]:
+    """The levels of a search, one by one, until there are :data:`SEARCHED` states, or something is
+    found. The words of each initial state, and whether it lies within the constraint, are given."""
+    shard = Shard(code, source)
+    meta = shard.meta
+    keys = {source.packing.pack(words): 0 if inside else -OUTSIDE for words, inside in initial}
+    shard.store_initial_keys(keys)
+    meta[Meta.INSIDE] = list(keys.values()).count(0)
+    meta[Meta.BUDGET], meta[Meta.DEADLOCK] = WINDOW, int(deadlock)
+    shard.reserve(shard.count)
+    shard.rebuild_table()
+    start = inside_before = 0
+    while start < shard.count:
+        end = shard.count
+        yield end - start, shard.inside_count - inside_before, shard.checksum_keys(start, end)
+        if end >= SEARCHED:
+            return
+        inside_before = shard.inside_count
+        shard.begin_level(start)
+        while shard.unexpanded_count:
+            shard.reserve(shard.count)
+            if shard.expand() not in (Status.EDGE, Status.GROW):
+                yield -1, 0, 0  # which no stored level is
+                return
+        start = end
+
+
+def is_valid_step(
+    system: Interpreter,
+    claims: Claims,
+    source: State,
+    target: State,
+    alike: Callable[[State, State], bool],
+) -> bool:
+    """Whether there is a step from one state to the other, or to one that is like it, and it breaks
+    nothing."""
+    try:
+        steps = [t.target for t in system.successors(source) if alike(t.target, target)]
+        return any(not claims.state(x) and not claims.step(source, x) for x in steps)
+    except SpecError:
+        return False

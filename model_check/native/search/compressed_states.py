@@ -1,0 +1,64 @@
+"""The compressed states of a shard (:mod:`..kernels.compression`), and the memory they free."""
+
+from __future__ import annotations
+
+import sys
+from typing import Any
+
+from ..machine.runtime import Code
+from ..program.compression import BLOCK, FIRST_BLOCK, max_block_words
+
+__all__ = ["CompressedStates"]
+
+FROM_BYTES = 48 << 20 if sys.platform == "linux" else sys.maxsize
+"""States are frozen once all together take so much. Only Linux takes back a part of a memory."""
+BESIDES = 12
+"""Bytes of a state besides its key: its parent, and its share of the table."""
+FROM_STATES = 1 << 18
+"""And once a shard has so many."""
+AT_ONCE = 1 << 14
+
+
+class CompressedStates:
+    """The first ``count`` of the states in memory, whose keys have ``size`` bytes."""
+
+    def __init__(self, code: Code, size: int) -> None:
+        self._code, self._size = code, size
+        self.memory: Any = code.memory(2)
+        self.count = 0
+        self._thawed: tuple[Any, Any] | None = None
+
+    def saved_bytes(self) -> int:
+        """How much less they take than they did."""
+        return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
+
+    def prepare_compression(self, end: int, shards: int) -> bool:
+        """Whether the states before this one are worth freezing; there is then room for them."""
+        if end < FROM_STATES or shards * end * (self._size + BESIDES) < FROM_BYTES:
+            return False
+        if not self.count:
+            self.memory[1] = FIRST_BLOCK
+        needed = self.memory[1] + (end - self.count) // BLOCK * max_block_words(self._size) + 1
+        if needed > len(self.memory):
+            self.memory = self._code.grown(self.memory, needed + self.memory[1])
+        return True
+
+    def compress(self, keys: Any, parents: Any, end: int) -> None:
+        """Freeze the states before this one, for which it is :meth:`prepare_compression`."""
+        code, size = self._code, self._size
+        end -= end % BLOCK
+        while self.count < end:
+            first, stop = self.count, min(end, self.count + AT_ONCE)
+            code.function("compress_blocks")(keys, parents, self.memory, stop)
+            self.count = stop
+            code.release(keys, 0, first * size, stop * size)
+            code.release(parents, 8 * (stop // BLOCK + 1), 4 * first, 4 * stop)
+
+    def decompress(self, parents: Any, first: int, end: int) -> tuple[Any, Any, int]:
+        """Keys and parents from this state on, and of how many; they last until the next call."""
+        memory = self._code.memory
+        if self._thawed is None:
+            self._thawed = memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
+        end = min(end, self.count, first + AT_ONCE)
+        self._code.function("decompress_states")(parents, self.memory, first, end, *self._thawed)
+        return *self._thawed, end - first

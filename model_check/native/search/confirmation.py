@@ -1,0 +1,236 @@
+"""The interpreter's part in a native search: it makes the first states, and has the last word.
+
+Wherever the program finds something, the path to it is run again here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from typing import Any
+
+from ....spec.lang.errors import InternalError, SpecError, Unsupported
+from ...backends.interpret import Interpreter
+from ...explore.search import (
+    Path,
+    Search,
+    Stopped,
+    Why,
+    path_of,
+)
+from ...explore.system import State, Transition
+from ...passes.strict_quantifiers import strict_quantifiers
+from ..lower.bounds import OutOfBounds
+from ..machine import interface
+from ..machine.interface import Meta, Status
+from . import bound_estimation
+from .bound_estimation import BoundExceeded, successor_states, widen_for_state
+from .states import DecodedStates
+from .store import OUTSIDE, Shard
+
+__all__ = ["InterpreterChecks"]
+
+SOWN = 1 << 15
+"""Initial states that machine code is given at once."""
+
+LARGEST_ORBIT = 5_040
+"""A larger orbit is not searched for the state that raises an error."""
+
+
+class InterpreterChecks:
+    """Of the states that a search has stored. ``here`` gives the path to what is looked at."""
+
+    def __init__(self, search: Search, system: Interpreter, stored: DecodedStates) -> None:
+        self._search, self.system, self.stored = search, system, stored
+        self.claims, self.source = search.claims, stored.source
+        self.here: Callable[[], Path | None] = lambda: None
+        self.seen: list[list[int]] = []  # states in which something pending was seen
+        self.narrow_at: State | None = None
+
+    def store_initial(self) -> Iterator[list[int]]:
+        """Make, judge and store the initial states; their words. **Errors** TooNarrow, Stopped."""
+        (shard,) = self.stored.shards
+        met: dict[bytes, int] = {}
+        counted = 0
+        try:
+            for state, key, inside, plain in self._initial_keys():
+                if key in met:
+                    continue
+                if inside:
+                    self._enforce_limits(counted)
+                broken = [] if plain else self.claims.initial(state)
+                met[key], counted = 0 if inside else -OUTSIDE, counted + inside
+                if broken:
+                    self._search.found(broken, partial(Path, state))
+                if not len(met) % SOWN:
+                    self._search.beat()
+        finally:
+            shard.store_initial_keys(met)
+            self._search.result.states = shard.meta[Meta.INSIDE] = counted
+            self._search.result.levels = [counted] if counted else []
+        return map(self.source.packing.unpack, met)
+
+    def _initial_keys(self) -> Iterator[tuple[State, bytes, int, bool]]:
+        """Each with its key, whether it lies within the constraint, and whether machine code has
+        found that the claims have nothing to say of it."""
+        states = self.system.initial()
+        try:
+            if len(states) < interface.MANY_INITIAL_STATES:
+                yield from map(self._encode_in_interpreter, states)
+            else:
+                for start in range(0, len(states), SOWN):
+                    self.stored.code.expect(len(states) / (start + 1))
+                    yield from self._encode_natively(states[start : start + SOWN])
+        except OutOfBounds as error:
+            raise BoundExceeded(self.source.bounds.bound_number(error.which, error.place)) from None
+        self.here = lambda: None
+
+    def _encode_in_interpreter(self, state: State) -> tuple[State, bytes, int, bool]:
+        self.here = partial(Path, state)
+        inside = self.system.within(state)
+        words = self.stored.representative(self.source.layout.pack(self.stored.field_values(state)))
+        if (broken_bound := self.source.packing.violated_bound(words)) is not None:
+            raise BoundExceeded(broken_bound)
+        return state, self.source.packing.pack(words), inside, False
+
+    def _encode_natively(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
+        code, size, end = self.stored.code, self.source.packing.size, len(states)
+        data = self.source.layout.pack_columns(
+            bound_estimation.values_by_field(self.system, states)
+        )
+        words, keys, flags = (code.memory(x // 8 + 2) for x in (len(data), end * size, end))
+        code.view(words, 0, len(data))[:] = data
+        stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
+        sow, scratch, first = code.function("pack_initial_states"), self.stored.shards[0].scratch, 0
+        while first < end:
+            stop = sow(words, first, end, self.pending_mask(), keys, flags, scratch)
+            for i in range(first, stop):
+                plain = not self.claims.refinements or self._refines_initially(states[i])
+                yield states[i], stored[i * size : (i + 1) * size].tobytes(), inside[i], plain
+            if stop < end:
+                yield self._encode_in_interpreter(states[stop])
+            first = stop + 1
+
+    def _refines_initially(self, state: State) -> bool:
+        self.here = partial(Path, state)
+        return not self.system.broken_initial_refinements(state)
+
+    def _enforce_limits(self, stored: int) -> None:
+        if self._search.limits.depth is not None and self._search.limits.depth <= 0:
+            raise Stopped(Why.DEPTH)
+        if self._search.limits.states is not None and stored >= self._search.limits.states:
+            raise Stopped(Why.STATES)
+
+    def restore_witnesses(self, witnesses: list[State]) -> None:
+        """Show the claims what an earlier search has shown them."""
+        for state, _, _, plain in self._initial_keys() if self.pending_mask() else ():
+            if not plain:
+                self.claims.state(state)
+        for state in witnesses:
+            self.claims.state(state)
+            self.seen.append(self.source.layout.pack(self.stored.field_values(state)))
+
+    def pending_mask(self) -> int:
+        """What has not been seen yet, one bit each."""
+        waiting = {*self.claims.unreached, *self.claims.vacuous}
+        return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
+
+    def confirm_witnesses(self) -> None:
+        """Show the interpreter the states in which something pending was seen."""
+        left = -1
+        for shard in self.stored.shards:
+            meta = shard.meta
+            for i in range(meta[Meta.SEEN]):
+                number = shard.base + meta[Meta.WITNESS + i]
+                self.seen.append(shard.state_words(number))
+                self.claims.state(self.stored.state(shard, number))
+            meta[Meta.SEEN] = 0
+            left &= meta[Meta.PENDING]
+        for shard in self.stored.shards:
+            shard.meta[Meta.PENDING] = left
+
+    def confirm_failure(self, shard: Shard, status: Status) -> None:
+        """Find the fault that a shard has stopped for, which ends the search. **Errors** SpecError;
+        InternalError if there is none."""
+        meta = shard.meta
+        source_at, code = meta[Meta.SOURCE], meta[Meta.CODE]
+        before = self.stored.behaviour_to(len(self.stored.starts) - 2, source_at)
+        source = before[-1]
+        self.here = partial(path_of, self.system, before)
+        steps = self.system.successors(source)
+        self._search.found(
+            self.claims.stuck(source, len(steps)), lambda: path_of(self.system, before)
+        )
+        if meta[Meta.TARGET]:
+            target = self.stored.decode_words(shard.saved_state())
+            like = [t for t in steps if self.stored.in_same_orbit(t.target, target)]
+            if not like:
+                raise InternalError(
+                    "engines disagree: the interpreter has no step to a state that the native "
+                    f"engine has found after {len(before) - 1} steps"
+                )
+            for step in {t.target: t for t in reversed(like)}.values():
+                self.here = partial(self._extend_path, before, step)
+                self._check_step(before, step)
+        # With symmetry, native code ran on permuted states, to which that path does not lead.
+        self.here = lambda: None
+        words = self.stored.representative(
+            self.source.layout.pack(self.stored.field_values(source))
+        )
+        self.claims.evaluate_around(self.stored.decode_words(words))
+        if meta[Meta.TARGET]:
+            target = self.stored.decode_words(shard.saved_state())
+            self.system.within(target)
+            self.claims.state(target)
+        if status is Status.FAILED:
+            self._find_error_in_orbit(source)
+        raise InternalError(
+            f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
+            f"after {len(before) - 1} steps, and the interpreter finds no fault"
+        )
+
+    def _find_error_in_orbit(self, state: State) -> None:
+        """Explain the error of a strict quantifier, if the program has any, by a permuted state.
+
+        **Errors** SpecError; Unsupported if no such state is found.
+        """
+        symmetry = self.stored.symmetry
+        if symmetry is None or strict_quantifiers(self.system.inlined) is None:
+            return
+        for image in symmetry.orbit(state) if symmetry.order <= LARGEST_ORBIT else ():
+            self.claims.evaluate_around(image)
+        raise Unsupported(
+            "with symmetry, `all`, `any` and `for` must not raise an error for an element after "
+            "the one that ends them; guard their condition, or add --no-symmetry"
+        )
+
+    def _check_step(self, before: list[State], step: Transition) -> None:
+        target = step.target
+        self.system.within(target)
+        broken = self.claims.state(target)
+        if self.claims.of_steps:
+            broken += self.claims.step(before[-1], target)
+        self._search.found(broken, lambda: path_of(self.system, before).then(step))
+
+    def _extend_path(self, before: Sequence[State], step: Transition) -> Path:
+        """The behaviour through these states, and one step more."""
+        return path_of(self.system, before).then(step)
+
+    def widen_for_last_states(self) -> None:
+        """Make room for what follows from the states found last: they tell what is coming."""
+        met: set[tuple[str, Any]] = set()
+        try:
+            if self.narrow_at is not None:
+                for target in successor_states(self.system, self.narrow_at):
+                    widen_for_state(self.system, self.source.bounds, target, met)
+                bound_estimation.widen_around_state(self.system, self.source.bounds, self.narrow_at)
+            for shard in self.stored.shards:
+                for number in range(
+                    max(shard.first_uncompressed, shard.count - bound_estimation.SAMPLE),
+                    shard.count,
+                ):
+                    for target in successor_states(self.system, self.stored.state(shard, number)):
+                        widen_for_state(self.system, self.source.bounds, target, met)
+        except SpecError:
+            pass  # the search itself will meet the mistake
+        self.source.bounds.equalise_related_ints()

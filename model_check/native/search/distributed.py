@@ -1,0 +1,423 @@
+"""Breadth-first search spread over the machines of a Ray cluster.
+
+Each worker holds one shard, in a process of its own, and does to it what a thread does in
+:mod:`.search`: it expands states, sends what belongs to others, takes over what they send. Who is
+responsible for a state is told by its hash. One process, which is the one that was started, tells
+all of them when to begin, keeps account, and finds the behaviour to what is found, by asking the
+shards for one state after the other.
+
+Now and then, between two levels, the states that are new are copied to files of this process. When
+a worker is lost, all begin anew from there: a search is either at one level or at another, and
+never in parts at both.
+"""
+
+from __future__ import annotations
+
+import tempfile
+import time
+from array import array
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack
+from pathlib import Path as File
+from typing import Any, BinaryIO
+
+import msgspec
+
+from ...backends.interpret import Interpreter
+from ...backends.symmetry import SymmetryGroup
+from ...explore.claims import Claims
+from ...explore.resources import NO_RESOURCES, Resources
+from ...explore.search import Limits, Report, Stopped, Why
+from ...explore.system import State
+from ..kernels import kernel_text
+from ..lower.bounds import Bounds
+from ..machine.interface import NEVER, Meta, Status
+from ..machine.runtime import Code
+from ..program.programs import ProgramCache
+from .program_search import ProgramSearch
+from .ray_connection import ClusterOptions, WorkerLost, connect_to_ray, translate_ray_error
+from .ray_worker import ShardWorker, WorkerConfig, words_from_bytes
+from .repartitioning import repartition_shards
+from .store import OUTSIDE, Shard
+
+__all__ = ["ClusterOptions", "DistributedSearch"]
+
+ROUND = 1 << 20
+"""States to expand in one round at most, if no box is full before."""
+CHUNK = 1 << 24
+"""Bytes in one message of a recovery."""
+SOME = 200
+TRIES = 3
+"""How often in a row one level is begun anew."""
+PATIENCE_S = 3.0
+"""Workers that have no processor by then are told of."""
+
+
+class RemoteCounters:
+    """The words of ``Meta`` of a shard elsewhere: as it said last, and what it is to be told."""
+
+    def __init__(self) -> None:
+        self.words: list[int] = [0] * (Meta.WITNESS + 64)
+        self.orders: dict[int, int] = {}
+
+    def __getitem__(self, at: int) -> int:
+        return self.orders.get(at, self.words[at])
+
+    def __setitem__(self, at: int, value: int) -> None:
+        self.orders[at] = value
+
+    def take_updates(self) -> bytes:
+        """The orders, which are then given."""
+        orders = array("q", [x for pair in self.orders.items() for x in pair]).tobytes()
+        self.orders = {}
+        return orders
+
+
+class RemoteShard(Shard):
+    """A shard elsewhere, with the figures that it said last."""
+
+    def __init__(self, search: DistributedSearch, actor: Any, number: int, shards: int) -> None:
+        self.search = search
+        self.actor = actor
+        self.number = number
+        self.shards = shards
+        self.base = self.first = self.size = 0
+        self.source = search.source
+        self.meta: Any = RemoteCounters()
+        self.counts: Any = [0] * (3 * search.source.actions)
+
+    def update_counters(self, said: bytes) -> Status:
+        status, *words = words_from_bytes(said)
+        self.meta.words = words[: Meta.WITNESS + 64]
+        self.counts = words[Meta.WITNESS + 64 :]
+        return Status(status)
+
+    def call_worker(self, name: str, *arguments: Any) -> Any:
+        (answer,) = self.search.await_results([getattr(self.actor, name).remote(*arguments)])
+        return answer
+
+    def state_words(self, number: int) -> list[int]:
+        return self.source.packing.unpack(self.call_worker("key", number))
+
+    def saved_state(self) -> list[int]:
+        return words_from_bytes(self.call_worker("saved_state"))
+
+    def is_outside(self, number: int) -> bool:
+        return bool(self.call_worker("parent", number) < 0)
+
+    def parent(self, number: int) -> int:
+        return int(self.call_worker("parent", number)) & (OUTSIDE - 1)
+
+    def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
+        assert (end, done) == (None, 0)
+        self.first, self.size = start, self.count - start
+        self.update_counters(self.call_worker("begin_level", start))
+
+    def recount_steps(self, end: int) -> None:
+        self.update_counters(self.call_worker("recount", end))
+
+    def action_counts(self) -> list[int]:
+        return list(self.counts[: 3 * self.source.actions])
+
+    def used_bytes(self) -> int:
+        return 0
+
+
+class RecoverySnapshot:
+    """The states as of some edge between two levels, in files; and the figures of then."""
+
+    def __init__(self, folder: File, shards: int, size: int) -> None:
+        self.size = size
+        with ExitStack() as stack:
+            self.files: list[tuple[BinaryIO, BinaryIO]] = [
+                (
+                    stack.enter_context(open(folder / f"{i}.keys", "w+b")),
+                    stack.enter_context(open(folder / f"{i}.parents", "w+b")),
+                )
+                for i in range(shards)
+            ]
+            self._stack = stack.pop_all()
+        self.states = [0] * shards
+        self.counts: list[list[int]] = []
+        self.inside: list[int] = []
+        self.starts: list[list[int]] = []
+        self.levels: list[int] = []
+        self.pending = 0
+
+    def close(self) -> None:
+        self._stack.close()
+
+    def append(self, shard: int, first: int, keys: bytes, parents: bytes) -> None:
+        for file, data, each in zip(
+            self.files[shard], (keys, parents), (self.size, 4), strict=True
+        ):
+            file.seek(first * each)
+            file.write(data)
+
+    def read_chunks(self, shard: int) -> Iterator[tuple[bytes, bytes]]:
+        """The states of a shard, as far as the copy goes, some at a time."""
+        each = max(1, CHUNK // self.size)
+        keys, parents = self.files[shard]
+        for first in range(0, self.states[shard], each):
+            number = min(each, self.states[shard] - first)
+            keys.seek(first * self.size)
+            parents.seek(first * 4)
+            yield keys.read(number * self.size), parents.read(number * 4)
+
+
+class DistributedSearch(ProgramSearch):
+    """A search whose shards are elsewhere."""
+
+    def __init__(
+        self,
+        system: Interpreter,
+        claims: Claims,
+        limits: Limits,
+        *,
+        report: Report | None,
+        code: Callable[[str], Code],
+        bounds: Bounds,
+        symmetry: SymmetryGroup | None,
+        programs: ProgramCache,
+        resources: Resources = NO_RESOURCES,
+        checked: bool = False,
+        spread: ClusterOptions,
+    ) -> None:
+        super().__init__(
+            system,
+            claims,
+            limits,
+            report=report,
+            code=code,
+            bounds=bounds,
+            symmetry=symmetry,
+            programs=programs,
+            resources=resources,
+            checked=checked,
+        )
+        self.spread = spread
+        self.checked = checked
+        self.local = self.shards[0]
+        self.ray = connect_to_ray(spread)
+        self._kept: list[State] = []
+        self.recovered = 0
+        self._saved_s = 0.0
+
+    # --------------------------------------------------------------------------- workers
+    def await_results(self, asked: Sequence[Any]) -> list[Any]:
+        """What workers answer. **Errors** Lost, Stopped."""
+        ray, left = self.ray, list(asked)
+        try:
+            while left:
+                _, left = ray.wait(left, num_returns=len(left), timeout=0.5)
+                self.beat()
+            return list(ray.get(list(asked)))
+        except ray.exceptions.RayError as error:
+            raise translate_ray_error(ray, error) from error
+
+    def _await_processors(self) -> None:
+        """Wait until each worker has a processor of the cluster, and say so. **Errors** as
+        :meth:`await_results`."""
+        left = asked = [s.actor.process_id.remote() for s in self.remote_shards()]
+        begun_s = time.monotonic()
+        while left:
+            _, left = self.ray.wait(left, num_returns=len(left), timeout=0.5)
+            if left and time.monotonic() - begun_s > PATIENCE_S:
+                self.result.waiting = (
+                    f"the cluster is busy: {len(left)} of {len(asked)} workers wait for a "
+                    "processor (--workers takes fewer)"
+                )
+            self.beat()
+        self.result.waiting = ""
+        self.await_results(asked)
+
+    def _start_workers(self) -> list[Shard]:
+        source, spread = self.source, self.spread
+        actor = self.ray.remote(ShardWorker).options(
+            num_cpus=1, max_restarts=0, scheduling_strategy="SPREAD"
+        )
+        hired: list[Shard] = []
+        for i in range(spread.workers):
+            plan = WorkerConfig(
+                text=source.text + kernel_text("send_filter"),
+                cache=spread.cache,
+                checked=self.checked,
+                number=i,
+                shards=spread.workers,
+                box=spread.box,
+                words=source.words,
+                actions=source.actions,
+                batch=source.batch,
+                successors=source.successors,
+                record=source.record,
+                scratch=source.scratch,
+                saved=source.saved,
+                size=source.packing.size,
+            )
+            made = actor.remote(msgspec.json.encode(plan))
+            hired.append(RemoteShard(self, made, i, spread.workers))
+        return hired
+
+    def remote_shards(self) -> list[RemoteShard]:
+        return [s for s in self.shards if isinstance(s, RemoteShard)]
+
+    def _stop_workers(self) -> None:
+        for shard in self.remote_shards():
+            self.ray.kill(shard.actor)
+
+    # ------------------------------------------------------------------------- the search
+    def _search_levels(self) -> None:
+        """Run the level loop, and run it again from the last copy whenever a worker is lost."""
+        size = self.source.packing.size
+        with tempfile.TemporaryDirectory(prefix="ballotproof-") as folder:
+            self.copy = RecoverySnapshot(File(folder), self.spread.workers, size)
+            try:
+                while not self._try_search():
+                    self.recovered += 1
+            finally:
+                self._stop_workers()
+                self.copy.close()
+
+    def _try_search(self) -> bool:
+        """Return whether the search ended without the loss of a worker. **Errors** Stopped."""
+        try:
+            super()._search_levels()
+            self._fetch_sample()
+        except WorkerLost as lost:
+            self._stop_workers()
+            self._tries += 1
+            if self._tries > TRIES:
+                raise Stopped(lost.why, lost.by) from None
+            return False
+        return True
+
+    def _store_initial_states(self) -> None:
+        """Start the workers from the copy, which at first holds the initial states."""
+        if not self.copy.starts:
+            super()._store_initial_states()
+            pending = int(self.local.meta[Meta.PENDING])
+            parts, self.stored.starts = repartition_shards(
+                self.shards, self.starts, self.spread.workers, 1
+            )
+            for shard in parts:
+                view, number = self.code.view, shard.count
+                with (
+                    view(shard.keys, 0, number * self.copy.size) as keys,
+                    view(shard.parents, 0, number * 4) as parents,
+                ):
+                    self.copy.append(shard.number, 0, bytes(keys), bytes(parents))
+            self._record_snapshot_counters(parts, pending)
+        self._restore_snapshot()
+
+    def _expand_level(self) -> bool:
+        deeper = super()._expand_level()
+        if deeper and time.monotonic() >= self._saved_s:
+            self._save_snapshot()
+        return deeper
+
+    def _record_snapshot_counters(self, shards: Sequence[Shard], pending: int) -> None:
+        copy, actions = self.copy, self.source.actions
+        copy.states = [s.count for s in shards]
+        copy.inside = [s.inside_count for s in shards]
+        copy.counts = [[int(s.counts[i]) for i in range(3 * actions)] for s in shards]
+        copy.starts = [list(s) for s in self.starts]
+        copy.levels = list(self.result.levels)
+        copy.pending = pending
+        self._saved_s = time.monotonic() + self.spread.every_s
+        self._tries = 0
+
+    def _restore_snapshot(self) -> None:
+        copy = self.copy
+        self.stored.shards = self._start_workers()
+        self._await_processors()
+        self.stored.starts = [list(s) for s in copy.starts]
+        self.result.levels = list(copy.levels)
+        self.result.depth = len(copy.levels)
+        for shard in self.remote_shards():
+            number = shard.number
+            for keys, parents in copy.read_chunks(number):
+                shard.call_worker("load", keys, parents)
+            counts = array("q", copy.counts[number]).tobytes()
+            shard.update_counters(shard.call_worker("finish_loading", counts, copy.inside[number]))
+        self._configure_shards(copy.pending)
+        for each in self.shards:
+            each.meta[Meta.BUDGET] = ROUND
+            each.meta[Meta.LIMIT] = NEVER
+
+    def _save_snapshot(self) -> None:
+        """Copy the states that are new."""
+        copy = self.copy
+        each = max(1, CHUNK // copy.size)
+        for shard in self.remote_shards():
+            for first in range(copy.states[shard.number], shard.count, each):
+                end = min(first + each, shard.count)
+                copy.append(shard.number, first, *shard.call_worker("read_states", first, end))
+        self._record_snapshot_counters(self.shards, self.judge.pending_mask())
+
+    def _begin_level(self) -> None:
+        self._fetch_sample()
+        super()._begin_level()
+
+    def _fetch_sample(self) -> None:
+        """Fetch some states, if they are needed to tell why an action was never enabled."""
+        if all(count.enabled_in for count in self.result.actions.values()):
+            return
+        for shard in self.remote_shards():
+            for number in range(0, shard.expanded_count, max(1, shard.expanded_count // SOME)):
+                if not shard.is_outside(number):
+                    self._kept.append(self.stored.state(shard, number))
+
+    def _partition_among_threads(self) -> None:
+        pass
+
+    def _after_level(self) -> None:
+        """The states are on other machines: validation makes do with the sample."""
+
+    def _widen_early(self) -> None:
+        pass
+
+    def _conclude(self, stop: BaseException | None) -> None:
+        """The workers are gone by now: the sample was fetched level by level."""
+
+    def _make_room(self) -> None:
+        """Workers make room by themselves. **Errors** Stopped."""
+        self.budget.update_peak(0)
+        limit = self.limits.states
+        if limit is not None and sum(s.inside_count for s in self.shards) >= limit:
+            raise Stopped(Why.STATES)
+
+    def _expand_round(self) -> tuple[Shard, Status] | None:
+        shards = self.remote_shards()
+        number = len(shards)
+        asked = [
+            s.actor.expand.options(num_returns=number + 1).remote(s.meta.take_updates())
+            for s in shards
+        ]
+        self.spread.on_round([s.actor for s in shards])
+        said = self.await_results([x[0] for x in asked])
+        statuses = [s.update_counters(x) for s, x in zip(shards, said, strict=True)]
+        for shard, status in zip(shards, statuses, strict=True):
+            if status not in (Status.EDGE, Status.GROW):
+                return shard, status
+        if number > 1:
+            took = [
+                s.actor.insert_received.remote(
+                    *(x[1 + s.number] for i, x in enumerate(asked) if i != s.number)
+                )
+                for s in shards
+            ]
+            for shard, answer in zip(shards, self.await_results(took), strict=True):
+                status = shard.update_counters(answer)
+                if status is not Status.EDGE:
+                    return shard, status
+        return None
+
+    def widen_for_last_states(self) -> None:
+        """Make room for what follows from the state without room; the others are elsewhere."""
+        self.stored.shards = []
+        super().widen_for_last_states()
+
+    def finish(self) -> None:
+        self.stored.shards = []
+        super().finish()
+        self.result.expanded = self._kept

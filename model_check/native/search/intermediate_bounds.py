@@ -1,0 +1,122 @@
+"""Room for values that are only computed with, found before the first program is made.
+
+Such values share a few bounds, which grow each time the search meets one, and each time the program
+is compiled again. A specification that builds many collections would need dozens of programs, and
+the largest collection would set the room of all. So the interpreter runs it on some states and
+tells what it builds, and each sort gets bounds of its own. Bounds decide only time and memory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache, partial
+from typing import Any
+
+from ....spec.lang.errors import SpecError
+from ...backends.interpret import Interpreter
+from ...explore.system import State
+from ...ir import nodes as n
+from ...ir import walk
+from ...ir.sorts import (
+    BagSort,
+    IntSort,
+    MapSort,
+    OptionSort,
+    RecordSort,
+    SeqSort,
+    SetSort,
+    Sort,
+    TupleSort,
+    UnionSort,
+)
+from ..lower.bounds import Bounds, widen_for_value
+from ..lower.read_write_sets import is_identity_mapping
+
+__all__ = ["estimate_intermediate_bounds"]
+
+
+def has_bounded_intermediates(spec: n.Spec) -> bool:
+    """Whether something is built that needs bounds."""
+    bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
+    bodies += [p.body for p in spec.properties]
+    found = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
+    built = {e.sort for e in found if e.op in (n.Op.SET, n.Op.SEQ, n.Op.LOOP)}
+    built.update(
+        f.sort for r in spec.refinements for f in r.abstract.fields if not is_identity_mapping(r)
+    )
+    return any(map(_has_bounds, built))
+
+
+def _has_bounds(sort: Sort) -> bool:
+    match sort:
+        case SetSort() | OptionSort():
+            return _has_bounds(sort.of)
+        case RecordSort():
+            return any(_has_bounds(x) for _, x in sort.fields)
+        case UnionSort():
+            return any(map(_has_bounds, sort.records))
+        case TupleSort():
+            return any(map(_has_bounds, sort.items))
+        case MapSort():
+            return _has_bounds(sort.value)
+        case _:
+            return isinstance(sort, IntSort | SeqSort | BagSort)
+
+
+def estimate_intermediate_bounds(
+    system: Interpreter, bounds: Bounds, states: Iterable[State]
+) -> None:
+    """Make room for what the actions and claims compute in these states."""
+    if not has_bounded_intermediates(system.inlined):
+        return
+    names: dict[tuple[str, Sort], str] = {}
+
+    def wrap_in_probe(place: str, e: n.Expr, sort: Sort) -> n.Expr:
+        return n.Call(
+            names.setdefault((place, sort), f"noted.{len(names)}"), (e,), sort, span=e.span
+        )
+
+    def instrument(e: n.Expr) -> n.Expr:
+        match e := walk.map_children(instrument, e):
+            case n.Fold(op=n.Op.LOOP):
+                return replace(
+                    e, body=wrap_in_probe(bounds.create_own_place("local", e.sort), e.body, e.sort)
+                )
+            case n.Fold(op=n.Op.SET | n.Op.SEQ | n.Op.MIN | n.Op.MAX) | n.SetOf() | n.UnionOf():
+                return wrap_in_probe(bounds.create_own_place("temporary", e.sort), e, e.sort)
+            case _:
+                return e
+
+    def instrument_refinement(r: n.Refinement) -> n.Refinement:
+        fields = (
+            (x, wrap_in_probe(f"{r.name}:{x}", e, r.abstract.field(x).sort)) for x, e in r.mapping
+        )
+        return replace(r, mapping=tuple(fields))
+
+    def widen_for_probe(place: str, sort: Sort, value: Any) -> Any:
+        widen_for_value(sort, value, place, bounds, system.codec)
+        return value
+
+    spec = replace(walk.map_spec(instrument, system.inlined), init=system.inlined.init)
+    spec = replace(
+        spec,
+        refinements=tuple(
+            instrument_refinement(r) for r in spec.refinements if not is_identity_mapping(r)
+        ),
+    )
+    helpers = tuple(
+        n.Function(name, (("x", sort),), (n.Return(n.Var("x", sort)),), sort, (), ())
+        for (_, sort), name in names.items()
+    )
+    twin = Interpreter(replace(spec, functions=(*spec.functions, *helpers)), system.model)
+    for (place, sort), name in names.items():
+        twin.replace_helper(name, cache(partial(widen_for_probe, place, sort)))
+    with suppress(SpecError):  # the search itself will meet the mistake
+        for state in states:
+            twin.broken_invariants(state)
+            for name in twin.refinements:
+                twin.image(name, state)
+            for step in twin.successors(state)[:1] if twin.within(state) else ():
+                twin.broken_step_invariants(state, step.target)

@@ -1,0 +1,115 @@
+"""Tables made ready for a level: large enough, and without the states that cannot be met again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ..machine.interface import Meta
+from ..program.rank import rank_of
+from ..program.sorting import SHORT_KEY
+from .checkpoint import CheckpointFiles
+from .extrapolation import estimate_remaining_states
+from .store import Shard
+from .thread_pool import ShardThreads
+
+__all__ = ["LevelPreparer", "forecast_growth", "is_large_search"]
+
+WIDE = 10_000
+"""A level of fewer states in each shard is not worth preparing for."""
+SORTED = 150_000
+"""Nor one of fewer in all worth sorting."""
+RENUMBERED = 5
+"""So many steps from each state pay for changing its number in the table."""
+HORIZON = 10
+"""So many levels can be foretold from the last three."""
+
+
+def forecast_growth(levels: Sequence[int], found: int, most: int | None) -> float:
+    """How many times the states that were expanded are soon to be, if there may be so many in all.
+
+    >>> forecast_growth([10] * 23, 230, None), forecast_growth([10] * 23, 230, 242)
+    (0.5, 0.1)
+    """
+    *_, first, second, third = 0, 0, 0, *levels[-3:]
+    done, coming = found - third, estimate_remaining_states(first, second, third, HORIZON)
+    return (coming if most is None else min(coming, most - done)) / max(1, done)
+
+
+def is_large_search(levels: Sequence[int], found: int, most: int | None, states: int) -> bool:
+    """Whether a search has so many states: twice as many if levels get smaller, and a quarter if it
+    is about to have several times as many. Never while its levels are too thin to share.
+
+    >>> [
+    ...     is_large_search(x, sum(x), None, 100)
+    ...     for x in ([2, 8, 32], [14] * 3, [50] * 3, [60, 50, 40])
+    ... ]
+    [True, False, True, False]
+    """
+    if not levels or 100 * levels[-1] < states:
+        return False
+    if 4 * found >= states and found * forecast_growth(levels, found, most) >= 8 * states:
+        return True
+    return found >= states * (2 if max(levels[-HORIZON:]) > levels[-1] else 1)
+
+
+def _is_worth_sorting(shards: Sequence[Shard]) -> bool:
+    """Sorting costs by the byte of a state, and gains by the step."""
+    source = shards[0].source
+    if source.stride > SHORT_KEY or any(s.base or s.past for s in shards):
+        return False
+    steps: int = sum(s.counts[i] for s in shards for i in range(source.actions))
+    return steps >= (RENUMBERED + source.stride / 2) * sum(s.first for s in shards)
+
+
+def _max_rank(shard: Shard) -> int:
+    highest, parts = shard.code.function("max_rank"), shard.read_chunks(0, shard.count)
+    return max((highest(keys, *span, shard.scratch) for keys, _, *span in parts), default=0)
+
+
+class LevelPreparer:
+    """Of a search whose states have a rank (:mod:`..program.rank`) if bits are ``counted``.
+
+    One that does not begin with the ``initial`` states asks all that it holds for their ranks.
+    """
+
+    def __init__(
+        self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] | None = None
+    ) -> None:
+        ranks = {rank_of(words, counted) for words in initial or ()} if counted else set()
+        self._rank = ranks.pop() if len(ranks) == 1 else None
+        self._unasked = bool(counted) and initial is None
+
+    def begin_level(
+        self, shards: list[Shard], team: ShardThreads, spare: int, archive: CheckpointFiles | None
+    ) -> None:
+        """Begin the next level in all shards at once, each with its share of the spare bytes."""
+        proven = self._rank is not None  # a guess has to last a level before tables are emptied
+        if self._unasked and not any(s.base for s in shards):
+            self._unasked, self._rank = False, max(team.run_each(_max_rank, shards))
+        if self._rank is not None:
+            self._rank += 1
+            for shard in shards:
+                shard.meta[Meta.RANK] = self._rank
+        share, large = spare // len(shards), sum(s.size for s in shards) >= SORTED
+        worth = large and (proven or _is_worth_sorting(shards))
+
+        def prepare_shard(shard: Shard) -> None:
+            if proven:
+                shard.clear_table()
+            written = archive is not None and archive.count_written(shard.number) > shard.first
+            fits = 2 * shard.size * (shard.source.stride + 4) <= share
+            if worth and fits and not written and shard.marks is None:
+                if not proven:
+                    shard.compression_task()()  # gives back what sorting needs
+                shard.sort_level()
+            shard.try_grow(shard.used_bytes() + share // 2, early=True)
+
+        if max(s.size for s in shards) >= WIDE:
+            team.run_each(prepare_shard, shards)
+
+    def abandon_ranks_if_violated(self, shards: list[Shard]) -> None:
+        """Give up ranks once a successor has had another one than that of its level."""
+        if any(s.meta[Meta.RANK] < 0 for s in shards):
+            self._rank = None
+            for shard in shards:
+                shard.require_full_table()

@@ -1,0 +1,214 @@
+"""Claims about the long run in machine code, after a search has counted all states and steps.
+
+The graph is made in a second pass, with the room for values that the search ended with. Where a
+claim is false, the interpreter is given a few states in which to find the behaviour.
+
+**Order and cost** 8 bytes a step, and 56 a state besides its words; one thread, in memory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+from ....spec.lang.errors import InternalError
+from ...backends.interpret import Interpreter
+from ...explore.fairness import Concern, Demand, concerns_of, demands_of
+from ...explore.search import Exploration, Suspects
+from ...explore.system import Form, LongRun, State
+from ...validation.disagreement import Disagreement
+from ..lower.bounds import Bounds
+from ..machine.interface import ROWS, Node, Tally
+from ..machine.runtime import Code
+from ..program.liveness import LivenessProgram
+from .bound_estimation import BoundExceeded, values_by_field
+from .fair_cycles import FairCycleFinder
+from .memory import require_liveness_memory
+
+__all__ = ["NativeCycleSearch"]
+
+ROUND = 1 << 14
+"""States between two looks at the clock."""
+
+VALIDATED = 16
+"""About this many nodes of the graph are compared with the interpreter."""
+
+Look = Callable[[], None]
+
+
+class NativeCycleSearch:
+    """An :data:`...explore.search.Sift` for the claims of these names."""
+
+    def __init__(
+        self,
+        system: Interpreter,
+        bounds: Bounds,
+        found: Exploration,
+        names: Sequence[str],
+        code: Callable[[str], Code],
+        memory_bytes: int | None = None,
+    ) -> None:
+        self._memory_bytes = memory_bytes
+        self._system, self._bounds, self._found = system, bounds, found
+        self._names, self._demands, self._code = names, demands_of(system.model), code
+        self._graph: _StateGraph | None = None
+
+    def __call__(self, claim: LongRun, look: Look) -> Suspects:
+        """**Errors** Unsupported, Stopped, MemoryError, and what ``look`` raises."""
+        while True:
+            try:
+                if self._graph is None:
+                    program = LivenessProgram(
+                        self._system, self._bounds, self._names, self._demands
+                    )
+                    self._graph = _StateGraph(self._system, program, self._code(program.text), look)
+                    size = self._found.states, self._found.transitions
+                    require_liveness_memory(self._graph.needed_bytes(*size), self._memory_bytes)
+                    self._graph.build(*size, self._demands)
+                return self._graph.find_cycle_states(claim)
+            except BoundExceeded as narrow:
+                self._graph = None
+                self._bounds.widen(narrow.number)
+
+
+class _StateGraph:
+    """The memories of :mod:`..kernels.cycles`."""
+
+    def __init__(
+        self, system: Interpreter, program: LivenessProgram, code: Code, look: Look
+    ) -> None:
+        self.system, self.program, self.code, self.look = system, program, code, look
+        self.words = program.layout.words
+        self.tmp = code.memory(program.scratch)
+
+    def call(self, name: str, *given: Any) -> int:
+        result = self.code.function(f"graph_{name}")(*given)
+        self.look()
+        if result < -1:
+            raise BoundExceeded(-2 - result)
+        return result
+
+    def copy_to_native(self, data: bytes) -> Any:
+        made = self.code.memory(len(data) // 8)
+        self.code.view(made, 0, len(data))[:] = data
+        return made
+
+    def row(self, memory: Any, number: int) -> list[int]:
+        return [memory[number * self.words + k] for k in range(self.words)]
+
+    def needed_bytes(self, states: int, steps: int) -> int:
+        """What :meth:`build` asks for, but for labels, which use little of their room."""
+        return states * (8 * self.words + 4 * len(Node) + 24) + 8 * steps
+
+    def build(self, states: int, steps: int, demands: Sequence[Demand]) -> None:
+        if states >> 31:
+            raise MemoryError
+        self.finder = finder = FairCycleFinder(self.code, states, steps, self.look)
+        self.meta, self.links, self.order = finder.meta, finder.links, finder.order
+        memory, meta, most = self.code.memory, self.meta, self.program.labels
+        meta[Tally.STATES + 1], meta[Tally.EDGES + 1], meta[Tally.LABELS + 1] = states, steps, most
+        self.states, labels = memory(states * self.words), memory(most * self.words)
+        table, index = memory(2 * states, half=True), memory(2 * most, half=True)
+        numbering = self.states, table, labels, index, meta
+        initial = self.system.initial()
+        roots = self.copy_to_native(
+            self.program.layout.pack_columns(values_by_field(self.system, initial))
+        )
+        failed = self.call("add_roots", *numbering, roots, len(initial), self.tmp)
+        self.initial = meta[Tally.STATES]
+        for v in range(0, states, ROUND):
+            self.code.expect(2 * states / (v + 1) - 1)
+            failed = failed or self.call(
+                "add_edges", *numbering, *self.links, v, v + ROUND, self.tmp
+            )
+        if failed or meta[Tally.STATES] != states:
+            raise InternalError("engines disagree: the graph is not that of the search")
+        self.demands, self.validated = demands, set[int]()
+        finder.concerns = self.concerns_by_label(labels, demands)
+
+    def concerns_by_label(self, labels: Any, demands: Sequence[Demand]) -> Any:
+        bits: dict[Concern, int] = {}
+        rows = [0] * (ROWS + 1)
+        self.met = [frozenset[Concern]()]
+        for label in range(1, self.meta[Tally.LABELS]):
+            met = list(concerns_of(demands, self.program.transition_of(self.row(labels, label))))
+            self.met.append(frozenset(met))
+            rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
+        rows[0] = sum(bit for (number, _), bit in bits.items() if demands[number].strong)
+        wide = self.meta[Tally.WIDE] = len(bits) // 64 + 1
+        return self.copy_to_native(b"".join(x.to_bytes(8 * wide, "little") for x in rows))
+
+    def find_cycle_states(self, claim: LongRun) -> Suspects:
+        states, spoken = self.meta[Tally.STATES], 0
+        which = (
+            self.program.names.index(claim.name),
+            self.copy_to_native(self.program.argument_words(claim)),
+        )
+        for v in range(0, states, ROUND):
+            end = min(states, v + ROUND)
+            spoken |= self.call(
+                "evaluate_property",
+                self.states,
+                self.finder.nodes,
+                self.meta,
+                *which,
+                v,
+                end,
+                self.tmp,
+            )
+            if spoken < 0:  # a mistake, which the interpreter will meet
+                return Suspects(True, self.with_ancestors([self.meta[Tally.AT]]))
+        self.validate(claim)
+        anywhere = claim.form is Form.EVENTUALLY_ALWAYS
+        sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
+        listed = self.call("list_reachable", *self.links, self.order, sources, int(anywhere))
+        stop = self.call("find_stuttering", *self.links, self.order, listed)
+        ends = self.finder.find_nearest_component(stop)
+        ends += [self.order[stop]] if stop < listed else []
+        ways: set[int] = set()
+        for end in ends:
+            v = end
+            while v not in ways:
+                ways.add(v)
+                v = self.finder.field(v, Node.BEFORE)
+        return Suspects(bool(spoken), self.with_ancestors(ways))
+
+    def validate(self, claim: LongRun) -> None:
+        """Compare some nodes with the interpreter: the property's values, and for the first
+        property their edges with the fairness conditions that these meet. **Errors** InternalError.
+        """
+        system, states = self.system, self.meta[Tally.STATES]
+        for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
+            state = self.state(v)
+            premise, conclusion = system.judge(claim, state)
+            if self.finder.field(v, Node.TRUTH) != premise + 2 * conclusion:
+                raise self.disagreement(f"{claim.name} has another value", claim.name, state)
+            if v not in self.validated and self.edges(v) != self.expected_edges(state):
+                raise self.disagreement("a state has other steps", claim.name, state)
+            self.validated.add(v)
+
+    def edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
+        """The target of each edge, None beyond the constraint, and the concerns of its label."""
+        _, first, edge = self.links
+        pairs = ((edge[2 * e], edge[2 * e + 1]) for e in range(first[v], first[v + 1]))
+        return {(None if w < 0 else self.state(w), self.met[label]) for w, label in pairs}
+
+    def expected_edges(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
+        within = self.system.within
+        return {
+            (t.target if within(t.target) else None, frozenset(concerns_of(self.demands, t)))
+            for t in self.system.successors(state)
+            if t.target != state
+        }
+
+    def disagreement(self, what: str, name: str, state: State) -> InternalError:
+        span = next(p.span for p in self.system.spec.properties if p.name == name)
+        return Disagreement(f"in native code for liveness, {what}", span, self.system.show(state))
+
+    def state(self, v: int) -> State:
+        values = self.program.layout.unpack(self.row(self.states, v))
+        return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
+
+    def with_ancestors(self, ends: Iterable[int]) -> list[State]:
+        """Return these states, and those on a shortest path to each."""
+        return [self.state(v) for v in self.finder.with_ancestors(ends, self.initial)]

@@ -1,0 +1,341 @@
+"""Breadth-first search by a program that is generated from the IR.
+
+The level loop is that of :mod:`.level_loop`. This module adds what only such a program can do:
+partition the states among threads, sort and compress levels, and continue with wider bounds.
+"""
+
+from __future__ import annotations
+
+import weakref
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from ...backends.interpret import Interpreter
+from ...backends.symmetry import SymmetryGroup
+from ...explore.claims import Claims
+from ...explore.resources import Resources, processors
+from ...explore.search import (
+    Limits,
+    Path,
+    Report,
+)
+from ...explore.system import State
+from ..lower.bounds import Bounds
+from ..lower.fingerprints import Fingerprinter
+from ..machine.interface import Meta, Status
+from ..machine.runtime import Code
+from ..program.programs import ProgramCache, source_digest
+from ..program.source import Source
+from . import bound_estimation, rounds, thin_levels
+from .bound_estimation import BoundExceeded
+from .carry_over import KeyWidener, PartialSearch
+from .checkpoint import Header
+from .checkpoint_matching import is_same_search, model_digest, program_digest, verify_loaded_states
+from .confirmation import InterpreterChecks
+from .level_loop import LevelSearch
+from .level_preparation import LevelPreparer, forecast_growth, is_large_search
+from .partition_bits import choose_partition_mask, sample_keys
+from .probe import ActionWitnesses, SearchProbe
+from .repartitioning import repartition_shards
+from .sharding import create_shards
+from .states import DecodedStates
+from .store import Shard
+from .thread_pool import ShardThreads
+
+__all__ = ["ProgramSearch"]
+
+BUDGET = 1 << 16
+"""States to expand between two looks at the clock."""
+SHARED_BUDGET = 1 << 19
+BOX = 1 << 16
+"""How much each of several shards does before they exchange what they have found."""
+SHED_BYTES = 16 << 20
+"""When states take so much, the compiler gives back what it can."""
+FROZEN_ANYWAY = 1_000_000
+"""From so many states on they are frozen, even if they may yet be dealt anew."""
+STATES_TO_DIVIDE = 300_000
+"""From so many states on several threads are worth it, see
+:func:`.level_preparation.is_large_search`."""
+
+
+class ProgramSearch(LevelSearch[DecodedStates]):
+    """One search with bounds that may turn out to be too narrow."""
+
+    system: Interpreter
+
+    def __init__(
+        self,
+        system: Interpreter,
+        claims: Claims,
+        limits: Limits,
+        *,
+        report: Report | None,
+        code: Callable[[str], Code],
+        bounds: Bounds,
+        symmetry: SymmetryGroup | None,
+        programs: ProgramCache,
+        resources: Resources,
+        checked: bool = False,
+    ) -> None:
+        super().__init__(system, claims, limits, keep_going=False, report=report)
+        self.symmetry = symmetry
+        seed = resources.fingerprint
+        mark = 0 if seed is None else resources.fingerprint_bits // 8
+        self.source: Source = programs.program(claims, bounds, symmetry, checked=checked, mark=mark)
+        compiled, marks = code(self.source.text), None
+        if seed is not None and self.source.factors is not None:
+            marks = Fingerprinter(self.source.packing, seed, mark)
+        stored = DecodedStates(system, self.source, compiled, symmetry, marks)
+        stored.shards = [Shard(compiled, self.source, marks=marks)]
+        self._open_store(compiled, stored, marks, resources)
+        self._divided = False
+        self._home = 0
+        self._ahead = LevelPreparer()
+        self._compile = code
+        self.reached: PartialSearch | None = None  # by a narrower search, and then by this one
+        self.judge = InterpreterChecks(weakref.proxy(self), system, stored)
+        self._some: Sequence[State] = ()
+        self._witnesses = ActionWitnesses(stored)
+
+    def widen_for_last_states(self) -> None:
+        self.judge.widen_for_last_states()
+
+    # --------------------------------------------------------------------------- the search
+    def _store_initial_states(self) -> None:
+        (shard,) = self.shards
+        met = self.judge.store_initial()
+        result = self.result
+        result.initial = result.states = shard.inside_count
+        result.levels = [result.initial] if result.initial else []
+        result.depth = len(result.levels)
+        self._ahead = LevelPreparer(self.source.counted, met)
+        shard.reserve(shard.count)
+        shard.rebuild_table()
+        self.stored.starts = [[0]]
+        self._configure_shards()
+        self.checkpointer.start_new_files()
+
+    def _begin_level(self) -> None:
+        result = self.result
+        self.stored.extend_sample()
+        self.code.expect(forecast_growth(result.levels, result.states, self.limits.states))
+        self._partition_among_threads()
+        super()._begin_level()
+        for shard in self.shards:
+            shard.freezes = self.marks is None and (self._divided or self._inside > FROZEN_ANYWAY)
+        self._widen_early()
+
+    def _record_progress(self) -> None:
+        self.reached = PartialSearch.capture(
+            self.stored, self.disk, self.result.levels, self.judge.seen
+        )
+
+    def _widen_early(self) -> None:
+        self._record_progress()
+        number = bound_estimation.choose_bound_to_widen(
+            self.source.bounds, self.result.levels, self.result.states
+        )
+        if number is not None:
+            raise BoundExceeded(number)
+        spare = self.budget.remaining_bytes(rounds.used_bytes(self.shards))
+        self._ahead.begin_level(self.shards, self.team, spare, self.archive)
+
+    def _expand_level(self) -> bool:
+        result = self.result
+        if self.resources.forget_outside and not self.claims.liveness:
+            # The first ones are stored: whether there are any is part of the verdict.
+            result.outside_at_least |= any(s.count > s.inside_count for s in self.shards)
+        for shard in self.shards:
+            shard.meta[Meta.FORGETS] = int(result.outside_at_least)
+        return super()._expand_level()
+
+    def _expand_round(self) -> tuple[Shard, Status] | None:
+        if self.archive is None:
+            thin_levels.allow_several_levels(
+                self.stored, self.result.depth, self.limits.depth, self._inside
+            )
+        stopped = super()._expand_round()
+        self._inside = thin_levels.record_passed_levels(self.stored, self.result, self._inside)
+        return stopped
+
+    def _after_round(self) -> None:
+        self.judge.confirm_witnesses()
+
+    def _after_level(self) -> None:
+        with self.disk.stop_on_os_error():
+            self._witnesses.update()
+
+    def _continue_earlier_search(self) -> bool:
+        """Take over the states of a search with narrower bounds, if they can be rewritten."""
+        reached, stored = self.reached, self.stored
+        if reached is None:
+            return False
+        rewriter = KeyWidener.create(reached.stored, stored, self._compile)
+        if rewriter is not None:
+            threads = len(reached.ends)
+            self.result.outside_at_least = any(s.meta[Meta.FORGETS] for s in reached.stored.shards)
+            self.result.states, self.result.levels = sum(reached.levels), list(reached.levels)
+            self._divided = threads > 1 and self.result.states >= STATES_TO_DIVIDE
+            if self._divided:  # new keys belong to other shards
+                with reached.disk.stop_on_os_error():
+                    keys = sample_keys(reached.stored, rewriter.widen_key, -2)
+                self._home = choose_partition_mask(stored, threads, keys)
+            stored.shards = create_shards(
+                self.code, self.source, threads, self._outbox_size, home=self._home
+            )
+            self.team = ShardThreads(self.resources.threads or threads)
+            self.checkpointer.start_new_files()
+            reached.transfer_states(stored, rewriter, self.disk, self.budget, self.team)
+        self.budget.credit_freed_bytes(reached.used_bytes())
+        reached.close()
+        self.reached = None
+        if rewriter is None:
+            return False
+        self.judge.restore_witnesses(
+            [reached.stored.decode_words(words) for words in reached.witnesses]
+        )
+        self.team.run_each(Shard.rebuild_table, self.shards)
+        self._continue_within_level(reached.levels)
+        return True
+
+    def _continue_within_level(self, levels: list[int]) -> None:
+        super()._continue_within_level(levels)
+        self._ahead = LevelPreparer(self.source.counted)
+        self._record_progress()
+
+    @property
+    def _round_size(self) -> int:
+        """States that a shard expands at once; fewer where memory has to be watched."""
+        if len(self.shards) == 1:
+            return BUDGET
+        return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
+
+    @property
+    def _outbox_size(self) -> int:
+        """Larger for a large search: at each exchange all wait for the slowest."""
+        return 4 * BOX if self._divided and self.resources.memory_bytes is None else BOX
+
+    def _configure_shards(self, pending: int | None = None) -> None:
+        for shard in self.shards:
+            meta = shard.meta
+            meta[Meta.BUDGET] = self._round_size
+            meta[Meta.DEADLOCK] = int(self.claims.deadlock)
+            meta[Meta.PENDING] = self.judge.pending_mask() if pending is None else pending
+
+    # ------------------------------------------------------------------------------- memory
+    def _make_room(self) -> None:
+        self._ahead.abandon_ranks_if_violated(self.shards)
+        used = rounds.used_bytes(self.shards)
+        self.budget.update_peak(used)
+        if used > SHED_BYTES and self.code.shed():
+            self.budget.measure(used)
+        if len(self.shards) > 1 and self.resources.memory_bytes is None:
+            rounds.balance_round(self.shards, self._round_size, self.budget.remaining_bytes(used))
+        super()._make_room()
+
+    def _move_to_disk(self) -> None:
+        super()._move_to_disk()
+        self._ahead = LevelPreparer()
+
+    def _partition_among_threads(self) -> None:
+        """Give every thread a shard: at once if their number is given, and for good when there
+        is enough to do, which shows how states are best dealt."""
+        result = self.result
+        enough = is_large_search(result.levels, result.states, self.limits.states, STATES_TO_DIVIDE)
+        threads = self.resources.threads or (processors() if enough else 1)
+        if self._divided or self.shards[0].base:
+            return
+        self._divided = enough or self.resources.threads == 1
+        if enough and threads > 1 and self.marks is None:
+            # For a moment all states are there twice.
+            if self.budget.remaining_bytes(2 * rounds.used_bytes(self.shards)) >= 0:
+                self._home = choose_partition_mask(self.stored, threads, sample_keys(self.stored))
+        if threads == 1 or (len(self.shards) > 1 and not self._home):
+            return
+        self.team.close()
+        pending = self.shards[0].meta[Meta.PENDING]
+        self.team = ShardThreads(threads)
+        self._repartition(threads)
+        self._configure_shards(pending)
+        self.checkpointer.start_new_files()
+
+    def _repartition(self, threads: int, *, halfway: bool = False) -> None:
+        stored = self.stored
+        stored.shards, stored.starts = repartition_shards(
+            self.shards,
+            self.starts,
+            threads,
+            self._outbox_size,
+            halfway=halfway,
+            home=self._home,
+            team=self.team,
+        )
+
+    # ---------------------------------------------------------------------------- checkpoints
+    def _describe_for_checkpoint(self) -> dict[str, Any]:
+        bounds = self.source.bounds
+        return {
+            "program": program_digest(self.source),
+            "model": model_digest(self.system, self.claims, self.symmetry),
+            "written_by": source_digest(),
+            "low": bounds.low,
+            "high": bounds.high,
+            "room": bounds.room,
+            "keys": bounds.keys,
+            "patterns": bounds.patterns.to_json(),
+            "witnesses": self.judge.seen,
+            "home": f"{self._home:x}",
+        }
+
+    def _load_checkpoint(self, header: Header) -> None:
+        archive, stored = self.archive, self.stored
+        assert archive is not None
+        known = is_same_search(
+            header, archive, self.system, self.claims, self.symmetry, self.source
+        )
+        number = len(header.shards)
+        self._home = int(header.home, 16)
+        self._divided = (number > 1 and sum(header.levels) >= STATES_TO_DIVIDE) or bool(self._home)
+        stored.shards = create_shards(
+            self.code, self.source, number, self._outbox_size, home=self._home
+        )
+        into_memory = self.checkpointer.load(header, self.budget)
+        if not known:
+            verify_loaded_states(header, archive, self.system, self.claims, stored)
+        self.judge.restore_witnesses([stored.decode_words(words) for words in header.witnesses])
+        wanted = self.resources.threads
+        self.team = ShardThreads(wanted or number)
+        if wanted is not None and wanted != number and into_memory:
+            self._repartition(wanted, halfway=True)
+            self.checkpointer.start_new_files()
+        else:
+            self.team.run_each(Shard.rebuild_table, self.shards)
+
+    # ------------------------------------------------------------------------------- findings
+    def _report_failure(self, shard: Shard, status: Status) -> None:
+        """**Errors** TooNarrow for a value that does not fit; SpecError."""
+        code = shard.meta[Meta.CODE]
+        if status is Status.FAILED and code <= -2:
+            self.judge.narrow_at = self.stored.state_at(
+                len(self.starts) - 2, shard.meta[Meta.SOURCE]
+            )
+            raise BoundExceeded(-2 - code)
+        self.judge.confirm_failure(shard, status)
+
+    def here(self) -> Path | None:
+        return self.judge.here()
+
+    def _conclude(self, stop: BaseException | None) -> None:
+        self._some = self.stored.sample_expanded()
+        self.result.deepest = self.stored.last_expanded()
+
+    def _close_store(self) -> None:
+        if self.reached is None or self.reached.disk is not self.disk:
+            super()._close_store()  # otherwise the caller closes it, after the wider search
+
+    def finish(self) -> None:
+        super().finish()
+        result, actions = self.result, self.system.actions
+        result.expanded = self._some
+        result.enabling = {actions[i]: state for i, state in self._witnesses.found.items()}
+        result.probe = SearchProbe(self.stored, self.marks, actions)

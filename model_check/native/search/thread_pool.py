@@ -1,0 +1,44 @@
+"""Several threads that do the same for one shard each.
+
+Machine code that is called through ctypes lets other threads run meanwhile.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TypeVar
+
+__all__ = ["ShardThreads"]
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+
+class ShardThreads:
+    """So many threads. One alone is the caller itself."""
+
+    def __init__(self, threads: int) -> None:
+        self.threads = threads
+        self._pool = None
+        if threads > 1:
+            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # brings logging
+
+            self._pool = ThreadPoolExecutor(threads - 1)
+
+    def run_each(self, task: Callable[[T], R], items: Sequence[T]) -> list[R]:
+        """The task for each item, at the same time; when all are done, in their order. The caller
+        does the first. **Errors** the first that a task has raised."""
+        if self._pool is None or len(items) < 2:
+            return [task(item) for item in items]
+        others = [self._pool.submit(task, item) for item in items[1:]]
+        try:
+            first = task(items[0])
+        finally:
+            for other in others:
+                other.exception()  # waits
+        return [first, *(x.result() for x in others)]
+
+    def close(self) -> None:
+        if self._pool is not None:
+            self._pool.shutdown()
+            self._pool = None

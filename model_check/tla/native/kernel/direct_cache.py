@@ -1,0 +1,190 @@
+"""Results that are found directly: the bits that a group reads are their index.
+
+All threads share them. Of a claim, DIRECT is a bitmap of where it is true; it needs no lock, since
+a bit that is lost is only computed again. Of an action, DIRECT has for each 64 indices the place of
+a block in the LISTS of its COMMON books, or 0. There half a word has the place of the steps above
+their number. A group is CROWDED once there was a result that could not be kept in this way.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .encoding import gather_bits, scratch_address
+from .layout import TAG
+from .threads import acquire, release
+from .values import copy, fill, hash_items, items_equal
+from .words import (
+    copy8,
+    ctz,
+    fill8,
+    find16,
+    ld,
+    ld32,
+    load_acquire,
+    lshr,
+    popcount,
+    prefetch,
+    sto,
+    sto32,
+    store_release,
+)
+
+
+def is_direct(group: int) -> int:
+    """For the states at hand it stays so: they have none of the bits that masks get later."""
+    bits = 0
+    for j in range(at.MOST_WORDS):
+        bits += popcount(ld(group, j))
+    return bits <= ld(group, at.DIRECT_BITS)
+
+
+def index_of(m: int, group: int, lane: int) -> int:
+    return gather_bits(ld(m, at.SHOWN) + 8 * ld(m, at.WORDS) * lane, group, ld(m, at.WORDS))
+
+
+def select_all_lanes(m: int) -> int:
+    copy(scratch_address(m, at.SIFTED), ld(m, at.EVERY), ld(m, at.SHOWN_COUNT))
+    return ld(m, at.SHOWN_COUNT)
+
+
+# ------------------------------------------------------------------------------------ claims
+def scan_unconfirmed(m: int, group: int, w: int) -> int:
+    bitmap = ld(group, at.DIRECT)
+    states = ld(m, at.SHOWN)
+    lanes = scratch_address(m, at.SIFTED)
+    count = 0
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        bit = gather_bits(states + 8 * w * lane, group, w)
+        if not load_acquire(bitmap, bit >> 6) >> (bit & 63) & 1:
+            sto32(lanes, count, lane)
+            count += 1
+    return count
+
+
+def list_unconfirmed_lanes(m: int, group: int) -> int:
+    """List the lanes in which a claim is not known to be true as SIFTED, and count them."""
+    if not is_direct(group):
+        return select_all_lanes(m)
+    w = ld(m, at.WORDS)
+    return scan_unconfirmed(m, group, 1) if w == 1 else scan_unconfirmed(m, group, w)
+
+
+def record_true(m: int, group: int, lane: int) -> None:
+    bit = index_of(m, group, lane)
+    word = ld(group, at.DIRECT) + 8 * (bit >> 6)
+    store_release(word, 0, load_acquire(word, 0) | 1 << (bit & 63))
+
+
+# ----------------------------------------------------------------------------------- actions
+def replay_cached_steps(m: int, lists: int, lanes: int, enabled: int) -> None:
+    """Note the steps of some lanes, whose RESULTS are listed."""
+    span = ld(m, at.SPAN)
+    results = scratch_address(m, at.RESULTS)
+    origins = scratch_address(m, at.ORIGINS)
+    steps = ld(m, at.FLIPS)
+    used = ld(m, at.STEPS_USED)
+    for i in range(enabled):
+        prefetch(lists, ld(results, i + 8) >> 32)
+        count = ld(results, i) & 0xFFFFFFFF
+        some = lists + 8 * (ld(results, i) >> 32)
+        if used + count <= at.MOST_STEPS:
+            to = steps + 8 * span * used
+            copy8(to, some)
+            copy8(to + 32, some + 32)
+            fill8(origins + 4 * used, ld32(lanes, i))
+            if span * count > 8:
+                copy(to + 64, some + 64, 2 * span * count - 16)
+                fill(origins + 4 * used + 32, ld32(lanes, i), count - 8)
+        used += count
+    sto(m, at.STEPS_USED, used)
+
+
+def scan_uncached(m: int, group: int, w: int) -> int:
+    blocks = ld(group, at.DIRECT)
+    lists = ld(ld(group, at.COMMON), at.LISTS)
+    states = ld(m, at.SHOWN)
+    c = ld(m, at.SCRATCH)
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        i = gather_bits(states + 8 * w * lane, group, w)
+        place = ld32(blocks, i >> 6) + (i & 63)
+        prefetch(lists + 4 * place, 0)
+        sto32(c + at.VERDICTS, lane, place)
+    for lane in range(ld(m, at.SHOWN_COUNT)):
+        sto32(c + at.VERDICTS, lane, ld32(lists, ld32(c + at.VERDICTS, lane)))
+    unknown = 0
+    enabled = 0
+    for part in range(ld(m, at.SHOWN_COUNT) + 63 >> 6):
+        entries = c + at.VERDICTS + 256 * part
+        idle = find16(entries, at.PRESENT) | find16(entries + 64, at.PRESENT) << 16
+        idle |= find16(entries + 128, at.PRESENT) << 32 | find16(entries + 192, at.PRESENT) << 48
+        busy = ~idle & lshr(-1, max(64 * part + 64 - ld(m, at.SHOWN_COUNT), 0))
+        while busy:
+            entry = ld32(entries, ctz(busy))
+            if entry:
+                sto(c + at.RESULTS, enabled, entry >> at.TAG_BITS << 32 | entry & TAG)
+                sto32(c + at.UNKNOWN, enabled, 64 * part + ctz(busy))
+                enabled += 1
+            else:
+                sto32(c + at.SIFTED, unknown, 64 * part + ctz(busy))
+                unknown += 1
+            busy &= busy - 1
+    replay_cached_steps(m, lists, c + at.UNKNOWN, enabled)
+    return unknown
+
+
+def list_uncached_lanes(m: int, group: int) -> int:
+    """Note the steps that are known. List the other lanes as SIFTED, and count them."""
+    if not is_direct(group):
+        return select_all_lanes(m)
+    w = ld(m, at.WORDS)
+    return scan_uncached(m, group, 1) if w == 1 else scan_uncached(m, group, w)
+
+
+def intern_result(books: int, source: int, result: int, span: int) -> int:
+    """A result in some lists, as one among those that are LISTED in the books. Most occur again and
+    again; so after an empty block, and before the FIRST_LIST, there are some by their hashes."""
+    lists = ld(books, at.LISTS)
+    count = result & 0xFFFFFFFF
+    if not count:
+        return 1 << 32
+    steps = source + 8 * (result >> 32)
+    hint = max(hash_items(steps, 2 * span * count) & at.FIRST_LIST - 1, 32)
+    place = ld(lists, hint) >> 32
+    fits = ld(lists, hint) & 0xFFFFFFFF == count and place + span * count <= ld(books, at.LISTED)
+    if not fits or not items_equal(lists + 8 * place, steps, 2 * span * count):
+        place = ld(books, at.LISTED)
+        for j in range(span * count):
+            sto(lists, place + j, ld(steps, j))
+        sto(lists, hint, place << 32 | count)
+        sto(books, at.LISTED, place + span * count)
+    return ld(lists, hint)
+
+
+def publish_half(p: int, i: int, x: int) -> None:
+    store_release(p, i >> 1, ld(p, i >> 1) | x << 32 * (i & 1))
+
+
+def publish_steps(m: int, group: int, source: int, new: int) -> None:
+    """Share the RESULTS of so many lanes that were UNKNOWN."""
+    if not is_direct(group) or ld(group, at.CROWDED):
+        return
+    books = ld(group, at.COMMON)
+    blocks = ld(group, at.DIRECT)
+    acquire(m, ld(m, at.MAKING))
+    for k in range(new):
+        lane = ld32(scratch_address(m, at.UNKNOWN), k)
+        result = ld(ld(scratch_address(m, at.RESULTS), lane), 0)
+        count = result & 0xFFFFFFFF
+        needed = ld(books, at.LISTED) + count * ld(m, at.SPAN) + at.SLACK
+        if count > TAG or needed > ld(books, at.LISTS_ROOM):
+            sto(group, at.CROWDED, 1)
+            break
+        i = index_of(m, group, lane)
+        if not ld32(blocks, i >> 6):
+            publish_half(blocks, i >> 6, 2 * ld(books, at.LISTED))
+            sto(books, at.LISTED, ld(books, at.LISTED) + 32)
+        entry = ld32(blocks, i >> 6) + (i & 63)
+        if not ld32(ld(books, at.LISTS), entry):
+            place = intern_result(books, source, result, ld(m, at.SPAN)) >> 32
+            publish_half(ld(books, at.LISTS), entry, place << at.TAG_BITS | count)
+    release(m, ld(m, at.MAKING))

@@ -1,0 +1,291 @@
+"""Actions and claims, remembered by the bits of a packed state that they read.
+
+A **group** is a mask of those bits, a NODE, and the place in OWN of its books. An entry of its
+table is the masked state and a result. That of a claim is its value. That of an action is a place
+in its LISTS above a number of steps. A step is the bits that it flips, tagged with its action.
+
+Each thread has its own tables. They are asked only for what :mod:`.direct_cache` does not know.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .control import evaluate_node, evaluate_operand
+from .direct_cache import (
+    intern_result,
+    is_direct,
+    list_uncached_lanes,
+    list_unconfirmed_lanes,
+    publish_steps,
+    record_true,
+    replay_cached_steps,
+)
+from .encoding import (
+    encoded_images,
+    masked_copy,
+    masked_differ,
+    masked_hash,
+    scratch_address,
+    unpack,
+    xor_words,
+    zero_words,
+)
+from .layout import COLUMN, PRESENT
+from .values import call_host, copy, fill
+from .words import (
+    ld,
+    ld32,
+    lshr,
+    prefetch,
+    sto,
+    sto32,
+)
+
+
+def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """What ``do_step`` does while states are packed."""
+    used = ld(m, at.STEPS_USED)
+    span = ld(m, at.SPAN)
+    sto(m, at.STEPS_USED, used + count)
+    if used + count > at.MOST_STEPS:
+        return
+    steps = ld(m, at.FLIPS) + 8 * span * used
+    origins = scratch_address(m, at.ORIGINS) + 4 * used
+    column = evaluate_operand(m, n, 0, lanes, count, free)
+    fill(steps, 0, 2 * span * count)
+    for i in range(count):
+        sto32(origins, i, ld32(column, ld32(lanes, i)))
+        sto(steps, span * i, ld(n, at.X))
+    for j in range(1, ld(n, at.COUNT)):
+        new = evaluate_operand(m, n, j, lanes, count, free)
+        variable = ld(ld(n, at.Y), j - 1)
+        old = ld(m, at.VARIABLES) + variable * COLUMN
+        for i in range(count):
+            step = steps + 8 * span * i
+            xor_words(
+                step, encoded_images(m, variable, ld32(old, ld32(origins, i)), free + COLUMN), span
+            )
+            xor_words(
+                step, encoded_images(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN), span
+            )
+
+
+def evaluate_group(m: int, group: int, lanes: int, count: int) -> int:
+    unpack(m, lanes, count)
+    return evaluate_node(
+        m, ld(group, at.NODE), lanes, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN
+    )
+
+
+# ------------------------------------------------------------------------------------ tables
+def entry_for(group: int, books: int, state: int, w: int) -> int:
+    """The address of the result for a state, which is 0 if the entry is new."""
+    first = ld(state, 0) & ld(group, 0) | PRESENT
+    place = lshr(masked_hash(first, state, group, w), 40)
+    while True:
+        entry = ld(books, at.TABLE) + 8 * (w + 1) * (place & ld(books, at.MASK))
+        if not ld(entry, 0):
+            masked_copy(entry, first, state, group, w)
+            sto(books, at.MISSED, ld(books, at.MISSED) + 1)
+        if not masked_differ(entry, first, state, group, w):
+            return entry + 8 * w
+        place += 1
+
+
+def rebuild_cache(m: int, group: int, books: int) -> None:
+    """Enlarge a full table. One that is seldom of use is emptied and rests; one that has its SHARE
+    of memory, or whose results are all found directly, is emptied."""
+    w = ld(m, at.WORDS)
+    old = ld(books, at.TABLE)
+    count = ld(books, at.MASK) + 1 if old else 0
+    useless = ld(books, at.ASKED) < 2 * ld(books, at.MISSED) and count > ld(m, at.TRIAL)
+    sto(books, at.MISSED, 0)
+    large = max(2 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)
+    if old and (useless or large or (is_direct(group) and not ld(group, at.CROWDED))):
+        if useless:
+            sto(books, at.NAP, min(2 * ld(books, at.NAP) + 4, 256))
+            sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
+        zero_words(old, count * (w + 1))
+        sto(books, at.LISTED, 0)
+        sto(books, at.ASKED, 0)
+        return
+    wider = max(count << 1 + (count < 1 << 15), 2 * at.LANES)
+    new = call_host(m, at.ALLOCATE, wider * (w + 1))
+    if not new:
+        sto(m, at.FULL, 1)
+        return
+    sto(books, at.TABLE, new)
+    sto(books, at.MASK, wider - 1)
+    for i in range(count):
+        entry = old + 8 * (w + 1) * i
+        if ld(entry, 0):
+            sto(entry_for(group, books, entry, w), 0, ld(entry, w))
+    call_host(m, at.RELEASE, old)
+
+
+def is_cache_active(m: int, group: int, books: int) -> int:
+    if 3 * ld(books, at.MISSED) >= ld(books, at.MASK) or ld(books, at.LISTED) > ld(m, at.SHARE):
+        rebuild_cache(m, group, books)
+    if ld(books, at.ASLEEP) > 0 or ld(m, at.FULL):
+        sto(books, at.ASLEEP, ld(books, at.ASLEEP) - ld(m, at.SHOWN_COUNT))
+        return 0
+    sto(books, at.ASKED, ld(books, at.ASKED) + ld(m, at.SHOWN_COUNT))
+    return 1
+
+
+def scan_misses(m: int, group: int, books: int, count: int, w: int) -> int:
+    table = ld(books, at.TABLE)
+    mask = ld(books, at.MASK)
+    read = ld(group, 0)
+    states = ld(m, at.SHOWN)
+    results = scratch_address(m, at.RESULTS)
+    lanes = scratch_address(m, at.UNKNOWN)
+    sifted = scratch_address(m, at.SIFTED)
+    missed = 0
+    new = 0
+    for i in range(count):
+        lane = ld32(sifted, i)
+        state = states + 8 * w * lane
+        first = ld(state, 0) & read | PRESENT
+        entry = table + 8 * (w + 1) * (lshr(masked_hash(first, state, group, w), 40) & mask)
+        sto(results, lane, entry + 8 * w)
+        prefetch(entry, 0)
+    for i in range(count):
+        lane = ld32(sifted, i)
+        state = states + 8 * w * lane
+        entry = ld(results, lane) - 8 * w
+        differs = masked_differ(entry, ld(state, 0) & read | PRESENT, state, group, w)
+        sto32(lanes, missed, lane)
+        missed += (differs != 0) | (ld(entry, w) == 0)
+    for i in range(missed):
+        lane = ld32(lanes, i)
+        result = entry_for(group, books, states + 8 * w * lane, w)
+        sto(results, lane, result)
+        if not ld(result, 0):
+            sto(result, 0, 1 << 32)
+            sto32(lanes, new, lane)
+            new += 1
+    return new
+
+
+def list_missed_lanes(m: int, group: int, books: int, count: int) -> int:
+    """Note the addresses of the RESULTS of the SIFTED lanes, and list one lane for each that is
+    UNKNOWN; how many those are."""
+    if ld(m, at.WORDS) == 1:
+        return scan_misses(m, group, books, count, 1)
+    return scan_misses(m, group, books, count, ld(m, at.WORDS))
+
+
+# ------------------------------------------------------------------------------------ claims
+def evaluate_property_group(m: int, group: int, books: int, count: int) -> int:
+    """A column with the value of a claim in the SIFTED lanes."""
+    sifted = scratch_address(m, at.SIFTED)
+    results = scratch_address(m, at.RESULTS)
+    lanes = scratch_address(m, at.UNKNOWN)
+    if not is_cache_active(m, group, books):
+        return evaluate_group(m, group, sifted, count)
+    new = list_missed_lanes(m, group, books, count)
+    found = evaluate_group(m, group, lanes, new)
+    for i in range(new):
+        sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
+    for i in range(count):
+        sto32(lanes, ld32(sifted, i), ld(ld(results, ld32(sifted, i)), 0))
+    return lanes
+
+
+def evaluate_properties(m: int, groups: int) -> int:
+    """A column with the least value of some claims, whose list ends with 0."""
+    out = scratch_address(m, at.VERDICTS)
+    sifted = scratch_address(m, at.SIFTED)
+    fill(out, at.TRUE, ld(m, at.SHOWN_COUNT))
+    while ld(groups, 0):
+        group = ld(groups, 0)
+        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        count = list_unconfirmed_lanes(m, group)
+        found = evaluate_property_group(m, group, books, count)
+        noting = is_direct(group)
+        for i in range(count):
+            lane = ld32(sifted, i)
+            sto32(out, lane, min(ld32(out, lane), ld32(found, lane)))
+            if noting and ld32(found, lane) == at.TRUE:
+                record_true(m, group, lane)
+            elif not ld(group, at.CROWDED):
+                sto(group, at.CROWDED, 1)
+        groups += 8
+    return out
+
+
+# ----------------------------------------------------------------------------------- actions
+def has_room(m: int, books: int, more: int) -> int:
+    """Whether the LISTS can be made to take so many more words."""
+    needed = ld(books, at.LISTED) + more + at.FIRST_LIST + at.SLACK
+    if needed > ld(books, at.LISTS_ROOM):
+        new = call_host(m, at.ALLOCATE, 2 * needed)
+        if not new:
+            sto(m, at.FULL, 1)
+            return 0
+        if ld(books, at.LISTS):
+            copy(new, ld(books, at.LISTS), 2 * ld(books, at.LISTED))
+            call_host(m, at.RELEASE, ld(books, at.LISTS))
+        sto(books, at.LISTS, new)
+        sto(books, at.LISTS_ROOM, 2 * needed)
+    return 1
+
+
+def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
+    """Compute the steps of the UNKNOWN lanes, and move them to the LISTS; whether they fit."""
+    span = ld(m, at.SPAN)
+    results = scratch_address(m, at.RESULTS)
+    lanes = scratch_address(m, at.UNKNOWN)
+    origins = scratch_address(m, at.ORIGINS)
+    before = ld(m, at.STEPS_USED)
+    evaluate_group(m, group, lanes, new)
+    end = ld(m, at.STEPS_USED)
+    for i in range(new):
+        sto(ld(results, ld32(lanes, i)), 0, 0)
+    failed = ld(m, at.FULL) | ld(m, at.FAILED)
+    if end > at.MOST_STEPS or failed or not has_room(m, books, span * (end - before)):
+        return 0
+    for i in range(before, end):
+        result = ld(results, ld32(origins, i))
+        sto(result, 0, ld(result, 0) + span)
+    used = max(ld(books, at.LISTED), at.FIRST_LIST)
+    for i in range(new):
+        result = ld(results, ld32(lanes, i))
+        words = ld(result, 0)
+        sto(result, 0, used << 32)
+        used += words
+    for i in range(before, end):
+        result = ld(results, ld32(origins, i))
+        place = (ld(result, 0) >> 32) + span * (ld(result, 0) & 0xFFFFFFFF)
+        for j in range(span):
+            sto(ld(books, at.LISTS), place + j, ld(ld(m, at.FLIPS), span * i + j))
+        sto(result, 0, ld(result, 0) + 1)
+    sto(books, at.LISTED, max(ld(books, at.LISTED), at.FIRST_LIST))
+    for i in range(new):
+        result = ld(results, ld32(lanes, i))
+        sto(result, 0, intern_result(books, ld(books, at.LISTS), ld(result, 0), span))
+    publish_steps(m, group, ld(books, at.LISTS), new)
+    sto(m, at.STEPS_USED, before)
+    return 1
+
+
+def generate_group_steps(m: int, groups: int) -> int:
+    """Note the steps out of all lanes; whether they fit."""
+    results = scratch_address(m, at.RESULTS)
+    sifted = scratch_address(m, at.SIFTED)
+    sto(m, at.STEPS_USED, 0)
+    while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
+        group = ld(groups, 0)
+        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        count = list_uncached_lanes(m, group)
+        if is_cache_active(m, group, books):
+            new = list_missed_lanes(m, group, books, count)
+            if not new or compute_missed_steps(m, group, books, new):
+                for i in range(count):
+                    sto(results, i, ld(ld(results, ld32(sifted, i)), 0))
+                replay_cached_steps(m, ld(books, at.LISTS), sifted, count)
+        else:
+            evaluate_group(m, group, sifted, count)
+        groups += 8
+    return ld(m, at.STEPS_USED) <= at.MOST_STEPS

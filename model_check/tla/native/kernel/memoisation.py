@@ -1,0 +1,193 @@
+"""Results that are remembered.
+
+The first operand of the node is a function of the others, its keys. X is where in OWN it keeps
+its books. The TABLE has MASK + 1 entries, each a result and its keys; a later one takes the place
+of an earlier one. A table that saves less work than it costs is left alone for a while.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .control import evaluate_into, evaluate_operands
+from .layout import BAD, COUNT, OPERANDS, X
+from .threads import main_thread
+from .values import copy, mix_hash
+from .words import div, ld, ld32, load_acquire, lshr, sto, sto32, store_release
+
+
+def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
+    """As ``looked_up``, with one key. An entry is one word, so another thread may read it too."""
+    mask = load_acquire(books, at.MASK)
+    table = load_acquire(books, at.TABLE)
+    missed = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        a = ld32(key, lane)
+        entry = load_acquire(table, lshr(mix_hash(0, a), 40) & mask) ^ a << 32
+        sto32(out, lane, entry)
+        sto32(to, missed, lane)
+        missed += 0 if 0 < entry < 1 << 32 else 1
+    return missed
+
+
+def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, out: int) -> int:
+    """Take results from the other threads; how many lanes are left."""
+    for i in range(ld(m, at.THREADS)):
+        other = main_thread(m) + i * at.THREAD
+        books = ld(other, at.OWN) + ld(n, X)
+        if other != m and load_acquire(books, at.MASK):
+            count = look_up_single_key(books, key, lanes, count, out, lanes)
+    return count
+
+
+def look_up_results(
+    books: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
+) -> int:
+    """List the lanes whose results are not known, and count them. The compiler writes it out for
+    each ``width`` from 3 to 5."""
+    table = ld(books, at.TABLE)
+    mask = ld(books, at.MASK)
+    first = ld(keys, 1)
+    second = ld(keys, 2)
+    third = ld(keys, 3)
+    fourth = ld(keys, 4)
+    missed = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        a = ld32(first, lane)
+        b = ld32(second, lane)
+        c = ld32(third, lane) if width > 3 else 0
+        d = ld32(fourth, lane) if width > 4 else 0
+        h = mix_hash(0, a)
+        h = mix_hash(h, b)
+        h = mix_hash(h, c) if width > 3 else h
+        h = mix_hash(h, d) if width > 4 else h
+        for j in range(5, width):
+            h = mix_hash(h, ld32(ld(keys, j), lane))
+        entry = table + 4 * width * (lshr(h, 40) & mask)
+        differs = ld32(entry, 1) ^ a
+        differs |= ld32(entry, 2) ^ b
+        differs |= ld32(entry, 3) ^ c if width > 3 else 0
+        differs |= ld32(entry, 4) ^ d if width > 4 else 0
+        for j in range(5, width):
+            differs |= ld32(entry, j) ^ ld32(ld(keys, j), lane)
+        v = ld32(entry, 0)
+        sto32(out, lane, v)
+        sto32(to, missed, lane)
+        missed += (differs != 0) | (v == BAD)
+    return missed
+
+
+def do_recall(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    books = ld(m, at.OWN) + ld(n, X)
+    if ld(books, at.ASLEEP) > 0:
+        sto(books, at.ASLEEP, ld(books, at.ASLEEP) - count)
+        evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+        return
+    if not ld(books, at.TABLE):
+        sto(books, at.TABLE, books + 8 * at.BOOKS)
+        store_release(books, at.MASK, at.FIRST_RESULTS - 1)
+    width = ld(n, COUNT)
+    work = ld(m, at.WORK)
+    to = evaluate_operands(m, n, 1, lanes, count, free)
+    if width == 2:
+        missed = look_up_single_key(books, ld(free, 1), lanes, count, out, to)
+    elif width == 3:
+        missed = look_up_results(books, 3, free, lanes, count, out, to)
+    elif width == 4:
+        missed = look_up_results(books, 4, free, lanes, count, out, to)
+    else:
+        missed = look_up_results(books, max(width, 5), free, lanes, count, out, to)
+    sto(
+        m,
+        at.WORK,
+        ld(m, at.WORK) + count * (width + (ld(books, at.MASK) > 1 << 15)) + missed * (8 + width),
+    )
+    sto(books, at.LOOKUP, ld(books, at.LOOKUP) + ld(m, at.WORK) - work)
+    sto(books, at.ASKED, ld(books, at.ASKED) + count)
+    if missed:
+        compute_and_memoise(m, n, free, to, missed, out)
+
+
+def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: int) -> None:
+    """Compute what was not known: once for all lanes with the same keys, which TWINS finds."""
+    width = ld(n, COUNT)
+    firsts = lanes + 4 * count
+    hashes = firsts + 4 * count
+    twins = hashes + 4 * count
+    new = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        h = 0
+        for j in range(1, width):
+            h = mix_hash(h, ld32(ld(keys, j), lane))
+        h = lshr(h, 40)
+        sto32(firsts, new, lane)
+        sto32(hashes, new, h)
+        place = h & (4 * at.LANES - 1)
+        k = min(ld32(ld(m, at.TWINS), place), new)
+        differs = 0
+        for j in range(1, width):
+            differs |= ld32(ld(keys, j), lane) ^ ld32(ld(keys, j), ld32(firsts, k))
+        k += (new - k) * (differs != 0)
+        sto32(ld(m, at.TWINS), place, k)
+        sto32(twins, i, ld32(firsts, k))
+        new += k == new
+    work = ld(m, at.WORK)
+    books = ld(m, at.OWN) + ld(n, X)
+    unknown = lanes + 16 * count
+    copy(unknown, firsts, new)
+    left = look_up_in_other_threads(m, n, ld(keys, 1), unknown, new, out) if width == 2 else new
+    evaluate_into(m, ld(n, OPERANDS), unknown, left, out, unknown + at.COLUMN)
+    sto(books, at.SPENT, ld(books, at.SPENT) + ld(m, at.WORK) - work)
+    sto(books, at.MISSED, ld(books, at.MISSED) + new)
+    if 4 * ld(books, at.MISSED) > ld(books, at.MASK):
+        adapt_table_size(m, n, books)
+    for i in range(new):
+        entry = ld(books, at.TABLE) + 4 * width * (ld32(hashes, i) & ld(books, at.MASK))
+        lane = ld32(firsts, i)
+        if width == 2:
+            store_release(entry, 0, ld32(ld(keys, 1), lane) << 32 | ld32(out, lane) & 0xFFFFFFFF)
+        else:
+            sto32(entry, 0, ld32(out, lane))
+            for j in range(1, width):
+                sto32(entry, j, ld32(ld(keys, j), lane))
+    for i in range(count if new < count else 0):
+        sto32(out, ld32(lanes, i), ld32(out, ld32(twins, i)))
+
+
+def adapt_table_size(m: int, n: int, books: int) -> None:
+    """The dearer a miss, the larger the table may become."""
+    each = div(ld(books, at.SPENT), ld(books, at.MISSED))
+    saved = each * (ld(books, at.ASKED) - ld(books, at.MISSED))
+    if ld(books, at.MASK) + 1 < at.FEW_RESULTS:
+        enlarge_table(m, n, books)
+    elif saved < ld(books, at.LOOKUP):
+        sto(books, at.NAP, min(2 * ld(books, at.NAP) + 2, 64))
+        sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
+    elif ld(books, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
+        if ld(books, at.SPENT) > ld(books, at.LOOKUP):
+            enlarge_table(m, n, books)
+    sto(books, at.ASKED, 0)
+    sto(books, at.MISSED, 0)
+    sto(books, at.SPENT, 0)
+    sto(books, at.LOOKUP, 0)
+
+
+def enlarge_table(m: int, n: int, books: int) -> None:
+    """Four times as many entries, while there is room."""
+    old = ld(books, at.TABLE)
+    count = ld(books, at.MASK) + 1
+    width = ld(n, COUNT)
+    new = ld(m, at.ARENA)
+    if new + 16 * width * count <= ld(m, at.ARENA_END):
+        sto(m, at.ARENA, new + 16 * width * count)
+        for i in range(count):
+            if ld32(old, i * width):
+                h = 0
+                for j in range(1, width):
+                    h = mix_hash(h, ld32(old, i * width + j))
+                for j in range(width):
+                    sto32(new, width * (lshr(h, 40) & 4 * count - 1) + j, ld32(old, i * width + j))
+        store_release(books, at.TABLE, new)
+        store_release(books, at.MASK, 4 * count - 1)

@@ -1,0 +1,122 @@
+"""Which leaves of a state a term reads.
+
+In two states that agree on them, a claim has the same value, and an action makes the same changes,
+to none but these leaves. ``pc' = [pc EXCEPT ![p] = "b"]`` reads ``pc[p]`` alone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from .state_layout import StateLayout, StatePart
+from .terms import LOOPS, Term, slots_of
+
+__all__ = ["ReadSetAnalysis"]
+
+Known = StatePart | frozenset[StatePart] | Term
+"""What is known of a value. A part: it is that, but for leaves that count as read, in whose place
+is something that the leaves read decide. A set: they decide the value, or which of these parts it
+is in that way. A term: it is this constant."""
+DECIDED = frozenset[StatePart]()
+Names = Mapping[int, Known]
+
+
+def parts_of(known: Known) -> frozenset[StatePart]:
+    if isinstance(known, StatePart):
+        return frozenset([known])
+    return DECIDED if isinstance(known, Term) else known
+
+
+def leaves_of(known: Known, *, inner: bool = True) -> int:
+    found = 0
+    for part in parts_of(known):
+        found |= part.leaves if inner or not part.children else 0
+    return found
+
+
+class ReadSetAnalysis:
+    def __init__(self, parts: StateLayout) -> None:
+        self.parts = parts
+        self.variables: Names = dict(enumerate(parts.roots))
+        self.found: dict[object, tuple[int, Known]] = {}
+
+    def __call__(self, term: Term) -> int:
+        return self.all_leaves_read(term, self.variables)
+
+    def part_at_path(self, term: Term) -> StatePart | None:
+        """That which a path of variables and constants names."""
+        if not term.path or term.slots >> len(self.variables):
+            return None
+        known = self.analyse(term, self.variables)[1]
+        return known if isinstance(known, StatePart) else None
+
+    def all_leaves_read(self, term: Term, names: Names) -> int:
+        read, known = self.analyse(term, names)
+        return read | leaves_of(known)
+
+    def analyse(self, term: Term, names: Names) -> tuple[int, Known]:
+        """The leaves that are read to compute it, and what is known of its value."""
+        if not term.slots:
+            return 0, term if term.is_constant and not term.is_lazy_set else DECIDED
+        key = term, *map(names.get, slots_of(term.slots))
+        if key not in self.found:
+            self.found[key] = self.analyse_uncached(term, names)
+        return self.found[key]
+
+    def analyse_uncached(self, term: Term, names: Names) -> tuple[int, Known]:
+        args, read = term.args, 0
+        match term.op:
+            case "slot":
+                return 0, names.get(term.data[0], DECIDED)
+            case "let":
+                read, value = self.analyse(args[0], names)
+                more, known = self.analyse(args[1], {**names, term.data[0]: value})
+                return read | more, known
+            case "field" | "apply":
+                return self.analyse_application(args[0], args[1], names)
+            case "put":
+                read, old = self.analyse_application(args[0], args[1], names)
+                read |= self.analyse_update(old, args[2], names)
+                known = self.analyse(args[0], names)[1]
+                return read, DECIDED if isinstance(known, Term) else known
+            case "if":
+                (yes, a), (no, b) = self.analyse(args[1], names), self.analyse(args[2], names)
+                either = a if a is b else parts_of(a) | parts_of(b)
+                return self.all_leaves_read(args[0], names) | yes | no, either
+            case "domain" | "size" | "is":
+                read, known = self.analyse(args[0], names)
+                return read | leaves_of(known, inner=False), DECIDED
+            case "step":
+                for variable, new in zip(term.data[1:], args[1:], strict=True):
+                    read |= self.analyse_update(self.parts.roots[variable], new, names)
+                return read, DECIDED
+            case "call":
+                for slot in slots_of(term.data[0].around):
+                    read |= leaves_of(names.get(slot, DECIDED))
+            case op if op in LOOPS:
+                read, args = (
+                    self.all_leaves_read(args[1], {**names, term.data[0]: DECIDED}),
+                    args[:1],
+                )
+            case _:
+                pass
+        for arg in args:
+            read |= self.all_leaves_read(arg, names)
+        return read, DECIDED
+
+    def analyse_application(
+        self, function: Term, argument: Term, names: Names
+    ) -> tuple[int, Known]:
+        (read, f), (more, key) = self.analyse(function, names), self.analyse(argument, names)
+        read |= more | leaves_of(key) | leaves_of(f, inner=False)
+        if not isinstance(key, Term):
+            return read, frozenset(x for part in parts_of(f) for x in part.children.values())
+        number = self.parts.program.encode_value(key.value)
+        found = [part.children[number] for part in parts_of(f) if number in part.children]
+        return read, found[0] if found and isinstance(f, StatePart) else frozenset(found)
+
+    def analyse_update(self, old: Known, new: Term, names: Names) -> int:
+        read, known = self.analyse(new, names)
+        if known is old and isinstance(old, StatePart):
+            return read
+        return read | leaves_of(old) | leaves_of(known)

@@ -1,0 +1,112 @@
+"""The parts of a state, as a sample suggests them, and their bits; see :mod:`.kernel.encoding`.
+
+The kernel tests each value that it packs, so a wrong guess costs time and nothing else.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from .heap import NotCompilable
+from .kernel import layout as at
+from .kernel.words import ld, sto
+from .library import native_function
+from .program import NodeProgram
+
+__all__ = ["Path", "StateLayout", "StatePart"]
+
+MOST_CHILDREN, DEEPEST = 64, 3
+
+Path = tuple[int, ...]
+"""A variable, then arguments; 0 stands for each of those that are laid out alike."""
+
+
+class StatePart:
+    """``children`` are by argument. ``leaves`` has a bit for the number of each leaf within."""
+
+    def __init__(
+        self, path: Path, children: dict[int, StatePart], number: int, address: int
+    ) -> None:
+        self.path, self.children, self.address = path, children, address
+        self.leaves: int = sum(child.leaves for child in children.values()) or 1 << number
+
+
+class StateLayout:
+    """``sample`` has the values of some states. What is ``whole`` is not divided. **Errors**
+    Unfit."""
+
+    def __init__(
+        self, program: NodeProgram, sample: Iterable[Sequence[int]], whole: set[Path], words: int
+    ) -> None:
+        self.program, self.heap, self.whole, self.words = program, program.heap, whole, words
+        self.used = at.TAG_BITS + 1  # bits
+        self.overflown = False
+        self.bits: dict[int, int] = {}  # of each leaf
+        columns = [set(column) for column in zip(*sample, strict=True)]
+        for depth in range(DEEPEST, -1, -1):
+            self.all: list[StatePart] = []
+            self.most_values = 0  # of a leaf, in the sample
+            with suppress(NotCompilable):
+                self.roots = [self.create_part((i,), some, depth) for i, some in enumerate(columns)]
+                self.masks = {part.address: part.leaves for part in self.all}
+                return
+        raise NotCompilable("so many variables")
+
+    def create_part(self, path: Path, values: set[int], depth: int) -> StatePart:
+        heap, halves = self.heap, self.heap.halves
+        forms = {(0, 0) if v & 1 else (halves[v], halves[v + 1]) for v in values}
+        shape, size = forms.pop()
+        children: dict[int, StatePart] = {}
+        regular = not forms and (shape == at.TUPLE or shape > at.FUNCTION)
+        if regular and depth and size <= MOST_CHILDREN and path not in self.whole:
+            keys = range(3, 2 * size + 3, 2) if shape == at.TUPLE else heap.items(shape)
+            items = [set(column) for column in zip(*map(heap.items, values), strict=True)]
+            if all(key & 1 or halves[key] == at.STRING for key in keys):
+                pairs = zip(keys, items, strict=True)
+                children = {
+                    key: self.create_part((*path, key), some, depth - 1) for key, some in pairs
+                }
+            else:  # SYMMETRY may exchange them, and must take each leaf to a leaf
+                pooled = set[int]().union(*items)
+                children = {key: self.create_part((*path, 0), pooled, depth - 1) for key in keys}
+        if not children:
+            self.most_values = max(self.most_values, len(values))
+        number = len(self.all) + 1
+        if number > at.TAG:
+            raise NotCompilable("so many parts")
+        head = [0] * at.MOST_WORDS + [shape if children else 0, len(children), number, 0]
+        address = self.program.store_words(head + [child.address for child in children.values()])
+        self.all.append(StatePart(path, children, number, address))
+        return self.all[-1]
+
+    def mask(self, leaves: int) -> int:
+        return sum(bits for leaf, bits in self.bits.items() if leaves >> leaf & 1)
+
+    def track_mask(self, address: int, leaves: int) -> None:
+        """From now on, the mask of some leaves stands at an address."""
+        self.masks[address], mask = leaves, self.mask(leaves)
+        for word in range(self.words):
+            sto(address, word, mask >> 64 * word)
+
+    def widen(self, leaf: int) -> bool:
+        """Give a leaf another bit, if there is one. No state that a thread holds has it set, so it
+        does not matter when they see the new masks."""
+        word, bit = divmod(self.used, 64)
+        if word == self.words:
+            self.overflown = True
+            return False
+        self.bits[leaf] = self.bits.get(leaf, 0) | 1 << self.used
+        self.used += 1
+        for address, leaves in self.masks.items():
+            if leaves >> leaf & 1:
+                sto(address, word, ld(address, word) | 1 << bit)
+        return True
+
+    def seen_values(self, leaf: StatePart) -> Iterable[int]:
+        """Those that it has had."""
+        codes = range(ld(leaf.address, at.SIZE))
+        return (native_function("value_of_code")(self.heap.m, leaf.address, code) for code in codes)
+
+    def mismatched_parts(self) -> set[Path]:
+        return {part.path for part in self.all if ld(part.address, at.MISFIT)}

@@ -1,0 +1,115 @@
+"""The Python of the kernel as LLVM assembly."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+
+from ...native.machine.emit import to_llvm
+from .instructions import INSTRUCTIONS
+from .kernel import layout
+
+__all__ = ["generate_assembly"]
+
+APART = (
+    "grow_values", "intern_queue", "sort", "sort_many", "finish_set_draft", "draft_interval",
+    "set_union", "permute_or_order", "compare_values", "apply_permutation", "evaluate_node",
+    "evaluate_into", "evaluate_operands", "lanes_equal_to", "evaluate_bodies", "collect_results",
+    "run_loop_range", "compute_and_memoise", "enlarge_table", "bind_inputs", "load_parents",
+    "append_records", "open_nodes", "shape_for", "acquire", "order_by_parent",
+    "list_changing_steps", "compute_keys", "lanes_not_equal_to", "code_of_value", "encode",
+    "encode_images", "decode", "unpack", "lane_images", "rebuild_cache", "list_missed_lanes",
+    "evaluate_properties", "compute_missed_steps", "replay_cached_steps", "insert_keys",
+    "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
+    "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
+)  # fmt: skip
+"""Besides these, those called by Python and the nodes, functions are written out where called."""
+
+
+FUNCTION = re.compile(r"^def (\w+).*\n(?:[ )].*\n|\n)*", re.MULTILINE)
+CALL = re.compile(r"\b(\w+)\(")
+PROSE = re.compile(r'"""[^"]*"""|#.*')
+CONSTANT = re.compile(r"\b(?:at\.)?([A-Z][A-Z_]*)\b")
+UPDATE = re.compile(r"(\w+) ([-+*&|^])= (.*)")
+SEVERAL = re.compile(r" in \(|<=? .* <=? ")
+
+
+def generate_assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> str:
+    source += "".join(
+        operator_node_source(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source)
+    )
+    functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
+    text = PROSE.sub("", "".join(functions.values()))
+    text = "\n".join(desugar(CONSTANT.sub(lambda x: str(getattr(layout, x[1], x[0])), text)))
+    exported = [*called, *(x for x in functions if nodes and x.startswith("do_"))]
+    reached = list(exported)
+    for name in reached:  # grows while it is read
+        reached += sorted({*CALL.findall(functions[name])} & functions.keys() - {*reached})
+    exported += [name for name in APART if name in reached]
+    return to_llvm(text, tuple(exported), inlined=tuple(functions), given=INSTRUCTIONS)
+
+
+def desugar(text: str) -> Iterator[str]:
+    """The lines, in the few statements that the compiler takes. Rewriting the whole syntax tree
+    would take as long as compiling it."""
+    for number, line in enumerate(text.split("\n")):
+        said = line.strip()
+        margin = line[: len(line) - len(line.lstrip())]
+        if SEVERAL.search(said):
+            tree = ast.parse(said + " pass" * said.endswith(":"))
+            said = ast.unparse(_ComparisonSplitter().visit(tree)).partition("\n")[0]
+        if said.startswith("for "):
+            _, i, _, over = said[:-1].split(" ", 3)
+            call = ast.parse(over, mode="eval").body
+            assert isinstance(call, ast.Call)
+            *_, first, end = "0", *(over[x.col_offset : x.end_col_offset] for x in call.args)
+            yield f"{margin}next_{number} = {first}\n{margin}end_{number} = {end}"
+            yield f"{margin}while next_{number} < end_{number}:"
+            yield f"{margin}    {i} = next_{number}\n{margin}    next_{number} = {i} + 1"
+        elif update := UPDATE.fullmatch(said):
+            yield "{0}{1} = {1} {2} ({3})".format(margin, *update.groups())
+        elif said:
+            yield margin + ("return 0" if said == "return" else said)
+
+
+def operator_node_source(name: str, parameters: str) -> str:
+    """The text of the node that computes an operator in each lane."""
+    names: list[str] = re.findall(r"(\w+):", parameters)
+    operands = [x for x in names if x in "abc"]
+    meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
+    columns = "\n    ".join(
+        f"{x} = evaluate_operand(m, n, {i}, lanes, count, free + {i} * COLUMN)"
+        for i, x in enumerate(operands)
+    )
+    drafts = "to" in names
+    return f"""
+def do_{name}(m, n, lanes, count, out, free):
+    {columns}
+    x = ld(n, X)
+    {"queue = free + 3 * COLUMN" * drafts}
+    {"waiting = clear_queue(queue)" * drafts}
+    for i in range(count):
+        lane = ld32(lanes, i)
+        v = op_{name}({", ".join(meant.get(x, x) for x in names)})
+        sto32(out, lane, v)
+        {"if v == DRAFT:" * drafts}
+            {"waiting = enqueue_draft(m, queue, waiting, lane, out)" * drafts}
+    {"intern_queue(m, queue, waiting, out)" * drafts}
+"""
+
+
+class _ComparisonSplitter(ast.NodeTransformer):
+    """Lets each comparison have two sides."""
+
+    def visit_Compare(self, node: ast.Compare) -> ast.expr:
+        self.generic_visit(node)
+        match node.ops, node.comparators:
+            case [ast.In()], [ast.Tuple(items)]:
+                tests: list[ast.expr] = [ast.Compare(node.left, [ast.Eq()], [x]) for x in items]
+                return ast.BoolOp(ast.Or(), tests)
+            case [first, second], [middle, last]:
+                below = ast.Compare(node.left, [first], [middle])
+                return ast.BoolOp(ast.And(), [below, ast.Compare(middle, [second], [last])])
+            case _:
+                return node
