@@ -78,7 +78,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
     given, give = [], carry_over.PartialSearch.transfer_states
     monkeypatch.setattr(
         carry_over.PartialSearch,
-        "give",
+        "transfer_states",
         lambda r, *x: give(r, *x) or given.append(r.stored.shards[0].base),
     )
     if short_of == "numbers":
