@@ -192,7 +192,8 @@ class RaftProgram:
         if after.role is Role.LEADER and before.role is not Role.LEADER:
             other = self.leaders.setdefault(after.term, node)
             if other != node:
-                raise Violation(f"servers {other} and {node} both lead term {after.term}")
+                message = f"servers {other} and {node} both lead term {after.term}"
+                raise Violation(message, "election_safety")
         snapshot = after.snapshot
         if snapshot is not None and snapshot is not before.snapshot:
             if after.configurations[0].configuration != snapshot.configuration:
@@ -238,7 +239,8 @@ class RaftProgram:
         self.highest = max(self.highest, index)
         other = self.applied.setdefault(index, entry)
         if other != entry:
-            raise Violation(f"entry {index} is applied as {other} and as {entry}")
+            message = f"entry {index} is applied as {other} and as {entry}"
+            raise Violation(message, "state_machine_safety")
 
     def check_state_agreement(self, node: NodeId, index: Index, data: bytes) -> None:
         if self.states.setdefault(index, data) != data:

@@ -12,7 +12,12 @@ __all__ = ["DataLoss", "Observed", "Operation", "Result", "Violation"]
 
 
 class Violation(Exception):
-    """The cluster violated a safety property."""
+    """The cluster violated a safety property. ``property_name`` is its name in the specification,
+    if it has one there."""
+
+    def __init__(self, message: str, property_name: str = "") -> None:
+        super().__init__(message)
+        self.property_name = property_name
 
 
 class DataLoss(Violation):

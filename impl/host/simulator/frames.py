@@ -1,0 +1,88 @@
+"""What a page shows of an interactive cluster at one time. Every type here is plain JSON data."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+from msgspec.structs import asdict
+
+from ...core import NodeId
+from ...raft.messages import AppendEntries, Message
+
+__all__ = ["CLIENTS", "Failure", "Frame", "MessageView", "Notice", "ServerView", "view_message"]
+
+CLIENTS = 0
+"""The number that stands for all clients; servers count from 1."""
+
+OMITTED_FIELDS = ("handed_over", "round", "counts", "refused")
+"""The fields of messages that the paper's Figure 2 does not have."""
+
+
+class ServerView(Struct):
+    """A server. ``timer`` is when its election timer was set and when it expires. ``log`` has the
+    term and the command of each entry after the frame's ``log_base``; a no-op has no command."""
+
+    role: str
+    term: int
+    voted_for: NodeId | None
+    votes: list[NodeId]
+    commit: int
+    log: list[tuple[int, int | None]]
+    timer: tuple[int, int] | None
+    partitioned: bool
+
+
+class MessageView(Struct):
+    """A message in flight. One that is ``lost`` is drawn for half of its way, and never arrives."""
+
+    id: int
+    source: NodeId
+    dest: NodeId
+    sent: int
+    due: int
+    name: str
+    text: str
+    entries: int = 0
+    refusal: bool = False
+    lost: bool = False
+
+
+class Notice(Struct):
+    """An event for the page's journal: a command, a server's new role, or a client's outcome.
+    ``number`` is the server's term, or the client's command."""
+
+    kind: str
+    server: NodeId
+    number: int
+
+
+class Failure(Struct):
+    """The violation that ended a run. ``name`` is empty unless it is one of the five properties."""
+
+    name: str
+    text: str
+
+
+class Frame(Struct):
+    """The cluster after all events and commands of one tick."""
+
+    time: int
+    servers: list[ServerView]
+    log_base: int
+    messages: list[MessageView]
+    notices: list[Notice]
+    checks: dict[str, int]
+    failure: Failure | None
+
+
+def view_message(
+    event_id: int, source: NodeId, dest: NodeId, sent: int, due: int, message: Message
+) -> MessageView:
+    """Describe a message between two servers."""
+    fields = {name: x for name, x in asdict(message).items() if name not in OMITTED_FIELDS}
+    entries = 0
+    if isinstance(message, AppendEntries):
+        fields["entries"] = entries = len(message.entries)
+    text = ", ".join(f"{name}={value}" for name, value in fields.items())
+    refusal = not fields.get("granted", True) or not fields.get("success", True)
+    name = type(message).__name__
+    return MessageView(event_id, source, dest, sent, due, name, text, entries, refusal)
