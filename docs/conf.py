@@ -24,6 +24,7 @@ extensions = [
     "figures",
     "command_help",
     "runs",
+    "live_cluster",
     "navigation",
     "plain_markdown",
     "chinese",

@@ -4,11 +4,15 @@
 writes it as an ITF trace into ``_traces``, and the player shows what that trace says.
 ``{explore} consensus`` is a small model in which the reader chooses the steps.
 
-The content of both is for readers on a code host; tests/docs/test_quotes.py keeps it true.
+The content of both is for readers on a code host; tests/docs/test_quotes.py keeps it true. In a
+run, an indented line below a step is a note, which the player shows from that step until the next
+note. A note below ``0. initial state`` is the invitation of the first frame.
 """
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
 from html import escape
 from pathlib import Path
 
@@ -34,6 +38,8 @@ from ballotproof.spec.lang.source import class_ast
 
 MOST = 400
 """How many states a page has in it: a second to find, and some ten kilobytes."""
+
+NOTE = re.compile(r"(?m)^(\d+)\. .*\n +(\S.*)$")
 
 
 class OfModel(SphinxDirective):
@@ -98,7 +104,21 @@ class Run(OfModel):
         text = escape("\n".join([*behaviour.text(), "", *verdict]))
         address = "../" * self.env.docname.count("/") + name
         link = f'<p class="where"><a href="{address}" download>this run as a file (ITF)</a></p>'
-        return [unindexed(player_element(story, f"<pre>{text}</pre>", self.key()) + link)]
+        element = player_element(story, f"<pre>{text}</pre>", self.key())
+        start, *content, end = element.split("\n")
+        inside = [unindexed("\n".join(content)), *self.parse_notes()]
+        return [raw_html(start), *inside, raw_html(end), unindexed(link)]
+
+    def parse_notes(self) -> Iterator[nodes.Node]:
+        """Yield the notes as a list of ordinary paragraphs, which are translated and indexed."""
+        notes = NOTE.findall("\n".join(self.content))
+        if notes:
+            yield raw_html('<ol class="notes">')
+            for step, note in notes:
+                yield raw_html(f'<li value="{step}">')
+                yield from self.parse_text_to_nodes(note)
+                yield raw_html("</li>")
+            yield raw_html("</ol>")
 
 
 class Explore(OfModel):
@@ -117,7 +137,12 @@ class Explore(OfModel):
         return [unindexed(player_element(world, without, self.key()))]
 
 
+def raw_html(html: str) -> nodes.Node:
+    return nodes.raw("", html, format="html")
+
+
 def unindexed(html: str) -> nodes.Node:
+    """Return HTML that the search leaves out. Sphinx wraps it in a div, so it must be balanced."""
     return nodes.raw("", html, format="html", classes=["no-search"])
 
 

@@ -101,6 +101,7 @@ def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     expect(tab.locator("tr.new th")).to_have_text(["free_at", "mine_until[c1]"])
     expect(tab.locator(".rule mark")).to_contain_text(["self.free_at =", "self.mine_until[c] ="])
     tab.keyboard.press("End")
+    expect(tab.locator(".end strong")).to_have_text("one_holder is false after 4 steps")
     expect(tab.locator(".end")).to_contain_text("At most one client")
     tab.keyboard.press("ArrowLeft")
     shows(tab, "tick()")
@@ -138,7 +139,9 @@ def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
     tab.reload()
     shows(tab, "send(o2, o1)")
     expect(tab.locator(".letter text")).to_have_text("Key")
+    expect(tab.locator(".explanation")).to_contain_text("Send the key to another office.")
     expect(tab.locator(".choice")).to_have_count(0)
+    expect(tab.locator(".server .crashed .cross")).to_have_count(1)
     press(tab, "heal o1", "take(Key(o1, 1))", "sell(o1)", "take(Key(o1, 1))", "send(o1, o2)")
     press(tab, "take(Key(o2, 2))", "sell(o2)")
     expect(tab.locator(".end")).to_have_text("sold_once is false: The seat is sold once.")
@@ -178,6 +181,24 @@ def site(browser, tmp_path_factory):
         yield address
 
 
+def test_the_landing_page_invites_explains_and_shows_roles(tab, site):
+    tab.goto(site)
+    run = tab.locator("#run")
+    expect(run.locator(".invitation p")).to_contain_text("Can two of them")
+    expect(run.locator("table:visible")).to_have_count(0)
+    press(run, "Take the first step ▶")
+    expect(run.locator(".explanation")).to_contain_text("s1 hears from no leader")
+    for _ in range(3):
+        tab.keyboard.press("ArrowRight")
+    expect(run.locator(".explanation")).to_have_text(
+        "Steps 3 to 4: The two candidates ask each other."
+    )
+    expect(run.locator(".server .candidate rect")).to_have_count(2)
+    tab.keyboard.press("End")
+    expect(run.locator(".server .leader .crown")).to_have_count(2)
+    expect(run.locator(".end strong")).to_have_text("election_safety is false after 10 steps")
+
+
 def test_a_lesson_in_both_languages(tab, site):
     tab.goto(f"{site}/{LESSON}.html")
     tab.locator("#run").press("ArrowRight")  # the next step, not the next page
@@ -186,6 +207,7 @@ def test_a_lesson_in_both_languages(tab, site):
     expect(tab.locator("h1")).to_contain_text("达成一致")
     press(tab.locator("#run"), "下一步 ▶")
     expect(tab.locator("#run .now small")).to_have_text("第 1 步，共 3 步")
+    expect(tab.locator("#run .explanation")).to_contain_text("蓝色圆环")
     tab.get_by_role("link", name="English").click()
     expect(tab.locator("h1")).to_contain_text("Agreement")
     assert not too_wide(tab)
@@ -209,6 +231,9 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(site)
         expect(plain.locator("#run pre")).to_contain_text("role[s2]: CANDIDATE -> LEADER")
+        expect(plain.locator("#run .notes li[value='6']")).to_have_text(
+            "s2 also votes a second time."
+        )
         trace = plain.request.get(f"{site}/{plain.locator('.where a').get_attribute('href')}")
         (tmp_path / "run.itf.json").write_bytes(trace.body())
     code, text = run_here(["replay", "run.itf.json"], tmp_path)
@@ -217,9 +242,9 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
 
 def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch):
     monkeypatch.syspath_prepend(DOCS / "_ext")
-    from proof_pages import in_a_frame, supports, svg  # noqa: PLC0415  # only now on the path
+    from proof_pages import in_a_frame, render_svg, supports  # noqa: PLC0415  # now on the path
 
-    drawing = "".join(svg(max(supports().values(), key=lambda s: len(s.arrows))))
+    drawing = "".join(render_svg(max(supports().values(), key=lambda s: len(s.edges))))
     css = (DOCS / "_static" / "ballotproof.css").read_text(encoding="utf-8")
     file = tmp_path / "proof.html"
     file.write_text(

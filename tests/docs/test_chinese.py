@@ -16,12 +16,14 @@ MARKDOWN = MarkdownIt().enable("table")
 
 
 def passages(text):
-    """Headings, paragraphs and cells, and the entries of a glossary."""
+    """Headings, paragraphs and cells, the entries of a glossary and the notes of a run."""
     for token in MARKDOWN.parse(re.sub(r"(?m)^:.*", "", text)):
         if token.type == "inline" and token.content:
             yield " ".join(token.content.split())
         elif token.info == "{glossary}":
             yield from passages(re.sub(r"(?m)^(\S.*)", r"\1\n", token.content))
+        elif token.info.startswith("{run}"):
+            yield from re.findall(r"(?m)^ +(\S.*)$", token.content)
 
 
 def targets(text):

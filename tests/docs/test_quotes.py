@@ -28,6 +28,7 @@ QUOTE = re.compile(
     r"(?s:.*?)^```$"
 )
 RUN = re.compile(r"(?m)^(```\{(run|explore)\} (\S+)\n(?::property: (\w+)\n|:.*\n)*)(?s:.*?)^```$")
+INITIAL = "0. initial state\n"
 
 
 def definition(text, name):
@@ -54,7 +55,12 @@ def listed(found):
     if directive == "explore":
         return f"{head}ballotproof explore {target}\n```"
     behaviour, _ = counterexample(*find_models(target), claim)
-    return head + "".join(f"{n}. {s.call()}\n" for n, s in enumerate(behaviour.steps, 1)) + "```"
+    steps = [f"{n}. {step.call()}\n" for n, step in enumerate(behaviour.steps, 1)]
+    notes = dict(re.findall(r"(?m)^(\d+\. .*\n)( +\S.*\n)", found[0]))
+    if INITIAL in notes:
+        steps.insert(0, INITIAL)
+    assert notes.keys() <= {*steps}, f"{target}: a note explains a step that the run no longer has"
+    return head + "".join(step + notes.get(step, "") for step in steps) + "```"
 
 
 @pytest.mark.parametrize("page", pages(), ids=lambda page: str(page.relative_to(DOCS)))

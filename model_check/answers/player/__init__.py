@@ -7,9 +7,11 @@ The player is one script and one style sheet, and loads nothing else. A page inc
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from functools import cache
 from html import escape
 from importlib.resources import files
+from importlib.resources.abc import Traversable
 
 from .explorer import Explorer, ExplorerData
 from .trace_data import TraceData, build_trace_data
@@ -19,6 +21,7 @@ __all__ = [
     "ExplorerData",
     "TraceData",
     "build_trace_data",
+    "bundle_script",
     "player_element",
     "player_script",
     "player_style",
@@ -26,19 +29,24 @@ __all__ = [
 
 
 HERE = files(__name__)
-PARTS = ("words.js", "figure.js", "panels.js", "player.js", "explorer.js")
+PARTS = ("words.js", "roles.js", "figure.js", "panels.js", "player.js", "explorer.js")
 
 
 @cache
 def player_script() -> str:
-    """Bundle Preact and the player. The bundle defines no global names, and runs only once even if
-    several notebook outputs include it."""
+    """Bundle Preact and the player."""
+    return bundle_script("ballotproof-run", [HERE.joinpath(name) for name in PARTS])
+
+
+def bundle_script(element: str, sources: Sequence[Traversable]) -> str:
+    """Bundle Preact and the scripts that define a custom element. The bundle defines no global
+    names, and runs only once even if several notebook outputs include it."""
     library, *parts = (
-        HERE.joinpath(name).read_text(encoding="utf-8") for name in ("preact.min.js", *PARTS)
+        file.read_text(encoding="utf-8") for file in (HERE.joinpath("preact.min.js"), *sources)
     )
     return "\n".join(
         [
-            'if (!customElements.get("ballotproof-run")) (() => {',
+            f'if (!customElements.get("{element}")) (() => {{',
             f"const module = {{}};\n{library}const preact = module.exports;",
             *parts,
             "})();",

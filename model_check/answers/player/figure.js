@@ -1,8 +1,7 @@
 // The drawing of one moment: servers around a circle, their fields, and the messages between them.
 // Lengths are in units of the drawing, whose centre is (0, 0).
 
-const { h } = preact;
-const WIDTH = 400, REACH_X = 122, REACH_Y = 125, RADIUS = 24, ROW = 16, LETTER = 7.3;
+const WIDTH = 400, REACH_X = 122, REACH_Y = 125, ROW = 16, LETTER = 7.3;
 const MOST_FIELDS = 5, MOST_CELLS = 3;
 
 /** @param {string} text @param {number} most */
@@ -30,6 +29,24 @@ function shownFields(moments) {
     return { name, rank: 2 * Number(changes) + Number(central) };
   });
   return ranked.sort((a, b) => b.rank - a.rank).slice(0, MOST_FIELDS).map(({ name }) => name);
+}
+
+/** The role of a server. It is shown as crashed during the step in which it restarts.
+ * @param {Moment} moment @param {number} node @returns {Role} */
+function roleOf(moment, node) {
+  if (moment.node === node && ["restart", "crash"].includes(moment.action)) return "crashed";
+  const values = moment.own[node].map(([, value]) => value);
+  if (values.includes("LEADER")) return "leader";
+  return values.includes("CANDIDATE") || values.includes("PRE_CANDIDATE") ? "candidate" : "follower";
+}
+
+/** The roles that the legend explains: none unless the protocol has leaders or candidates.
+ * @param {Story} story @param {boolean} interactive whether the reader can crash servers */
+function legendRoles({ moments, nodes }, interactive) {
+  const seen = new Set(moments.flatMap((moment) => nodes.map((_, node) => roleOf(moment, node))));
+  const hasRoles = seen.has("leader") || seen.has("candidate") ||
+    moments[0].own.some((own) => own.some(([, value]) => value === "FOLLOWER"));
+  return ROLES.filter((role) => (role === "crashed" ? interactive || seen.has(role) : hasRoles));
 }
 
 /** Messages of earlier steps that are still in the network and that nobody has received.
@@ -118,19 +135,18 @@ function flights(story, at, places) {
 function Figure({ story, at, moving, down, pressed }) {
   const moment = story.moments[at], before = story.moments[Math.max(0, at - 1)];
   const places = seats(story), fields = shownFields(story.moments);
-  const room = RADIUS + 8 + ROW * fields.length;
-  const top = Math.min(-60, ...places.map(([, y]) => y - (y < -1 ? room : RADIUS + 4)));
+  const room = RADIUS + 12 + ROW * fields.length;
+  const top = Math.min(-60, ...places.map(([, y]) => y - (y < -1 ? room : RADIUS + 8)));
   const bottom = Math.max(0, ...places.map(([, y]) => y)) + room;
   const nodes = story.nodes.map((name, i) => {
     const [x, y] = places[i], was = new Map(before.own[i]), hub = story.hub && i === 0;
     const own = moment.own[i].filter(([field]) => fields.includes(field));
-    const first = y < -1 ? y - RADIUS - 9 - ROW * (own.length - 1) : y + RADIUS + ROW + 1;
-    const leads = own.some(([, value]) => value === "LEADER");
-    const kinds = ["server", hub && "hub", moment.node === i && !moment.lost && "acts", down.has(i) && "down"];
-    return h("g", { class: kinds.filter(Boolean).join(" "), onClick: () => hub || pressed?.(i) },
-      leads && h("circle", { class: "leads", cx: x, cy: y, r: RADIUS + 3 }),
-      h("circle", { class: "node", cx: x, cy: y, r: RADIUS + (hub ? 4 : 0) }),
-      h("text", { class: "name", x, y: y + 4 }, clipped(name, hub ? 9 : 5)),
+    const first = y < -1 ? y - RADIUS - 13 - ROW * (own.length - 1) : y + RADIUS + ROW + 5;
+    const role = down.has(i) ? "crashed" : roleOf(moment, i), radius = RADIUS + (hub ? 4 : 0);
+    return h("g", { class: hub ? "server hub" : "server", onClick: () => hub || pressed?.(i) },
+      h("g", { transform: `translate(${x} ${y})` },
+        moment.node === i && !moment.lost && h("circle", { class: "acts", r: radius + 6 }),
+        h(ServerSymbol, { role, radius, name: clipped(name, hub ? 9 : 5) })),
       own.map((line, k) => field(line, `${was.get(line[0])}` !== `${line[1]}`, [x, first + ROW * k])));
   });
   const messages = flights(story, at, places);

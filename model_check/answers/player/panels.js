@@ -43,6 +43,36 @@ function State({ moments, at, complete }) {
     rest.length > 0 && h("details", {}, h("summary", {}, WORDS.unchanged), h(Lines, { lines: rest, before })));
 }
 
+/** Text in which `backquoted` parts are code. @param {string} text */
+const withCode = (text) => text.split(/`+([^`]+)`+/).map((part, i) => (i % 2 ? h("code", {}, part) : part));
+
+/** The explanation of a step: the page's note, which applies until the next one, or else the summary
+ * of the action's docstring.
+ * @param {{notes: Map<number, Element>, at: number, last: number, rule?: Rule}} props */
+function Explanation({ notes, at, last, rule }) {
+  const steps = [...notes.keys()], first = Math.max(...steps.filter((step) => 0 < step && step <= at));
+  const note = notes.get(first), until = Math.min(last + 1, ...steps.filter((step) => step > at)) - 1;
+  return h("span", { class: "explanation" },
+    note && first < until && h("span", { class: "span" }, WORDS.span(first, until)),
+    note ? h(Note, { note }) : rule?.summary && [h("span", { class: "span" }, WORDS.quotation), withCode(rule.summary)]);
+}
+
+/** A copy of a note, with its links and code. @param {{note: Element}} props */
+function Note({ note }) {
+  return h("span", { ref: (span) => span?.replaceChildren(...note.cloneNode(true).childNodes) });
+}
+
+/** The first frame of a recorded run: what to expect, and one button. The figure has the state.
+ * @param {{story: Story, note?: Element, start: () => void}} props */
+function Invitation({ story, note, start }) {
+  const [initial] = story.moments;
+  return h("div", { class: "invitation" },
+    h("p", {}, note ? h(Note, { note }) : WORDS.outlook(story.moments.length - 1, story.good)),
+    button(WORDS.start, start, true, "onward"),
+    h("details", { open: !story.nodes.length },
+      h("summary", {}, WORDS.initialFields), h(Lines, { lines: initial.state, before: initial })));
+}
+
 /** The text of the action. Lines that write a field that has just changed are lit.
  * @param {{rule: Rule, changed: string[]}} given */
 function RuleText({ rule, changed }) {

@@ -1,5 +1,6 @@
 // <ballotproof-run>: a run to step through by button, key and swipe.
 // The element holds its story as JSON, and a version for readers without scripts, which it replaces.
+// It may also hold notes on the steps: <ol class="notes"><li value="STEP"><p>…</p></li></ol>.
 
 const PAUSE_MS = 1800, SWIPE_PX = 40, MOST_SPELLED = 4;
 
@@ -13,6 +14,8 @@ class Run extends HTMLElement {
   story = { title: "", nodes: [], hub: false, rules: {}, moments: [], end: [], good: false };
   /** @type {Set<number>} the servers that have crashed */
   down = new Set();
+  /** @type {Map<number, Element>} the page's notes, by the first step that each explains */
+  notes = new Map();
   at = 0;
   timer = 0;
   swipedFrom = NaN;
@@ -27,6 +30,9 @@ class Run extends HTMLElement {
     const data = this.querySelector('script[type="application/json"]');
     if (!data) return;
     this.begin(JSON.parse(data.textContent ?? ""));
+    for (const note of this.querySelectorAll(".notes > li > p")) {
+      this.notes.set(Number(note.parentElement?.getAttribute("value")), note);
+    }
     this.replaceChildren();
     this.tabIndex = 0;
     this.classList.add("bp-run");
@@ -116,7 +122,7 @@ class Run extends HTMLElement {
   // -------------------------------------------------------------------------------- showing
   /** @param {number} to */
   show(to) {
-    const { story, last, down, complete } = this, { moments } = story;
+    const { story, last, down, complete, notes } = this, { moments } = story;
     const at = Math.max(0, Math.min(last, to)), moving = at === this.at + 1;
     this.at = at;
     const rule = story.rules[moments[at].action], [verdict, ...reasons] = this.verdict();
@@ -126,6 +132,12 @@ class Run extends HTMLElement {
     };
     const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ event) =>
       this.go(event.currentTarget.valueAsNumber);
+    const status = h("div", { role: "status" }, verdict && h("div", { class: story.good ? "end good" : "end" },
+      h("strong", {}, verdict), reasons.map((line) => h("div", {}, withCode(line)))));
+    const start = () => {
+      this.go(1);
+      /** @type {HTMLElement} */ (this.querySelector(".bar .onward")).focus({ preventScroll: true });
+    };
     preact.render([
       h("div", { class: "bar" },
         button(WORDS.back, () => this.go(at - 1), at > 0),
@@ -133,23 +145,31 @@ class Run extends HTMLElement {
         this.control(),
         h("input", { type: "range", min: 0, max: last, value: at, "aria-label": WORDS.step, onInput })),
       h("p", { class: "now", "aria-live": "polite", "aria-atomic": true },
-        h("small", {}, WORDS.position(at, last)), h("b", {}, at ? moments[at].call : WORDS.initial)),
-      h("div", { class: "stage" },
-        h("div", {},
+        h("small", {}, WORDS.position(at, last)), h("b", {}, at ? moments[at].call : WORDS.initial),
+        at > 0 && h(Explanation, { notes, at, last, rule })),
+      h("div", { class: complete ? "stage recorded" : "stage" },
+        complete && status,
+        h("div", { class: "drawing" },
           story.nodes.length > 0 && h("div", { class: "scene", ...swipes },
-            h(Figure, { story, at, moving, down, pressed: (node) => this.pressed(node) })),
+            h(Figure, { story, at, moving, down, pressed: (node) => this.pressed(node) }),
+            h(RoleLegend, { roles: legendRoles(story, !complete) })),
           [...moments[at].received, ...moments[at].sent].slice(0, MOST_SPELLED).map((m) =>
             h("small", {}, h("b", {}, m.name), ` ${m.fields}`)),
-          h("div", { role: "status" }, verdict && h("div", { class: story.good ? "end good" : "end" },
-            h("strong", {}, verdict), reasons.map((line) => h("div", {}, line)))),
+          !complete && status,
           this.offer()),
-        h(State, { moments, at, complete }),
+        complete && at === 0 && last > 0
+          ? h(Invitation, { story, note: notes.get(0), start })
+          : h(State, { moments, at, complete }),
         rule && h(RuleText, { rule, changed: changes(moments[at - 1], moments[at]) })),
       last > 0 && h("details", { class: "steps" }, h("summary", {}, WORDS.steps),
         h("ol", {}, moments.slice(1).map(({ call }, i) =>
           h("li", { "aria-current": i + 1 === at && "step" }, button(call, () => this.go(i + 1)))))),
       h("div", { class: "printed" },
-        h("ol", {}, moments.slice(1).map(({ call }) => h("li", {}, call))), at < last && story.end[0]),
+        h("ol", {}, moments.slice(1).map(({ call }, i) => {
+          const note = notes.get(i + 1);
+          return h("li", {}, call, note && h("small", {}, h(Note, { note })));
+        })),
+        at < last && story.end[0]),
     ], this);
   }
 

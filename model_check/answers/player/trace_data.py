@@ -21,7 +21,7 @@ from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...explore.system import Notation
 from ..chart import NOBODY, Chart, Event, Message
-from ..counterexample import PYTHON_NOTATION, Behaviour, ViolatedProperty
+from ..counterexample import PYTHON_NOTATION, Behaviour, Counterexample, ViolatedProperty
 from ..rendering import (
     is_record,
     record_fields,
@@ -72,6 +72,8 @@ class ActionSource(TypedDict):
 
     place: str
     text: str
+    summary: str
+    """The first paragraph of its docstring; the player shows it as the explanation of a step."""
 
 
 class ProtocolData(TypedDict):
@@ -117,8 +119,8 @@ def build_trace_data(
     ]
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
     if claim is not None:
-        end += [claim.doc] if claim.doc else [f"{claim.name} is false"]
-        end += claim.because
+        violated, *_ = Counterexample(claim, behaviour).verdict_lines()
+        end = [violated, *filter(None, [claim.doc]), *claim.because, *end]
     return {
         "title": title,
         "nodes": node_labels(nodes),
@@ -204,7 +206,7 @@ def tla_action_source(place: Span) -> ActionSource:
     """Quote a TLA+ definition: its first line, and the indented or bulleted lines that follow."""
     first, *rest = linecache.getlines(place.file)[place.line - 1 :] or [""]
     body = takewhile(lambda line: line.startswith((" ", "\t", "\n", "/\\", "\\/")), rest)
-    return {"place": str(place), "text": "".join([first, *body]).rstrip()}
+    return {"place": str(place), "text": "".join([first, *body]).rstrip(), "summary": ""}
 
 
 def _entries_of_node(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:
@@ -236,7 +238,8 @@ def action_sources(
                 text = _action_source(protocol, name)
             except (OSError, TypeError):  # typed in, not read from a file
                 continue
-            yield name, {"place": str(span_of(method)), "text": text}
+            summary = " ".join((inspect.getdoc(method) or "").partition("\n\n")[0].split())
+            yield name, {"place": str(span_of(method)), "text": text, "summary": summary}
 
 
 def _action_source(protocol: type[Protocol], action: str) -> str:

@@ -1,10 +1,11 @@
-// What Python hands to the player. story.py and world.py define and explain the same records.
+// What Python hands to the player. trace_data.py and explorer.py define and explain the same records.
 
 // Importing its types also declares the global `preact`.
 type Child = import("preact").ComponentChildren;
 
 type Line = [place: string, value: string | string[]];
 type Point = [x: number, y: number];
+type Role = "follower" | "candidate" | "leader" | "crashed";
 
 interface Sending {
   source: number | null;
@@ -33,6 +34,7 @@ interface Moment extends Happening, Scene {}
 interface Rule {
   place: string;
   text: string;
+  summary: string;
 }
 
 interface Cast {

@@ -6,10 +6,13 @@ const ENGLISH = {
   play: "play",
   pause: "pause",
   anew: "start over",
+  start: "Take the first step ▶",
   step: "step",
   initial: "initial state",
   state: "State",
+  initialFields: "Fields of the initial state",
   rule: "Rule",
+  quotation: "The rule says: ",
   steps: "All steps",
   unchanged: "Other fields, unchanged",
   choose: "What happens next?",
@@ -19,7 +22,11 @@ const ENGLISH = {
   over: "No step is possible: the model ends here.",
   blocked: "Only a crashed server could take a step. Heal one, or go back.",
   gone: "ballotproof explore does not answer. Start it again and reload this page.",
+  roles: { follower: "follower", candidate: "candidate", leader: "leader", crashed: "crashed" },
   position: (at = 0, last = 0) => `step ${at} of ${last}`,
+  span: (first = 0, last = 0) => `Steps ${first} to ${last}: `,
+  outlook: (steps = 0, good = false) =>
+    `${good ? "This run has" : "The checker found a counterexample of"} ${steps} step${steps === 1 ? "" : "s"}.`,
 };
 
 /** @type {typeof ENGLISH} */
@@ -29,10 +36,13 @@ const CHINESE = {
   play: "播放",
   pause: "暂停",
   anew: "重新开始",
+  start: "走出第一步 ▶",
   step: "步骤",
   initial: "初始状态",
   state: "状态",
+  initialFields: "初始状态的各字段",
   rule: "规则",
+  quotation: "规则的说明：",
   steps: "全部步骤",
   unchanged: "其他未变的字段",
   choose: "接下来发生什么？",
@@ -42,7 +52,10 @@ const CHINESE = {
   over: "没有可执行的步骤：模型到此结束。",
   blocked: "只有已宕机的服务器还有步骤可执行。请恢复一台，或者后退。",
   gone: "ballotproof explore 没有响应。请重新启动它并刷新本页。",
+  roles: { follower: "跟随者", candidate: "候选人", leader: "领导者", crashed: "已宕机" },
   position: (at = 0, last = 0) => `第 ${at} 步，共 ${last} 步`,
+  span: (first = 0, last = 0) => `第 ${first} 至 ${last} 步：`,
+  outlook: (steps = 0, good = false) => (good ? `这次运行共有 ${steps} 步。` : `检查器找到了一个 ${steps} 步的反例。`),
 };
 
 const WORDS = document.documentElement.lang.startsWith("zh") ? CHINESE : ENGLISH;

@@ -64,7 +64,7 @@ class SecondThoughts(OneRound):
 
     @action
     def cast(self, a: Acceptor, v: Value) -> None:
-        """Vote, or vote anew."""
+        """Vote, or vote again."""
         self.vote[a] = v
 
 

@@ -1,0 +1,123 @@
+"""The ``{live-cluster}`` directive: five Raft servers that the reader operates.
+
+The build records a tour with the simulator. The page plays that recording until the reader gives a
+command, and then continues the same run under Pyodide. Without JavaScript the tour is a table. The
+scripts are in ``docs/_live_cluster``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from html import escape
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from docutils import nodes  # type: ignore[import-untyped]  # it has no types
+from msgspec.structs import replace
+from runs import unindexed
+from sphinx.application import Sphinx
+from sphinx.util.docutils import SphinxDirective
+
+from ballotproof.impl.host.simulator.frames import Frame, ServerView
+from ballotproof.impl.host.simulator.interactive import Command, CommandName, Script, Session
+from ballotproof.model_check.answers.player import HERE as PLAYER
+from ballotproof.model_check.answers.player import bundle_script
+
+SOURCES = Path(__file__).parents[1] / "_live_cluster"
+SCRIPTS = [
+    *(PLAYER / name for name in ("words.js", "roles.js")),
+    *(SOURCES / name for name in ("words.js", "timeline.js", "views.js", "cluster.js")),
+]
+
+TOUR_SEED = 1
+TOUR_END = 1600
+TOUR: list[tuple[int, CommandName, str]] = [
+    (260, "request", "leader"),
+    (380, "stop", "leader"),
+    (680, "request", "leader"),
+    (780, "restart", "crashed"),
+    (920, "partition", "leader"),
+    (940, "request", "leader"),
+    (1440, "join", "partitioned"),
+]
+"""The time of each command, and a description of the first server that it applies to."""
+
+
+def record_tour() -> tuple[Script, list[Frame]]:
+    """Run the tour, and return its script and its frames."""
+    session, script = Session(), Script(TOUR_SEED)
+    for at, name, description in TOUR:
+        servers = session.compute_frames(script, 0, at)[-1].servers
+        target = next(
+            node
+            for node, server in enumerate(servers, 1)
+            if server.role == description or (server.partitioned and description == "partitioned")
+        )
+        script = replace(script, commands=(*script.commands, Command(at, name, target)))
+    return script, session.compute_frames(script, 0, TOUR_END)
+
+
+def render_server(server: ServerView) -> str:
+    terms = " ".join(f"t{term}" for term, _ in server.log)
+    return f"{server.role}, term {server.term}<br>log [{terms}]"
+
+
+def render_rows(script: Script, frames: list[Frame]) -> Iterator[str]:
+    """Yield a table row for each command, each election and the end of the run."""
+    commands = {command.at: f"{command.name} s{command.target}" for command in script.commands}
+    for frame in frames:
+        elected = [f"s{n.server} is elected" for n in frame.notices if n.kind == "leader"]
+        event = commands.get(frame.time) or "".join(elected) or "end" * (frame is frames[-1])
+        if event:
+            cells = "".join(f"<td>{render_server(server)}</td>" for server in frame.servers)
+            yield f'<tr><th scope="row">{frame.time} ms<br>{escape(event)}</th>{cells}</tr>'
+
+
+class LiveCluster(SphinxDirective):
+    """The cluster; the directive's content is for readers on a code host."""
+
+    has_content = True
+
+    def run(self) -> list[nodes.Node]:
+        self.env.metadata[self.env.docname]["live_cluster"] = True
+        script, frames = record_tour()
+        loader = "../" * self.env.docname.count("/") + "_static/playground/python.js"
+        recording = {
+            "script": script,
+            "frames": frames,
+            "loader": loader if getattr(self.config, "playground", False) else None,
+        }
+        data = msgspec.json.encode(recording).decode().replace("<", "\\u003c")
+        head = "".join(f'<th scope="col">s{n}</th>' for n, _ in enumerate(frames[0].servers, 1))
+        table = (
+            '<div class="table-wrapper"><table class="docutils" lang="en">'
+            "<caption>A recorded run. With JavaScript you can operate the cluster.</caption>"
+            f'<tr><th scope="col">event</th>{head}</tr>{"".join(render_rows(script, frames))}'
+            "</table></div>"
+        )
+        element = f'{table}<script type="application/json">{data}</script>'
+        return [unindexed(f"<ballotproof-cluster>{element}</ballotproof-cluster>")]
+
+
+def write_assets(app: Sphinx) -> None:
+    """Write the script and the style sheet into the site."""
+    folder = Path(app.outdir) / "_static"
+    folder.mkdir(parents=True, exist_ok=True)
+    script = bundle_script("ballotproof-cluster", SCRIPTS)
+    (folder / "live_cluster.js").write_text(script, encoding="utf-8")
+    (folder / "live_cluster.css").write_bytes((SOURCES / "cluster.css").read_bytes())
+
+
+def add_assets(app: Sphinx, page: str, *_: Any) -> None:
+    """Load them only on the pages that have a cluster."""
+    if app.env.metadata.get(page, {}).get("live_cluster"):
+        app.add_css_file("live_cluster.css", priority=600)
+        app.add_js_file("live_cluster.js", loading_method="defer")
+
+
+def setup(app: Sphinx) -> dict[str, bool]:
+    app.add_directive("live-cluster", LiveCluster)
+    app.connect("builder-inited", write_assets)
+    app.connect("html-page-context", add_assets)
+    return {"parallel_read_safe": True, "parallel_write_safe": True}

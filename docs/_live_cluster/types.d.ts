@@ -1,0 +1,65 @@
+// What Python hands to the live cluster. frames.py and interactive.py in impl/host/simulator define
+// and explain the same records.
+
+type CommandName = "stop" | "restart" | "timeout" | "request" | "partition" | "join" | "drop";
+type Variant = "paper" | "pre_vote" | "no_log_check" | "no_disk";
+
+interface Script {
+  seed: number;
+  variant: Variant;
+  commands: { at: number; name: CommandName; target: number }[];
+}
+
+interface ServerView {
+  role: Role | "pre-candidate";
+  term: number;
+  voted_for: number | null;
+  votes: number[];
+  commit: number;
+  log: [term: number, command: number | null][];
+  timer: [set: number, expires: number] | null;
+  partitioned: boolean;
+}
+
+interface MessageView {
+  id: number;
+  source: number;
+  dest: number;
+  sent: number;
+  due: number;
+  name: string;
+  text: string;
+  entries: number;
+  refusal: boolean;
+  lost: boolean;
+}
+
+interface Notice {
+  kind: string;
+  server: number;
+  number: number;
+}
+
+interface Frame {
+  time: number;
+  servers: ServerView[];
+  log_base: number;
+  messages: MessageView[];
+  notices: Notice[];
+  checks: Record<string, number>;
+  failure: { name: string; text: string } | null;
+}
+
+/** The run that the build has recorded, and the address of the Python loader if the site has one. */
+interface Recording {
+  script: Script;
+  frames: Frame[];
+  loader: string | null;
+}
+
+interface PythonWorker {
+  call(name: string, keywords: object): Promise<unknown>;
+  stop(): void;
+}
+
+type Send = (name: CommandName, ...targets: number[]) => void;
