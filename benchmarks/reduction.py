@@ -17,7 +17,7 @@ from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir import walk
-from ballotproof.model_check.native.lower.read_write_sets import (
+from ballotproof.model_check.ir.read_write_sets import (
     Component,
     components_read,
     components_written,
@@ -48,7 +48,7 @@ def free_actions(spec: n.Spec) -> list[str]:
     """The actions that the text allows to take first: they write nothing that a claim reads, and
     conflict with no action that does. Messages are taken never to conflict."""
     visible = watched(spec.properties, spec.refinements)
-    writes = {a.name: components_written(a.body) for a in spec.actions}
+    writes = {a.name: components_written(spec, a) for a in spec.actions}
     reads = {
         a.name: read_by(e for s in walk.statements_in(a.body) for e in walk.expressions_of(s))
         for a in spec.actions

@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import cached_property
 from typing import Any, cast, get_origin
 
 from ...spec.lang.execute import Execution, Snapshot
@@ -75,7 +76,6 @@ class PlainPythonSystem:
         self._constraints = self._method_names("constraint")
         self._terminals = self._method_names("terminal")
         self.actions = (*self.execution.actions, *self._fault_action_names())
-        self._abstract = {name: self._abstract_execution(name) for name in self.refinements}
         self._abstract_steps: dict[tuple[str, Snapshot], frozenset[Snapshot]] = {}
 
     def _method_names(self, kind: str) -> tuple[str, ...]:
@@ -93,6 +93,10 @@ class PlainPythonSystem:
             of = f"_{name}" if len(networks) > 1 else ""
             found += [f"lose{of}"] * loses + [f"duplicate{of}"] * duplicates
         return (*found, *["restart"] * (self.model.restarts > 0))
+
+    @cached_property
+    def _abstract(self) -> dict[str, Execution]:
+        return {name: self._abstract_execution(name) for name in self.refinements}
 
     def _abstract_execution(self, name: str) -> Execution:
         method = methods_of(self.model.protocol, "refines")[name]

@@ -12,6 +12,7 @@ from functools import cached_property
 from ...spec.lang.classes import dataclass
 from ...spec.lang.execute import Snapshot
 from ..ir import nodes as n
+from ..ir.read_write_sets import Component
 from ..ir.sorts import BagSort, RecordSort, SetSort, UnionSort
 from .codec import Codec, State, Value
 
@@ -25,6 +26,11 @@ class StateCell:
     number: int
     field: str
     record: RecordSort | None = None
+
+    @property
+    def component(self) -> Component:
+        """The cell as an element of read and write sets."""
+        return self.field, None if self.record is None else self.record.name
 
     @property
     def name(self) -> str:

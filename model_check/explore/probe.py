@@ -26,6 +26,11 @@ class Probe(Protocol):
         violation, a run-time error, or a value that does not fit the state layout."""
         ...
 
+    def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:
+        """Return those of the numbered actions after which the code finds no invariant violated in
+        a state. There are none if the state does not fit the state layout."""
+        ...
+
     def representative(self, state: State) -> State | None:
         """The state that is stored for this one: itself, unless symmetry is used. None if it does
         not fit the state layout."""

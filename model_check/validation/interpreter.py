@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Sequence
 from functools import partial
 from typing import cast
 
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span
 from ..answers.rendering import render
@@ -65,11 +65,14 @@ class InterpreterValidator:
         self._constraints = tuple(methods_of(system.protocol, "constraint"))
         self._terminals = tuple(methods_of(system.protocol, "terminal"))
         self._liveness = [system.long_run(name) for name in claims.liveness]
+        self._fields: dict[State, Fields] = {}
         self._compare_names(only_actions=reference is not None)
 
     def field_values(self, state: State) -> Fields:
         """Convert a state of the interpreter to the values of its fields."""
-        return self.system.cells.cells_to_fields(cast("Fields", state))
+        if state not in self._fields:
+            self._fields[state] = self.system.cells.cells_to_fields(cast("Fields", state))
+        return self._fields[state]
 
     def _compare_names(self, *, only_actions: bool) -> None:
         """Check that plain Python and the translation have the same actions and properties."""
@@ -180,6 +183,23 @@ class InterpreterValidator:
                 expected = reference.liveness_atoms(choice.name, arguments, fields)
                 found = evaluate_or_error(partial(system.judge, choice, state))
                 self._require_agreement(choice.name, expected, found, state)
+
+    def compare_unreachable(self, state: State, target: State) -> None:
+        """Compare the invariants and constraints in any state, and the step invariants on the way
+        to any other. They may be false there, and where one raises an error it is not compared."""
+        fields, after = self.field_values(state), self.field_values(target)
+        for name in (*self.claims.invariants, *self._constraints, *self.claims.step_invariants):
+            of_step = name in self.claims.step_invariants
+            expected = self.reference.holds(name, fields, after if of_step else None)
+            if isinstance(expected, SpecError):
+                continue
+            try:
+                found = self._evaluate_property(name, state, target if of_step else None)
+            except (SpecError, InternalError):  # it took the elements of a set in another order
+                continue
+            if found != expected:
+                where = self._describe_step(state, target) if of_step else ""
+                self._require_agreement(name, expected, found, state, where)
 
     def _evaluate_property(self, name: str, state: State, target: State | None = None) -> bool:
         """Return the interpreter's value of a property, by the function that a search calls."""

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
+from typing import cast
 
 from ...spec.lang.errors import SpecError
+from ..backends.codec import State as Cells
 from ..backends.symmetry import SymmetryGroup
 from ..explore.probe import Probe
 from ..explore.system import State
+from ..ir.read_write_sets import components_written
 from .interpreter import InterpreterValidator
 
 __all__ = ["compare_native"]
@@ -30,6 +34,7 @@ def compare_native(
     if None in stored:
         raise validator.reference.disagreement_error("native code cannot store a state", None, None)
     states = list(stored)
+    _check_write_sets(validator, states)
     if _find_difference(validator, probe, states, symmetry, complete) is None:
         return
     reference = validator.reference
@@ -40,6 +45,25 @@ def compare_native(
                 what, reference.member_span(name), validator.field_values(some[0])
             )
     raise reference.disagreement_error("native code gives different answers each time", None, None)
+
+
+def _check_write_sets(validator: InterpreterValidator, states: Sequence[State]) -> None:
+    """Check that steps change only the write sets of their actions. After a step, native code skips
+    the properties that read nothing in its write set."""
+    system, reference = validator.system, validator.reference
+    kept = {}
+    for action in system.spec.actions:
+        written = components_written(system.spec, action)
+        kept[action.name] = [c for c in system.cells.all_cells if c.component not in written]
+    for state in cast("Sequence[Cells]", states):
+        with suppress(SpecError):  # as in _find_difference
+            for name, _, target in system.triples(state):
+                for cell in kept[name]:
+                    if cast("Cells", target)[cell.number] != state[cell.number]:
+                        what = f"{name} changes {cell.field}, but native code assumes otherwise"
+                        raise reference.disagreement_error(
+                            what, reference.member_span(name), validator.field_values(state)
+                        )
 
 
 def _find_difference(

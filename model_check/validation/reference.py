@@ -89,6 +89,13 @@ class _CountingExecution(Execution):
         self.tried: list[tuple[Any, ...]] | None = None
         self._random = random.Random(0)
         self._domains: dict[Callable[..., Any], list[list[Any] | None]] = {}
+        self._thawed: dict[int, tuple[Snapshot, Protocol]] = {}
+
+    def thaw_for_reading(self, snapshot: Snapshot) -> Protocol:
+        """Return one state for all properties. Its entry keeps the snapshot, and so its id."""
+        if id(snapshot) not in self._thawed:
+            self._thawed[id(snapshot)] = snapshot, self.thaw(snapshot)
+        return self._thawed[id(snapshot)][1]
 
     def reset(self, suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple) -> None:
         """Prepare for another method."""
@@ -154,7 +161,7 @@ class PythonReference:
         counted = len(self._execution.fields) + self._execution.counts_restarts
         self._padding = (0,) * (counted - len(self.spec.fields))
         self._snapshots: dict[State, Snapshot] = {}
-        self._decoders = [cache(partial(self._decode_checked, f)) for f in self.spec.fields]
+        self._decoders = list(map(self._make_decoder, self.spec.fields))
 
     def _make_execution(self, model: Model) -> Execution:
         self._executions.append(_CountingExecution(model, self.codec.universe, self._meter))
@@ -172,6 +179,14 @@ class PythonReference:
             fields = zip(self._decoders, state, strict=True)
             self._snapshots[state] = (*(decode(v) for decode, v in fields), *self._padding)
         return self._snapshots[state]
+
+    def _make_decoder(self, field: n.FieldDecl) -> Callable[[Value], Any]:
+        """Return a memoised decoder. The sets of different states share most of their elements, so
+        each element is decoded once."""
+        whole = cache(partial(self._decode_checked, field))
+        if field.network is not None or not isinstance(field.sort, SetSort):
+            return whole
+        return cache(lambda value: frozenset[Any]().union(*(whole(frozenset({x})) for x in value)))
 
     def _decode_checked(self, field: n.FieldDecl, value: Value) -> Any:
         try:
@@ -318,15 +333,18 @@ class PythonReference:
     def broken_refinements(self, state: State, target: State | None) -> Sequence[str] | None:
         """Return the refinements that a step breaks, or without ``target`` an initial state. None
         if an abstract protocol has too many parameter choices to tell. **Errors** SpecError."""
-        abstract, source = self._executions[1:], self.to_snapshot(state)
-        if any(execution.tried is not None for execution in abstract):
+        source = self.to_snapshot(state)
+        if self._has_sampled_abstract_steps():
             return None
         self._meter.calls += PROPERTY_CALLS
         if target is None:
             broken = self.python.broken_initial_refinements(source)
         else:
             broken = self.python.broken_refinements(source, self.to_snapshot(target))
-        return None if any(execution.tried is not None for execution in abstract) else broken
+        return None if self._has_sampled_abstract_steps() else broken
+
+    def _has_sampled_abstract_steps(self) -> bool:
+        return any(execution.tried is not None for execution in self._executions[1:])
 
     # ---------------------------------------------------------------------------- reporting
     def show_state(self, state: State) -> Mapping[str, Any]:

@@ -10,6 +10,7 @@ from ..backends.symmetry import SymmetryGroup
 from ..explore.claims import Claims
 from ..explore.search import Exploration
 from ..explore.system import State
+from .crossover import compare_native_on_crossovers, compare_on_crossovers
 from .interpreter import InterpreterValidator
 from .native import compare_native
 from .reference import PythonReference
@@ -25,6 +26,9 @@ NATIVE_STEPS_PER_CALL = 50_000
 """A longer run may spend one more call for this many of its steps: about 2 % of its time."""
 
 MAX_CALLS = 500_000
+
+CROSSOVER_SHARE = 6
+"""For this many calls of the budget, one more is spent on states in which properties are false."""
 
 SMALL_STEPS = 1_000
 """In a run of at most this many steps, the properties of every step out of a state are compared."""
@@ -42,7 +46,8 @@ def validate_search(
 
     Always compared are the set of initial states, an initial and the deepest state, the states that
     satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
-    which some actions first reach a branch. Random states follow while the budget lasts.
+    which some actions first reach a branch. Random states follow while the budget lasts, and
+    then recombined ones, which are not counted.
     ``reference`` is for a system that is not simply the translation of its model.
 
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
@@ -95,6 +100,10 @@ def validate_search(
             compare_permuted_state(validator, symmetry, state)
     if found.probe is not None and probed:
         compare_native(validator, found.probe, list(probed), symmetry, complete=found.complete)
+    if not found.findings and not (every_step and len(validator.states) >= found.states > 0):
+        compare_on_crossovers(validator, list(validator.states), budget // CROSSOVER_SHARE)
+    if found.probe is not None and holding:
+        compare_native_on_crossovers(validator, found.probe, list(probed))
     return len(validator.states)
 
 

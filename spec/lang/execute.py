@@ -188,6 +188,10 @@ class Execution:
             state.__dict__[name] = value
         return state
 
+    def thaw_for_reading(self, snapshot: Snapshot) -> Protocol:
+        """Convert a snapshot to a state for a property, which does not change it."""
+        return self.thaw(snapshot)
+
     def initial(self) -> Iterator[Snapshot]:
         """Yield each initial state once."""
         with self.universe:
@@ -283,7 +287,7 @@ class Execution:
         """Evaluate a property in a state, or on a step if ``after`` is given."""
         with self.universe:
             method = getattr(self.protocol, name)
-            arguments = (self.thaw(snapshot),) + ((self.thaw(after),) if after is not None else ())
+            arguments = [self.thaw_for_reading(x) for x in (snapshot, after) if x is not None]
             return bool(
                 self._run_with_diagnostics(
                     lambda: self._evaluate_property(lambda: method(*arguments))

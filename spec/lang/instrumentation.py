@@ -14,7 +14,7 @@ import copy
 from collections.abc import Callable
 from functools import lru_cache
 from types import CodeType, FunctionType
-from typing import Any
+from typing import Any, TypeVar
 from weakref import WeakSet
 
 from .bytecode import compiled_functions
@@ -30,6 +30,7 @@ CHECKED_INDEX, CHECKED_SLICE = "__item_from_start__", "__part_from_start__"
 ENTER_RECURSION = "__one_call_deeper__"
 
 Limit = tuple[int, int, int]
+Namespace = TypeVar("Namespace", ast.Module, ast.ClassDef)
 
 _prepared: WeakSet[FunctionType] = WeakSet()
 
@@ -70,8 +71,21 @@ class _Instrumenter(ast.NodeTransformer):
     def visit_Constant(self, node: ast.Constant) -> ast.expr:
         return node
 
+    def visit_Module(self, node: ast.Module) -> ast.Module:
+        return self._keep_functions(node)
+
+    def visit_ClassDef(self, node: ast.ClassDef) -> ast.ClassDef:
+        return self._keep_functions(node)
+
+    def _keep_functions(self, node: Namespace) -> Namespace:
+        """Drop the statements that cannot define a function: only functions are ever run."""
+        body: list[ast.stmt] = node.body
+        kept = [self.visit(x) for x in body if hasattr(x, "body") or isinstance(x, ast.Match)]
+        body[:] = kept or [ast.Pass(lineno=1, col_offset=0)]
+        return node
+
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
-        self.generic_visit(node)
+        node.body = list(map(self.visit, node.body))
         first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
         if self.limit is not None and self.limit[0] == first:
             given: list[ast.expr] = [ast.Constant(x) for x in (node.name, *self.limit[1:])]

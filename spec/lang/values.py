@@ -310,10 +310,11 @@ class Set(Generic[T]):
     Inside other values (a map, a record) sets are Python's ``frozenset``.
     """
 
-    __slots__ = ("_elements",)
+    __slots__ = ("_by_class", "_elements")
 
     def __init__(self, elements: Iterable[T] = ()) -> None:
         self._elements = frozenset(elements)
+        self._by_class: dict[type[Any], frozenset[Any]] = {}  # nested quantifiers ask repeatedly
 
     def __contains__(self, x: object) -> bool:
         return x in self._elements
@@ -331,15 +332,19 @@ class Set(Generic[T]):
 
     def of(self, cls: type[R]) -> frozenset[R]:
         """Return the elements that are records of this class."""
-        return frozenset(x for x in self._elements if isinstance(x, cls))
+        if cls not in self._by_class:
+            self._by_class[cls] = frozenset(x for x in self._elements if isinstance(x, cls))
+        return self._by_class[cls]
 
     def add(self, x: T) -> None:
         """Add ``x``; nothing happens if it is already present."""
         self._elements |= {x}
+        self._by_class = {}
 
     def discard(self, x: T) -> None:
         """Remove ``x``; nothing happens if it is absent."""
         self._elements -= {x}
+        self._by_class = {}
 
     def __repr__(self) -> str:
         return "{" + ", ".join(sorted(map(repr, self._elements))) + "}"

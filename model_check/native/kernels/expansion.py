@@ -418,6 +418,11 @@ def run(
     return status
 
 
+def check_state(state: Memory, a: int, tmp: Memory) -> int:
+    """Check an unpacked state as a successor by action ``a``, for translation validation."""
+    return check_invariants(state, 0, a, tmp)
+
+
 def recount_steps(
     keys: Memory, parents: Memory, meta: Memory, counts: Memory, tmp: Memory, end: int
 ) -> int:

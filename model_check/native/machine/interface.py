@@ -45,6 +45,7 @@ EXPORTED = (
     "receive_records",
     "rehash",
     "recount_steps",
+    "check_state",
     "repartition",
     "canonical",
     "mark_candidates",
@@ -64,7 +65,7 @@ EXPORTED = (
 )
 """The entry points of the programs for search, liveness and widening."""
 
-FIRST = ("run", "rehash", "recount_steps", "canonical", "clear_table")
+FIRST = ("run", "rehash", "recount_steps", "check_state", "canonical", "clear_table")
 """The entry points that a small search needs."""
 SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
 """The further entry points that threads need, which share most of their code with FIRST."""

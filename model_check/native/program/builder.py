@@ -19,6 +19,12 @@ from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec
 from ...backends.symmetry import SymmetryGroup
 from ...ir import nodes as n
+from ...ir.read_write_sets import (
+    Component,
+    components_read,
+    components_written,
+    is_identity_mapping,
+)
 from ...passes.premise import premise_of
 from ..kernels import kernel_text
 from ..lower import fingerprints
@@ -28,12 +34,6 @@ from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
 from ..lower.packing import Packing
-from ..lower.read_write_sets import (
-    Component,
-    components_read,
-    components_written,
-    is_identity_mapping,
-)
 from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, Walk
 from . import property_memo
 from .compression import block_constants
@@ -124,7 +124,7 @@ class _ProgramBuilder:
         self.layout = Layout(self.spec, codec, bounds)
         self.out = ProgramWriter(bounds, checked)
         self.lowering = Lowering(self.spec, self.layout, self.out)
-        self.writes = [frozenset(components_written(a.body)) for a in self.spec.actions]
+        self.writes = [frozenset(components_written(spec, a)) for a in spec.actions]
         self.memoised: property_memo.BitsRead = {}
         self.function_texts: list[str] = []
 

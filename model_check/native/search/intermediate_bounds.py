@@ -19,6 +19,7 @@ from ...backends.interpret import Interpreter
 from ...explore.system import State
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.read_write_sets import is_identity_mapping
 from ...ir.sorts import (
     BagSort,
     IntSort,
@@ -32,7 +33,6 @@ from ...ir.sorts import (
     UnionSort,
 )
 from ..lower.bounds import Bounds, widen_for_value
-from ..lower.read_write_sets import is_identity_mapping
 
 __all__ = ["estimate_intermediate_bounds"]
 

@@ -56,6 +56,15 @@ class SearchProbe:
             {stored.state(shard, number): not shard.is_outside(number) for number in new},
         )
 
+    def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:
+        source, code = self._stored.source, self._stored.code
+        if (key := self._stored.key(state)) is None:
+            return ()
+        words, scratch = code.memory(source.words), code.memory(source.scratch)
+        for i, word in enumerate(source.packing.unpack(key)):
+            words[i] = word
+        return [a for a in actions if code.function("check_state")(words, a, scratch) == 1]
+
     def representative(self, state: State) -> State | None:
         key = self._stored.key(state)
         return (
@@ -90,6 +99,9 @@ class WalkProbe:
                 steps[self._system.actions[tags[x]]] += 1
                 targets[cells.fields_to_cells(source.layout.unpack(words))] = bool(inside)
         return Expansion(steps, targets)
+
+    def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:
+        return ()  # walks never report that an invariant holds
 
     def representative(self, state: State) -> State | None:
         return state

@@ -165,7 +165,7 @@ class _LazyField:
             value._entries = dict(zip(self.keys, frozen, strict=True))
         elif self.kind is Set:
             value = Set.__new__(Set)
-            value._elements = frozen.copy()
+            value._elements, value._by_class = frozen.copy(), {}
         elif self.kind is Bag:
             value = Bag.__new__(Bag)
             value._counts = frozen.copy()

@@ -56,12 +56,16 @@ class StateEncoding:
         self._objects: dict[str, list[Hashable]] = {}
         self._literals: dict[tuple[str, Value], Term] = {}
         self._parts: dict[tuple[int, Hashable], tuple[object, Any]] = {}
+        self._field_roots = {x.root for x in lowering.before.values() if isinstance(x, v.SetValue)}
+        self._field_elements: dict[v.BaseSet, frozenset[Value]] = {}
+        """What the sets of the loaded state were read as. No parameter of a step changes that."""
         self._fixed = list(self._rigid_symbols())
 
     # ------------------------------------------------------------------------------ writing
     def load_state(self, state: State) -> None:
         """Load a state into the structure."""
         self.structure.clear()
+        self._field_elements.clear()
         for objects in self._objects.values():
             del objects[1:]
         for symbolic, sort, value in self._fixed:
@@ -286,11 +290,19 @@ class StateEncoding:
     ) -> frozenset[Value]:
         """Read a set. It is encoded both by its elements and by membership, and the two must
         agree."""
-        found = frozenset(
-            self.read_value(family.value, sort, solution)
-            for family in self._memoise(symbolic, None, lambda: list(v.element_families(symbolic)))
-            for solution in self.structure.find_solutions(family.guard, family.binders, given)
-        )
+        root = symbolic.root
+        found = self._field_elements.get(root)
+        if found is None:
+            families = self._memoise(root, "families", lambda: list(root.families()))
+            found = frozenset(
+                self.read_value(family.value, sort, solution)
+                for family in families
+                for solution in self.structure.find_solutions(family.guard, family.binders, given)
+            )
+            if root in self._field_roots:
+                self._field_elements[root] = found
+        added = (x for when, x in symbolic.added if self.structure.evaluate(when, given))
+        found = found.union(self.read_value(x, sort, given) for x in added)
 
         def membership_formula(x: Value) -> Term:
             return self._memoise(

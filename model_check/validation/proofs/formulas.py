@@ -11,6 +11,7 @@ import random
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache
+from itertools import filterfalse, islice
 
 from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.model import evaluate_assumptions
@@ -188,8 +189,8 @@ class FormulaValidator:
         before the step, so it may be true if the property was already false."""
         case, given, target = step
         cells = self._cells.get((action.name, part), [])
-        changed = [cell for cell in cells if not is_trivially_preserved(cell)]
-        chosen = self._random.sample(changed, min(len(changed), GOALS_PER_STEP))
+        shuffled = self._random.sample(cells, len(cells))
+        chosen = islice(filterfalse(is_trivially_preserved, shuffled), GOALS_PER_STEP)
         for cell in (*chosen, *self._random.sample(cells, min(len(cells), 1))):
             p = cell.goal
             assert p is not None

@@ -6,6 +6,7 @@ import random
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import cached_property
 from typing import NamedTuple, cast
 
 from ....spec.lang.errors import SpecError
@@ -64,12 +65,15 @@ class RandomStateGenerator:
 
     def __init__(self, codec: Codec, chance: random.Random) -> None:
         self._codec, self._random = codec, chance
-        spec = codec.spec
+
+    @cached_property
+    def _integers(self) -> list[int]:
+        spec = self._codec.spec
         bodies = [x.body for x in (spec.init, *spec.actions)] + [p.body for p in spec.properties]
         literals = (e for body in bodies for e in subexpressions(body) if isinstance(e, n.Literal))
         mentioned = {e.value for e in literals if e.sort == s.INT and type(e.value) is int}
         nearby = {x + step for x in mentioned if abs(x) < 100 for step in (-1, 0, 1)}
-        self._integers = [0, 0, 1, 1, 2, 3, *sorted(nearby)]
+        return [0, 0, 1, 1, 2, 3, *sorted(nearby)]
 
     def mutate_state(self, state: State, changes: int) -> State:
         """Randomly change ``changes`` fields of a state. FIFO queues are left alone, because their

@@ -1158,6 +1158,10 @@ def run(frontier, frontier_parents, keys, parents, actions, table, meta, counts,
             end = ld(meta, END)
     return status
 
+def check_state(state, a, tmp):
+    """Check an unpacked state as a successor by action ``a``, for translation validation."""
+    return check_invariants(state, 0, a, tmp)
+
 def recount_steps(keys, parents, meta, counts, tmp, end):
     """Count the steps of the states from position NEXT to ``end`` again."""
     i = ld(meta, NEXT)

@@ -14,9 +14,15 @@ from ballotproof.model_check.check import Order, Walks, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.frontend import read
+from ballotproof.model_check.ir import nodes as n
+from ballotproof.model_check.ir import read_write_sets
+from ballotproof.model_check.ir.sorts import BOOL
 from ballotproof.model_check.languages import python_search
+from ballotproof.model_check.languages.python import LoadedProtocol
 from ballotproof.model_check.native.kernels import kernel_functions
 from ballotproof.model_check.native.program import builder, liveness
+from ballotproof.model_check.validation import search
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.model_check.validation.interpreter import InterpreterValidator
 from ballotproof.spec.commit.transaction_commit import MODELS as COMMIT
@@ -30,7 +36,9 @@ from ballotproof.spec.lang import (
     eventually,
     fill,
     invariant,
+    record,
     require,
+    step_invariant,
     weakly_fair,
 )
 
@@ -194,6 +202,121 @@ def test_native_code_that_ignores_invariants():
     )
     with blind, pytest.raises(Disagreement, match="inside is False in plain Python"):
         natively(model)
+
+
+@record
+class Ask:
+    number: int
+
+
+@record
+class Tell:
+    number: int
+
+
+class Handover(Grid):
+    """One rare step violates the invariant, by assigning a set of fewer record classes."""
+
+    asks: frozenset[Ask]
+    messages: frozenset[Ask | Tell]
+
+    def init(self) -> None:
+        super().init()
+        self.asks = frozenset({Ask(0)})
+        self.messages = frozenset()
+
+    @action
+    def right(self) -> None:
+        require(not self.messages)
+        super().right()
+        self.asks = frozenset({Ask(1 if self.x == 17 and self.y == 23 else 0)})
+
+    @action
+    def up(self) -> None:
+        require(not self.messages)
+        super().up()
+        self.asks = frozenset({Ask(0)})
+
+    @action
+    def rare(self) -> None:
+        self.messages = self.asks
+
+    @invariant
+    def only_zero(self) -> bool:
+        return Ask(1) not in self.messages
+
+
+def test_a_write_of_a_narrower_sort_is_a_write_of_the_whole_field():
+    model = replace(grid(40), protocol=Handover)
+    assert natively(model).steps == 41
+    with rewritten(read_write_sets, "components_written", "spec.field(s.field)", "s.value"):
+        with patch.object(LoadedProtocol, "cross_check"):
+            assert natively(model)
+        with pytest.raises(Disagreement, match="rare changes messages, but native code assumes"):
+            natively(model)
+
+
+class Summed(Grid):
+    """One rare step violates the invariant, in a state without successors."""
+
+    total: int
+
+    def init(self) -> None:
+        super().init()
+        self.total = 0
+
+    @action
+    def right(self) -> None:
+        require(self.total == self.x + self.y)
+        super().right()
+        distance = self.x * 100 + self.y - 1723  # no branch, whose witness would be sampled
+        self.total = self.x + self.y + 1 // (1 + distance * distance)
+
+    @action
+    def up(self) -> None:
+        require(self.total == self.x + self.y)
+        super().up()
+        self.total = self.x + self.y
+
+    @invariant
+    def adds_up(self) -> bool:
+        return self.total == self.x + self.y
+
+
+def test_native_code_that_ignores_an_invariant_which_is_true_in_the_whole_sample():
+    model = replace(grid(40), protocol=Summed)
+    assert natively(model).steps == 40
+    with rewritten(builder._ProgramBuilder, "check_lines", "c.written.constant == 1", "True"):
+        with patch.object(search, "compare_native_on_crossovers"):
+            assert natively(model)
+        with pytest.raises(Disagreement, match="adds_up is False, but native code does not notice"):
+            natively(model)
+
+
+class SummedSteps(Summed):
+    adds_up = None
+
+    @step_invariant
+    def in_step(self, after: Summed) -> bool:
+        return after.total - self.total == after.x + after.y - self.x - self.y
+
+
+@pytest.mark.parametrize("protocol", [Summed, SummedSteps])
+def test_a_property_that_is_translated_too_weakly_and_is_true_in_the_whole_sample(protocol):
+    model, translate = replace(grid(40), protocol=protocol), read.translate_property
+
+    def always_true(*given, **named):
+        return replace(translate(*given, **named), body=(n.Return(n.Literal(True, BOOL)),))
+
+    assert not check(model, engine=Engine.INTERPRET)
+    with (
+        patch.object(read, "translate_property", always_true),
+        patch.object(LoadedProtocol, "measure_coverage", return_value=None),
+    ):
+        with patch.object(search, "compare_on_crossovers"):
+            assert check(model, engine=Engine.INTERPRET)
+        with pytest.raises(Disagreement, match="is False in plain Python, but True in the trans"):
+            check(model, engine=Engine.INTERPRET)
 
 
 def test_native_symmetry_that_merges_different_states():

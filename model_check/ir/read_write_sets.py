@@ -5,11 +5,9 @@ A property is checked again only after a step that writes something it reads.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
-from ...ir import nodes as n
-from ...ir import walk
-from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort
+from . import nodes as n
+from . import walk
+from .sorts import BagSort, RecordSort, SetSort, Sort, UnionSort
 
 __all__ = [
     "Component",
@@ -65,10 +63,11 @@ def components_read(e: n.Expr, *, after: bool = False) -> set[Component]:
     return found
 
 
-def components_written(body: Iterable[n.Stmt]) -> set[Component]:
-    """Return the components that an action may change."""
+def components_written(spec: n.Spec, action: n.Action) -> set[Component]:
+    """Return the components that an action may change. They are those of the declared fields: an
+    assigned value may have a narrower sort, with fewer record classes."""
     found: set[Component] = set()
-    for s in walk.statements_in(body):
+    for s in walk.statements_in(action.body):
         if not isinstance(s, n.Assign):
             continue
         value = s.value
@@ -76,7 +75,7 @@ def components_written(body: Iterable[n.Stmt]) -> set[Component]:
         while isinstance(value, n.With | n.Without) and isinstance(value.element.sort, RecordSort):
             records.append(value.element.sort.name)
             value = value.collection
-        all_of = field_components(s.field, s.value.sort)
+        all_of = field_components(s.field, spec.field(s.field).sort)
         if isinstance(value, n.Field) and value.name == s.field and records and len(all_of) > 1:
             found.update((s.field, r) for r in records)
         else:
