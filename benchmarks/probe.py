@@ -73,7 +73,7 @@ def probes(table_bytes: int = 1 << 30, count: int = 1 << 23) -> Probes:
     """Probe a table of this size; a power of two is not needed."""
     code = Compiled(SOURCE, cache=False)
     words = table_bytes // 8
-    table = code.memory(words)
+    table = code.allocate(words)
     code.function("rehash")(table, words, 2 * words // 32)  # most pages are there from now on
 
     def rate(name: str, times: int, each: int) -> float:

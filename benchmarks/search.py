@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled
@@ -52,7 +52,7 @@ def claims_of(model: Model, kinds: str) -> list[str] | None:
     if kinds == "all":
         return None
     system = Interpreter(read(model.protocol, model), model)
-    found = Claims(system)
+    found = PropertyChecker(system)
     wanted: list[str] = []
     if kinds != "none":
         wanted += found.invariants if "i" in kinds else ()
@@ -100,7 +100,7 @@ def measured(
     try:
         found = native(
             system,
-            Claims(system, selected),
+            PropertyChecker(system, selected),
             code=code,
             symmetry=system.symmetry() if symmetry else None,
             resources=Resources(threads=threads, forget_outside=forget),

@@ -18,7 +18,7 @@ from ..spec.lang.model import Model
 from ..spec.lang.values import SubsetOf
 from .answers.rendering import render_call
 from .backends.interpret import Interpreter
-from .explore.claims import Claims
+from .explore.property_checks import PropertyChecker
 from .explore.search import Exploration
 from .explore.system import NoEffect, State, Transition
 from .ir import nodes as n
@@ -37,7 +37,9 @@ QUORUM_STATES = 150
 MAX_EXTRA_QUORUMS = 50
 
 
-def find_blind_spots(system: Interpreter, claims: Claims, found: Exploration) -> Iterator[NoEffect]:
+def find_blind_spots(
+    system: Interpreter, claims: PropertyChecker, found: Exploration
+) -> Iterator[NoEffect]:
     """Yield the warnings for a search that has visited every state."""
     yield from _warn_of_idle_actions(system, found)
     yield from _warn_of_message_absence(system, claims)
@@ -58,7 +60,7 @@ def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[N
         if a.added is None and walk.fields_written(a.body)
     }
     for state in (*found.enabling.values(), *found.expanded) if idle else ():
-        for name, _, target in system.triples(state):
+        for name, _, target in system.successor_tuples(state):
             if target != state:
                 idle.pop(name, None)
         if not idle:
@@ -90,13 +92,13 @@ def _confirm_idle_actions(
     strict = Interpreter(replace(system.spec, actions=actions), system.model)
     with suppress(Unsupported):
         symmetry = None if system.model.symmetry is False else strict.symmetry()
-        again = native(strict, Claims(strict, ()), symmetry=symmetry)
+        again = native(strict, PropertyChecker(strict, ()), symmetry=symmetry)
         return [name for name in names if again.complete and not again.actions[name].enabled_in]
     return []
 
 
 # ------------------------------------------------------------------------------------ networks
-def _warn_of_message_absence(system: Interpreter, claims: Claims) -> Iterator[NoEffect]:
+def _warn_of_message_absence(system: Interpreter, claims: PropertyChecker) -> Iterator[NoEffect]:
     """Warn of expressions that depend on a message being gone, which never happens on a set
     network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
@@ -118,7 +120,7 @@ def _warn_of_message_absence(system: Interpreter, claims: Claims) -> Iterator[No
 
 # ------------------------------------------------------------------------------------- quorums
 def _warn_of_larger_quorums(
-    system: Interpreter, claims: Claims, states: Sequence[State]
+    system: Interpreter, claims: PropertyChecker, states: Sequence[State]
 ) -> Iterator[NoEffect]:
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
     model, universe = system.model, system.codec.universe
@@ -151,7 +153,7 @@ def _warn_of_larger_quorums(
                     span = next(p.span for p in spec.properties if p.name == name)
                     yield NoEffect(f"{name} is violated once larger quorums count", span, advice)
                     return
-            known = {state, *(target for _, _, target in system.triples(state))}
+            known = {state, *(target for _, _, target in system.successor_tuples(state))}
             for step in larger.successors(state):
                 if step.target not in known:
                     yield NoEffect(*_describe_unexplored_step(larger, step), advice)

@@ -23,9 +23,9 @@ from .backends.z3.bounded import BoundedResult, bounded_model_check
 from .check import run_stages, versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first
-from .explore.claims import Claims
-from .explore.search import Exploration, Limits, MistakeFound, Report, Why
-from .explore.system import Form, PythonSystem, System
+from .explore.property_checks import PropertyChecker
+from .explore.search import Exploration, Limits, Report, RuntimeErrorFound, StopReason
+from .explore.system import PythonSystem, System, TemporalOperator
 from .frontend.read import read
 from .languages.base import LoadedModel
 from .languages.python import LoadedProtocol
@@ -100,18 +100,18 @@ def check_bounded(
                 f"{most >> 20:,} MiB; raise --memory or lower --depth"
             )
             return Exploration(
-                stopped=Why.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
+                stopped=StopReason.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
             )
         exploration.seconds = result.seconds
         if result.finding is not None:
             exploration.findings.append(result.finding)
             exploration.halted = True
         elif result.unknown is not None:
-            exploration.stopped = Why.SOLVER
+            exploration.stopped = StopReason.SOLVER
         elif result.steps < steps:
-            exploration.stopped = Why.TIME
+            exploration.stopped = StopReason.TIME
         if result.finding is None and result.unrolling is not None:
-            asked = Claims(system, names)
+            asked = PropertyChecker(system, names)
             simulated = simulate_circuit(system, asked, result.unrolling, result.refuted)
             loaded.cross_check(system, asked, simulated)
         return exploration
@@ -123,19 +123,21 @@ def check_bounded(
         return verdict
     verdict = _restrict_verdict(verdict, made[0], {solver: solver_version(using)})
     if isinstance(verdict, Holds) and (dropped := dropped_properties(model.protocol)):
-        return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), Why.IMPORT)
+        return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), StopReason.IMPORT)
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
-        return Unknown(verdict.evidence, Why.NOTHING)  # no property was checked
+        return Unknown(verdict.evidence, StopReason.NOTHING)  # no property was checked
     if not isinstance(verdict, Holds):
         return verdict
     if skipped := [name for name in verdict.evidence.unjudged if name in requested]:
-        return Unknown(replace(verdict.evidence, stopped_by=", ".join(skipped)), Why.UNSUPPORTED)
+        return Unknown(
+            replace(verdict.evidence, stopped_by=", ".join(skipped)), StopReason.UNSUPPORTED
+        )
     return _check_vacuity(verdict, loaded, system)
 
 
 def unsupported_properties(model: Model) -> tuple[str, ...]:
     """Return the model's properties if bounded model checking supports none of them, else ()."""
-    kinds = ("refines", "reachable", *(form.value for form in Form))
+    kinds = ("refines", "reachable", *(form.value for form in TemporalOperator))
     elsewhere = [name for kind in kinds for name in methods_of(model.protocol, kind)]
     safety = [
         name for k in ("invariant", "step_invariant") for name in methods_of(model.protocol, k)
@@ -151,12 +153,12 @@ def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Ve
     allows no step.
     """
     try:
-        first = breadth_first(system, Claims(system, ()), Limits(depth=1))
-    except MistakeFound:  # in a step beyond the bound
+        first = breadth_first(system, PropertyChecker(system, ()), Limits(depth=1))
+    except RuntimeErrorFound:  # in a step beyond the bound
         return verdict
     evidence, cuts = verdict.evidence, tuple(loaded.warn_of_blocking_constraints(first))
     evidence = replace(evidence, warnings=evidence.warnings + cuts, cut_off=bool(cuts))
-    return Holds(evidence) if first.initial else Unknown(evidence, Why.NOTHING)
+    return Holds(evidence) if first.initial else Unknown(evidence, StopReason.NOTHING)
 
 
 def _restrict_verdict(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:

@@ -20,27 +20,27 @@ from .answers.counterexample import Behaviour, behaviour_of
 from .answers.evidence import versions
 from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from .engine import Engine, system_of
-from .explore.claims import Kind
+from .explore.property_checks import PropertyKind
 from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import (
     NO_LIMITS,
     Exploration,
     Limits,
-    MistakeFound,
     Report,
+    RuntimeErrorFound,
+    SimulationSettings,
     Stopped,
-    Walks,
-    Why,
+    StopReason,
 )
-from .explore.system import Form
-from .languages.base import ABORTED, LoadedModel, Mistake, discard_checkpoint
+from .explore.system import TemporalOperator
+from .languages.base import ABORTED, LoadedModel, RuntimeErrorReport, discard_checkpoint
 from .models import AnyModel, TlaModel, run_on_suitable_stack
 from .plan import Order, Plan, resolve_plan
 
 __all__ = [
-    "Mistake",
     "Order",
-    "Walks",
+    "RuntimeErrorReport",
+    "SimulationSettings",
     "check",
     "property_names",
     "run_stages",
@@ -97,13 +97,13 @@ def check(
     )
     evidence = verdict.evidence
     if isinstance(verdict, Holds) and not (evidence.states or evidence.remarks.assumptions_only):
-        return Unknown(evidence, Why.NOTHING)  # every property is vacuous
+        return Unknown(evidence, StopReason.NOTHING)  # every property is vacuous
     return verdict
 
 
 def simulate(
     model: AnyModel,
-    walks: Walks,
+    walks: SimulationSettings,
     *,
     engine: Engine = Engine.AUTO,
     limits: Limits = NO_LIMITS,
@@ -131,7 +131,9 @@ def simulate(
     return run_on_suitable_stack(model, lambda: run_stages(_load(model, plan), _take_random_walks))
 
 
-def sample(model: AnyModel, walks: Walks, *, engine: Engine = Engine.AUTO) -> Behaviour | None:
+def sample(
+    model: AnyModel, walks: SimulationSettings, *, engine: Engine = Engine.AUTO
+) -> Behaviour | None:
     """Return the first of the walks, unchecked; None if the model has no initial state."""
     from .explore.random_walk import walk  # noqa: PLC0415  # only on request
 
@@ -139,8 +141,8 @@ def sample(model: AnyModel, walks: Walks, *, engine: Engine = Engine.AUTO) -> Be
         system = system_of(model, engine)
         try:
             path = walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
-        except MistakeFound as found:
-            raise Mistake(
+        except RuntimeErrorFound as found:
+            raise RuntimeErrorReport(
                 found.error, None if found.path is None else behaviour_of(system, found.path)
             ) from found
         return None if path is None else behaviour_of(system, path)
@@ -159,9 +161,9 @@ def run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdi
             found = with_deep_stack(search, loaded)
     except Stopped as stop:  # outside a search, which would have returned its counts
         return Unknown(loaded.describe_instance(), stop.why)
-    except MistakeFound as error:
+    except RuntimeErrorFound as error:
         behaviour = None if error.path is None else behaviour_of(loaded.system, error.path)
-        raise Mistake(error.error, behaviour) from error
+        raise RuntimeErrorReport(error.error, behaviour) from error
     if found.expanded and not found.halted and found.stopped not in ABORTED:
         with_deep_stack(loaded.validate, found)
     return _report(loaded, found)
@@ -218,7 +220,7 @@ def _report(loaded: Loaded, found: Exploration) -> Verdict:
     shortest = loaded.plan.is_breadth_first
     findings = found.findings if shortest else map(loaded.shorten, found.findings)
     violations = tuple(map(loaded.describe_violation, findings))
-    if all(v.kind is Kind.DEADLOCK for v in violations):
+    if all(v.kind is PropertyKind.DEADLOCK for v in violations):
         return Deadlocked(evidence, violations[0])
     return Violated(evidence, violations)
 
@@ -276,5 +278,11 @@ def _require_properties(model: Model, names: Sequence[str]) -> None:
 
 def property_names(model: Model) -> list[str]:
     """Return the names of all properties of a model."""
-    kinds = ("invariant", "step_invariant", "reachable", *(f.value for f in Form), "refines")
+    kinds = (
+        "invariant",
+        "step_invariant",
+        "reachable",
+        *(f.value for f in TemporalOperator),
+        "refines",
+    )
     return [name for kind in kinds for name in methods_of(model.protocol, kind)]

@@ -20,9 +20,9 @@ from ..spec.lang.protocol import Protocol, fields_of
 from .answers.counterexample import behaviour_of
 from .backends.codec import all_records
 from .backends.interpret import Interpreter
-from .explore.claims import Claims
+from .explore.property_checks import PropertyChecker
 from .explore.resources import NO_RESOURCES
-from .explore.search import Limits, MistakeFound, Why
+from .explore.search import Limits, RuntimeErrorFound, StopReason
 from .explore.system import State
 from .frontend.read import read
 from .inclusion import Inclusion, SubsetNode, TraceInclusion
@@ -158,7 +158,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         try:
             found = search_natively(
                 system,
-                Claims(system),
+                PropertyChecker(system),
                 Limits(seconds=left_s),
                 keep_going=False,
                 cache=True,
@@ -168,9 +168,9 @@ class ProtocolPair(TraceInclusion[Interpreter]):
             )
         except Unsupported:
             return Inclusion()
-        except MistakeFound as mistake:
+        except RuntimeErrorFound as mistake:
             raise mistake.error from None
-        if found.stopped is Why.INTERRUPTED:
+        if found.stopped is StopReason.INTERRUPTED:
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
             return Inclusion(behaviour_of(system, path))

@@ -15,7 +15,7 @@ from .tla import syntax as s
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
 from .tla.evaluate.values import show, values_equal
-from .tla.model import Claim, Model
+from .tla.model import Model, NamedFormula
 from .tla.names import DefinedOperator, Scope, Substitution
 from .tla.system import TlaState, TlaSystem, unwrap
 
@@ -76,7 +76,9 @@ class ModulePair(TraceInclusion[TlaSystem]):
             if name not in machines[1].model.root.constants:
                 continue
             with suppress(TlaError):  # an operator, or an unused constant without a value
-                there, here = (m.value(s.Apply(name), m.model.root.scope) for m in machines)
+                there, here = (
+                    m.evaluate_constant(s.Apply(name), m.model.root.scope) for m in machines
+                )
                 if not values_equal(there, here):
                     raise UsageError(
                         f"{name} is {show(there)} in {base} and {show(here)} in {mine}; "
@@ -98,11 +100,11 @@ def _load_comparable(model: TlaModel) -> TlaSystem:
     return system
 
 
-def _properties(model: Model) -> list[Claim]:
+def _properties(model: Model) -> list[NamedFormula]:
     return [*model.invariants, *model.properties, *filter(None, [model.postcondition])]
 
 
-def _definition_closure(claim: Claim, model: Model) -> list[object]:
+def _definition_closure(claim: NamedFormula, model: Model) -> list[object]:
     """List the syntax that a formula depends on, so that equal lists have the same meaning.
 
     A formula that reaches into a named instance depends on all other modules.

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, assert_never, overload
 from ..spec.lang.errors import ErrorCollector, SpecError
 from ..spec.lang.model import Model
 from ..spec.lang.values import Universe
-from .explore.claims import Claims
+from .explore.property_checks import PropertyChecker
 from .explore.system import PythonSystem
 from .models import TlaModel
 
@@ -63,14 +63,18 @@ def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSyst
             assert_never(engine)
 
 
-def load_with_properties(model: Model | TlaModel) -> tuple[PythonSystem | TlaSystem, Claims]:
+def load_with_properties(
+    model: Model | TlaModel,
+) -> tuple[PythonSystem | TlaSystem, PropertyChecker]:
     """Return a model's interpreted system, without symmetry reduction, and its properties."""
     if isinstance(model, Model):
         system = system_of(model, Engine.INTERPRET)
-        return system, Claims(system, model.properties, deadlock=model.deadlock)
+        return system, PropertyChecker(system, model.properties, deadlock=model.deadlock)
     module = system_of(replace(model, symmetry=False), Engine.INTERPRET)
     configured = module.machine.model.configuration.deadlock
-    return module, Claims(module, deadlock=configured if model.deadlock is None else model.deadlock)
+    return module, PropertyChecker(
+        module, deadlock=configured if model.deadlock is None else model.deadlock
+    )
 
 
 def universe_of(model: Model) -> Universe:

@@ -10,7 +10,7 @@ from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import UsageError
 from .engine import Engine
 from .explore.resources import NO_RESOURCES, Resources
-from .explore.search import NO_LIMITS, Limits, Report, Walks
+from .explore.search import NO_LIMITS, Limits, Report, SimulationSettings
 from .models import AnyModel, TlaModel
 
 __all__ = ["Order", "Plan", "refuse_fingerprints_for_liveness", "resolve_plan"]
@@ -29,7 +29,7 @@ class Plan:
 
     engine: Engine = Engine.AUTO
     order: Order = Order.BREADTH_FIRST
-    walks: Walks | None = None
+    walks: SimulationSettings | None = None
     limits: Limits = NO_LIMITS
     keep_going: bool = False
     cache: bool = True
@@ -58,7 +58,7 @@ def resolve_plan(model: AnyModel, plan: Plan) -> Plan:
         resources = replace(resources, threads=None, memory_bytes=None)
     elif model.symmetry and plan.order is not Order.BREADTH_FIRST:
         raise UsageError("symmetry is for breadth-first search; leave out --search dfs")
-    if plan.engine is Engine.AUTO and resources.need_machine_code:
+    if plan.engine is Engine.AUTO and resources.needs_native_code:
         plan = replace(plan, engine=Engine.NATIVE)
     if plan.engine is Engine.NATIVE:
         if plan.order is not Order.BREADTH_FIRST:

@@ -25,7 +25,7 @@ from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from .check import check
 from .compare import MOST_PERMUTATIONS
 from .engine import Engine
-from .explore.search import Limits, Why
+from .explore.search import Limits, StopReason
 from .frontend.discover import SPEC, FoundModel, find_models
 from .frontend.overrides import Overrides, apply_overrides, format_network
 from .frontend.read import read
@@ -205,12 +205,12 @@ def sweep(grid: Grid, seconds: float, report: Callable[[Model], None]) -> SweepR
             match verdict:
                 case Violated() | Deadlocked():
                     return replace(swept, broken=point)
-                case Unknown(why=Why.INTERRUPTED):
+                case Unknown(why=StopReason.INTERRUPTED):
                     return replace(swept, interrupted=True)
-                case Unknown(why=why) if why is not Why.NOTHING:
-                    if why is Why.STATES:
+                case Unknown(why=why) if why is not StopReason.NOTHING:
+                    if why is StopReason.STATES:
                         heapq.heappush(waiting, (_estimate_cost(grid, point, done, states), point))
-                    elif why is Why.TIME and not last:
+                    elif why is StopReason.TIME and not last:
                         heapq.heappush(waiting, (math.inf, point))
                     continue
                 case _:

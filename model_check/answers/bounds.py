@@ -14,7 +14,7 @@ from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
-from ..explore.system import Form
+from ..explore.system import TemporalOperator
 from .rendering import render
 
 __all__ = ["Bounds", "bounds_of", "liveness_property_names"]
@@ -129,7 +129,7 @@ def fairness_phrases(assumed: Iterable[str]) -> list[str]:
 
 def liveness_property_names(model: Model) -> list[str]:
     """Return the names of the selected liveness properties. Only these depend on fairness."""
-    names = [name for form in Form for name in methods_of(model.protocol, form.value)]
+    names = [name for form in TemporalOperator for name in methods_of(model.protocol, form.value)]
     return [x for x in names if model.properties is None or x in model.properties]
 
 

@@ -12,7 +12,7 @@ from typing import Any, assert_never
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, shown_path
-from ..explore.claims import Kind
+from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Notation, Presentation, System
 from .difference import differences, initial_lines
@@ -138,7 +138,7 @@ class ViolatedProperty:
     ``because`` says which values make it false of the last state or step, as far as that is known.
     """
 
-    kind: Kind
+    kind: PropertyKind
     name: str
     doc: str = ""
     place: str | None = None
@@ -197,25 +197,25 @@ class Counterexample:
         steps = self.steps
         after = f"after {steps} step{'s' * (steps != 1)}" if steps else "in the initial state"
         match claim.kind:
-            case Kind.INVARIANT:
+            case PropertyKind.INVARIANT:
                 head = f"{claim.name} is false {after}"
-            case Kind.STEP_INVARIANT:
+            case PropertyKind.STEP_INVARIANT:
                 head = f"{claim.name} is false of step {steps}"
-            case Kind.REFINEMENT if not claim.is_mapping:
+            case PropertyKind.REFINEMENT if not claim.is_mapping:
                 head = f"{claim.name} is false {after}"
-            case Kind.REACHABLE if self.behaviour is not None:  # a POSTCONDITION
+            case PropertyKind.REACHABLE if self.behaviour is not None:  # a POSTCONDITION
                 head = f"{claim.name} is false at the end of the search, which got this far"
-            case Kind.REFINEMENT:
+            case PropertyKind.REFINEMENT:
                 head = (
                     f"step {steps} is neither a step nor a stuttering under {claim.name}"
                     if steps
                     else f"the initial state is mapped to none by {claim.name}"
                 )
-            case Kind.DEADLOCK:
+            case PropertyKind.DEADLOCK:
                 head = f"nothing can happen any more {after}"
-            case Kind.LIVENESS:
+            case PropertyKind.LIVENESS:
                 head = f"{claim.name} is false of this behaviour"
-            case Kind.REACHABLE:
+            case PropertyKind.REACHABLE:
                 head = f"{claim.name} is never true"
             case _:
                 assert_never(claim.kind)

@@ -253,7 +253,7 @@ def fingerprint_answer(fingerprint: Fingerprint | None) -> FingerprintAnswer | N
         return None
     return FingerprintAnswer(
         bits=fingerprint.bits,
-        omission_below=fingerprint.omission,
+        omission_below=fingerprint.omission_probability,
         key_bytes=fingerprint.key_bytes,
         seed=fingerprint.seed_text,
         text=fingerprint.text(),

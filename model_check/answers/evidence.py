@@ -8,8 +8,8 @@ from dataclasses import field
 
 from ... import __version__
 from ...spec.lang.classes import dataclass
-from ..explore.claims import Kind
 from ..explore.fingerprint import Fingerprint
+from ..explore.property_checks import PropertyKind
 from ..explore.system import NoEffect, RequireCount
 from .bounds import Bounds
 
@@ -20,7 +20,7 @@ __all__ = ["ActionCoverage", "DeadAction", "Evidence", "Property", "Remarks", "v
 class Property:
     """A property that was checked."""
 
-    kind: Kind
+    kind: PropertyKind
     name: str
 
 

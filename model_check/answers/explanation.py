@@ -16,18 +16,18 @@ from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ...spec.lang.source import method_ast, span_of
 from ...spec.lang.values import Universe
-from ..explore.claims import Kind
-from ..explore.system import Form
+from ..explore.property_checks import PropertyKind
+from ..explore.system import TemporalOperator
 from .counterexample import Behaviour, ViolatedProperty
 from .rendering import render, sort_key
 
 __all__ = ["describe_violated_property", "explain_why_false"]
 
 KINDS = {
-    Kind.INVARIANT: "invariant",
-    Kind.STEP_INVARIANT: "step_invariant",
-    Kind.REACHABLE: "reachable",
-    Kind.REFINEMENT: "refines",
+    PropertyKind.INVARIANT: "invariant",
+    PropertyKind.STEP_INVARIANT: "step_invariant",
+    PropertyKind.REACHABLE: "reachable",
+    PropertyKind.REFINEMENT: "refines",
 }
 """The decorator of each kind of property. Liveness has several, and is not listed."""
 NUMBER = re.compile(r" \([A-Z]{1,2}\d+\)")
@@ -36,20 +36,24 @@ DEEPEST = 12
 
 
 def describe_violated_property(
-    model: Model, universe: Universe, kind: Kind, name: str, behaviour: Behaviour | None
+    model: Model, universe: Universe, kind: PropertyKind, name: str, behaviour: Behaviour | None
 ) -> ViolatedProperty:
     """Return a violated property with its docstring, its place, and the values that violate it."""
-    if kind is Kind.DEADLOCK:
+    if kind is PropertyKind.DEADLOCK:
         return ViolatedProperty(kind, name, because=_deadlock_advice(model))
-    words = [form.value for form in Form] if kind is Kind.LIVENESS else [KINDS[kind]]
+    words = (
+        [form.value for form in TemporalOperator]
+        if kind is PropertyKind.LIVENESS
+        else [KINDS[kind]]
+    )
     found = (methods_of(model.protocol, word).get(name) for word in words)
     method = next((m for m in found if m is not None), None)
     if method is None:
         return ViolatedProperty(kind, name)
     because: tuple[str, ...] = ()
-    if behaviour is not None and kind in (Kind.INVARIANT, Kind.STEP_INVARIANT):
+    if behaviour is not None and kind in (PropertyKind.INVARIANT, PropertyKind.STEP_INVARIANT):
         states = behaviour.states()
-        if kind is Kind.INVARIANT:
+        if kind is PropertyKind.INVARIANT:
             because = explain_why_false(model.protocol, universe, method, states[-1])
         elif len(states) > 1:
             because = explain_why_false(model.protocol, universe, method, states[-2], states[-1])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from ..explore.search import Why
+from ..explore.search import StopReason
 from .counterexample import Counterexample
 from .evidence import Evidence
 
@@ -28,40 +28,40 @@ def describe_trace_length(counterexample: Counterexample) -> str:
             return f"{steps} and a cycle of {cycle}"
 
 
-def describe_stop_reason(why: Why, evidence: Evidence) -> str:
+def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
     """Say why a search ended early, and what it has established all the same."""
     by = f" ({evidence.stopped_by})" if evidence.stopped_by else ""
     match why:
-        case Why.STATES:
+        case StopReason.STATES:
             return "stopped at the state limit"
-        case Why.TIME:
+        case StopReason.TIME:
             return "stopped at the time limit"
-        case Why.MEMORY:
+        case StopReason.MEMORY:
             return f"out of memory{by}"
-        case Why.WORKERS:
+        case StopReason.WORKERS:
             return f"workers were lost again and again{by}"
-        case Why.DISK:
+        case StopReason.DISK:
             return f"the disk cannot be written{by}"
-        case Why.INTERRUPTED:
+        case StopReason.INTERRUPTED:
             return "interrupted"
-        case Why.DEPTH:
+        case StopReason.DEPTH:
             deep = "" if evidence.depth is None else f" {evidence.depth}"
             return f"nothing violated up to depth{deep}"
-        case Why.UNSUPPORTED:
+        case StopReason.UNSUPPORTED:
             return f"nothing violated, but only `check` can check {evidence.stopped_by}"
-        case Why.SOLVER:
+        case StopReason.SOLVER:
             return "the solver gave up"
-        case Why.CONSTRAINT:
+        case StopReason.CONSTRAINT:
             return "liveness is undecided, because a constraint excludes states"
-        case Why.VIEW:
+        case StopReason.VIEW:
             return "liveness is undecided, because VIEW merges distinct states"
-        case Why.NOTHING:
+        case StopReason.NOTHING:
             if evidence.gates is not None and not evidence.properties:
                 return "no property is of a kind that a bounded check supports"
             return "there was no state to check"
-        case Why.IMPORT:
+        case StopReason.IMPORT:
             return f"nothing violated, but the import leaves out {evidence.stopped_by}"
-        case Why.SAMPLED:
+        case StopReason.SAMPLED:
             return f"nothing violated in {count(evidence.walks, 'random walk')}"
         case _:
             assert_never(why)

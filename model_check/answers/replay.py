@@ -17,9 +17,9 @@ from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Disabled
 from ..engine import Engine, system_of
-from ..explore.claims import Broken, Claims, Kind
-from ..explore.fairness import demands_of, fairness_of_lasso
+from ..explore.fairness import fairness_assumptions, fairness_of_lasso
 from ..explore.predicate_liveness import lasso_violates
+from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import Path
 from ..explore.system import Transition
 from .counterexample import Behaviour, State, Step
@@ -41,7 +41,7 @@ class ReplayedState:
     call: str
     real: bool
     reasons: tuple[str, ...]
-    broken: tuple[Broken, ...]
+    broken: tuple[ViolatedProperty, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class Replay:
     """
 
     states: tuple[ReplayedState, ...]
-    long_run: tuple[Broken, ...] = ()
+    long_run: tuple[ViolatedProperty, ...] = ()
     unfair: tuple[str, ...] = ()
 
     @property
@@ -61,7 +61,7 @@ class Replay:
         return all(s.real for s in self.states)
 
     @property
-    def violations(self) -> list[Broken]:
+    def violations(self) -> list[ViolatedProperty]:
         """Every property that is violated somewhere, in order of first occurrence."""
         return list(dict.fromkeys([*(b for s in self.states for b in s.broken), *self.long_run]))
 
@@ -98,10 +98,10 @@ class _Replayer:
         self.model = model
         self.execution = Execution(model)
         self.system = system_of(model, Engine.PYTHON)
-        self.claims = Claims(self.system, model.properties, deadlock=model.deadlock)
+        self.claims = PropertyChecker(self.system, model.properties, deadlock=model.deadlock)
         self.targets = lru_cache(REMEMBERED)(self._targets)
-        self.of_state = lru_cache(REMEMBERED)(self.claims.state)
-        self.of_step = lru_cache(REMEMBERED)(self.claims.step)
+        self.of_state = lru_cache(REMEMBERED)(self.claims.check_state)
+        self.of_step = lru_cache(REMEMBERED)(self.claims.check_step)
 
     def replay(self, behaviour: Behaviour) -> Replay:
         states = [self.check_initial_state(behaviour.initial)]
@@ -116,7 +116,7 @@ class _Replayer:
                 snapshots.append(after)
             before = after
         if self.claims.deadlock:
-            stuck = self.claims.stuck(before, len(self.system.successors(before)))
+            stuck = self.claims.check_deadlock(before, len(self.system.successors(before)))
             states[-1] = replace(states[-1], broken=(*states[-1].broken, *stuck))
         loop = behaviour.loop
         if loop is None:
@@ -139,12 +139,15 @@ class _Replayer:
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
         steps = (Transition(s.action, tuple(s.arguments.values()), t) for s, t in pairs)
         path = Path(snapshots[0], tuple(steps))
-        accounts = fairness_of_lasso(self.system, demands_of(self.model), path, loop)
+        accounts = fairness_of_lasso(self.system, fairness_assumptions(self.model), path, loop)
         unfair = [a.demand.text for a in accounts if not a.is_fair]
         broken = [
-            Broken(Kind.LIVENESS, name)
+            ViolatedProperty(PropertyKind.LIVENESS, name)
             for name in ([] if unfair else self.claims.liveness)
-            if any(lasso_violates(self.system, c, path, loop) for c in self.system.long_run(name))
+            if any(
+                lasso_violates(self.system, c, path, loop)
+                for c in self.system.liveness_instances(name)
+            )
         ]
         return Replay(tuple(states), tuple(broken), tuple(dict.fromkeys(unfair)))
 
@@ -157,7 +160,7 @@ class _Replayer:
     def check_initial_state(self, state: State) -> ReplayedState:
         snapshot = self.to_snapshot(state, 0)
         initial = list(self.execution.initial())
-        broken = self.claims.initial(snapshot)
+        broken = self.claims.check_initial_state(snapshot)
         if snapshot in initial:
             return ReplayedState("initial state", True, (), tuple(broken))
         reasons = ["this is no initial state"]

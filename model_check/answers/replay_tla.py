@@ -12,9 +12,9 @@ from typing import Any, assert_never
 
 from ...spec.lang.errors import SpecError, UsageError
 from ..engine import load_with_properties
-from ..explore.claims import Broken, Kind
+from ..explore.property_checks import PropertyKind, ViolatedProperty
 from ..explore.system import State, Transition
-from ..explore.temporal import Always, Atom, Both, Either, Eventually, Ltl
+from ..explore.temporal import Always, Atom, Conjunction, Disjunction, Eventually, Ltl
 from ..models import TlaModel
 from ..tla.evaluate.values import ModelValue, Value, values_equal
 from ..tla.system import TlaState, TlaSystem, unwrap
@@ -99,17 +99,20 @@ class _TraceReplayer:
         self.path.append(state)
         self.results.append(ReplayedState(call, not reasons, tuple(reasons), ()))
         if len(self.path) == 1:
-            broken = [*self.claims.initial(state), *self.violated_initial_predicates(state)]
+            broken = [
+                *self.claims.check_initial_state(state),
+                *self.violated_initial_predicates(state),
+            ]
         else:
-            broken = self.claims.step(self.path[-2], state) + self.claims.state(state)
+            broken = self.claims.check_step(self.path[-2], state) + self.claims.check_state(state)
         self.results[-1] = replace(self.results[-1], broken=tuple(broken))
 
-    def violated_initial_predicates(self, state: TlaState) -> Iterator[Broken]:
+    def violated_initial_predicates(self, state: TlaState) -> Iterator[ViolatedProperty]:
         system = self.system
         for name, parts in system.parts.items():
-            predicates = map(system.machine.function, parts.initial)
+            predicates = map(system.machine.compile_function, parts.initial)
             if any(system.evaluate(p, 1, state.values) is not True for p in predicates):
-                yield Broken(Kind.REFINEMENT, name)
+                yield ViolatedProperty(PropertyKind.REFINEMENT, name)
 
     def check_initial_state(self, recorded: Values) -> None:
         initial = self.system.initial()
@@ -147,7 +150,7 @@ class _TraceReplayer:
     def check_deadlock(self) -> None:
         if self.claims.deadlock:
             last, result = self.path[-1], self.results[-1]
-            stuck = self.claims.stuck(last, len(self.system.successors(last)))
+            stuck = self.claims.check_deadlock(last, len(self.system.successors(last)))
             self.results[-1] = replace(result, broken=(*result.broken, *stuck))
 
     # -------------------------------------------------------------------------------- liveness
@@ -155,7 +158,7 @@ class _TraceReplayer:
         lasso = _Lasso(self.system, self.path, loop)
         unfair = tuple(dict.fromkeys(lasso.unmet_fairness()))
         violated = [
-            Broken(Kind.LIVENESS, name)
+            ViolatedProperty(PropertyKind.LIVENESS, name)
             for name in (() if unfair else self.claims.liveness)
             if not all(lasso.evaluate(formula)[0] for formula in self.system.parts[name].long_run)
         ]
@@ -178,8 +181,8 @@ class _Lasso:
         match formula:
             case Atom():
                 return self.evaluate_atom(formula)
-            case Both(parts) | Either(parts):
-                combine = all if isinstance(formula, Both) else any
+            case Conjunction(parts) | Disjunction(parts):
+                combine = all if isinstance(formula, Conjunction) else any
                 values = [self.evaluate(part) for part in parts]
                 return [combine(each[i] for each in values) for i in range(len(self.steps))]
             case Always(inner) | Eventually(inner):
@@ -191,7 +194,7 @@ class _Lasso:
 
     def evaluate_atom(self, atom: Atom) -> list[bool]:
         formula, of_step = self.system.reader.atoms[atom.number]
-        function = self.system.machine.function(formula, steps=of_step)
+        function = self.system.machine.compile_function(formula, steps=of_step)
         values = []
         for source, target in self.steps:
             states = (source.values, target.values) if of_step else (source.values,)
@@ -202,7 +205,7 @@ class _Lasso:
         """Name the fairness conditions and other temporal conjuncts that the behaviour fails."""
         conditions, others = self.system.fairness
         for condition in conditions:
-            action = self.system.machine.action(condition)
+            action = self.system.machine.compile_fair_action(condition)
             enabled, taken = [], False
             for source, target in self.steps[self.loop :]:
                 results = self.system.evaluate(action, source.level, source.values)

@@ -17,8 +17,8 @@ from typing import ClassVar, Literal, Self, assert_never
 
 from ...spec.lang import model as expected
 from ...spec.lang.classes import dataclass
-from ..explore.claims import Kind
-from ..explore.search import Why
+from ..explore.property_checks import PropertyKind
+from ..explore.search import StopReason
 from .counterexample import Counterexample
 from .evidence import ActionCoverage, DeadAction, Evidence, Property
 from .phrases import count, describe_stop_reason, describe_trace_length
@@ -112,7 +112,7 @@ def worst_exit_code(codes: Iterable[ExitCode]) -> ExitCode:
 class Violation:
     """One violated property, with its counterexample."""
 
-    kind: Kind
+    kind: PropertyKind
     name: str
     counterexample: Counterexample
 
@@ -219,7 +219,7 @@ class Unknown(VerdictBase):
     """No violation was found, but the search was incomplete."""
 
     evidence: Evidence
-    why: Why
+    why: StopReason
 
 
 Verdict = Holds | Violated | Deadlocked | AssumptionFalse | Unknown
@@ -242,7 +242,7 @@ def headline(verdict: Verdict) -> str:
         case Violated(_, violations):
             first = violations[0]
             more = f" (and {len(violations) - 1} more)" if len(violations) > 1 else ""
-            if first.kind is Kind.REACHABLE:
+            if first.kind is PropertyKind.REACHABLE:
                 return f"{first.name} never reached{more}"
             return f"{first.name} violated in {describe_trace_length(first.counterexample)}{more}"
         case Deadlocked(_, violation):
@@ -268,26 +268,39 @@ def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
             return ExitCode.ASSUMPTION
         case Unknown(_, why):
             match why:
-                case Why.STATES | Why.TIME | Why.MEMORY | Why.DISK | Why.WORKERS:
+                case (
+                    StopReason.STATES
+                    | StopReason.TIME
+                    | StopReason.MEMORY
+                    | StopReason.DISK
+                    | StopReason.WORKERS
+                ):
                     return ExitCode.LIMIT
-                case Why.UNSUPPORTED:
+                case StopReason.UNSUPPORTED:
                     return ExitCode.INCONCLUSIVE
-                case Why.DEPTH | Why.SAMPLED | Why.SOLVER | Why.CONSTRAINT | Why.VIEW | Why.NOTHING:
+                case (
+                    StopReason.DEPTH
+                    | StopReason.SAMPLED
+                    | StopReason.SOLVER
+                    | StopReason.CONSTRAINT
+                    | StopReason.VIEW
+                    | StopReason.NOTHING
+                ):
                     return ExitCode.INCONCLUSIVE
-                case Why.IMPORT:
+                case StopReason.IMPORT:
                     return ExitCode.INCONCLUSIVE
-                case Why.INTERRUPTED:
+                case StopReason.INTERRUPTED:
                     return ExitCode.INTERRUPTED
 
 
-def exit_code_of_kind(kind: Kind) -> ExitCode:
+def exit_code_of_kind(kind: PropertyKind) -> ExitCode:
     """Return the exit code for a violated property of this kind."""
     match kind:
-        case Kind.INVARIANT | Kind.STEP_INVARIANT | Kind.REACHABLE:
+        case PropertyKind.INVARIANT | PropertyKind.STEP_INVARIANT | PropertyKind.REACHABLE:
             return ExitCode.SAFETY
-        case Kind.REFINEMENT | Kind.LIVENESS:
+        case PropertyKind.REFINEMENT | PropertyKind.LIVENESS:
             return ExitCode.REFINEMENT
-        case Kind.DEADLOCK:
+        case PropertyKind.DEADLOCK:
             return ExitCode.DEADLOCK
 
 

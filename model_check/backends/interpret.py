@@ -24,7 +24,7 @@ from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mistakes import none_used
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
-from ..explore.system import Form, LongRun, RequireCount, State, Transition
+from ..explore.system import LivenessInstance, RequireCount, State, TemporalOperator, Transition
 from ..ir import nodes as n
 from ..ir.show import show_stmt
 from ..ir.wellformed import Stage, check_wellformed
@@ -109,7 +109,7 @@ class Interpreter:
             for name, routine in self._emitted.properties.items()
             if name not in self._long_run
         }
-        self._judged: dict[LongRun, tuple[_AdaptiveMemoTable, _QueryCounter]] = {}
+        self._judged: dict[LivenessInstance, tuple[_AdaptiveMemoTable, _QueryCounter]] = {}
         self._premises = {
             name: self._make_memo_table(routine) for name, routine in self._emitted.premises.items()
         }
@@ -242,7 +242,7 @@ class Interpreter:
             self._raise_explained_error(beyond, partial(_take_every_step, self.decode(state)))
         return steps
 
-    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+    def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return the successors as plain (action, arguments, target) tuples, which is much
         faster."""
         try:
@@ -286,7 +286,7 @@ class Interpreter:
         except Exception:
             return False
 
-    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
         names = tuple(names)
         false = self._false_properties(state, names)
         return [name for name in names if name not in false]
@@ -347,13 +347,13 @@ class Interpreter:
         return found
 
     # ---------------------------------------------------------------------------- liveness
-    def long_run(self, name: str) -> Sequence[LongRun]:
+    def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
         p = self._long_run[name]
         domains = [self.codec.all_values(x.sort) for x in p.parameters]
-        form = Form(p.kind.value)
-        return [LongRun(name, form, chosen) for chosen in itertools.product(*domains)]
+        form = TemporalOperator(p.kind.value)
+        return [LivenessInstance(name, form, chosen) for chosen in itertools.product(*domains)]
 
-    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
+    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
         if claim not in self._judged:
             routine, tally = self._emitted.properties[claim.name], _QueryCounter()
             function = partial(self._compiled_function(routine), *claim.arguments)
@@ -369,9 +369,9 @@ class Interpreter:
             self._raise_explained_error(
                 error, lambda plain: plain.judge(claim.name, arguments, snapshot)
             )
-        return found if claim.form is Form.LEADS_TO else (True, found)
+        return found if claim.form is TemporalOperator.LEADS_TO else (True, found)
 
-    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
+    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
         parameters = self._long_run[claim.name].parameters
         return {
             p.name: self.codec.decode(p.sort, x)
@@ -417,7 +417,7 @@ class Interpreter:
         both = replace(routine, after=routine.cells)
         return _AdaptiveMemoTable(is_abstract_step, both, self._of_steps, of_steps=True)
 
-    def image(self, name: str, state: State) -> Mapping[str, Any]:
+    def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         return self._abstract[name].show(self._abstract_state(name, state))
 
     def _abstract_state(self, name: str, state: State) -> State:
@@ -433,7 +433,9 @@ class Interpreter:
         if state not in known:
             if len(known) >= MAX_MEMO_ENTRIES:
                 known.clear()
-            known[state] = frozenset(map(itemgetter(2), self._abstract[name].triples(state)))
+            known[state] = frozenset(
+                map(itemgetter(2), self._abstract[name].successor_tuples(state))
+            )
         return known[state]
 
     # -------------------------------------------------------------------------- diagnosis

@@ -13,7 +13,7 @@ from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.values import Universe
-from ..explore.system import Form, LongRun, RequireCount, State, Transition
+from ..explore.system import LivenessInstance, RequireCount, State, TemporalOperator, Transition
 
 __all__ = ["PlainPythonSystem", "make_execution", "plain_python_system"]
 
@@ -71,7 +71,9 @@ class PlainPythonSystem:
         self.step_invariants = self._method_names("step_invariant")
         self.reachables = self._method_names("reachable")
         self.refinements = self._method_names("refines")
-        self._forms = {name: form for form in Form for name in self._method_names(form.value)}
+        self._forms = {
+            name: form for form in TemporalOperator for name in self._method_names(form.value)
+        }
         self.liveness = tuple(self._forms)
         self._constraints = self._method_names("constraint")
         self._terminals = self._method_names("terminal")
@@ -139,18 +141,18 @@ class PlainPythonSystem:
             if (only is None or name in only) and not holds(name, before, after)
         ]
 
-    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
         return [name for name in names if self._holds(name, state)]
 
-    def long_run(self, name: str) -> Sequence[LongRun]:
+    def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
         choices = self.execution.choices_of_claim(name)
-        return [LongRun(name, self._forms[name], chosen) for chosen in choices]
+        return [LivenessInstance(name, self._forms[name], chosen) for chosen in choices]
 
-    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
+    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
         found = self.execution.judge(claim.name, claim.arguments, _as_snapshot(state))
         return found if isinstance(found, tuple) else (True, found)
 
-    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
+    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
         names = list(inspect.signature(getattr(self.model.protocol, claim.name)).parameters)[1:]
         return dict(zip(names, claim.arguments, strict=True))
 
@@ -188,7 +190,7 @@ class PlainPythonSystem:
             self._abstract_steps[key] = frozenset(s.state for s in steps)
         return self._abstract_steps[key]
 
-    def image(self, name: str, state: State) -> Mapping[str, Any]:
+    def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         with self.universe:
             return dict(vars(self.execution.image(name, _as_snapshot(state))))
 

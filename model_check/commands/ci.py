@@ -28,7 +28,7 @@ from ..answers.reports import (
 )
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import CacheKeys, verdict_cache
-from ..explore.resources import processors
+from ..explore.resources import count_processors
 from ..files import read_text, write_text
 from ..frontend.contents import describe_unlisted_protocols, line_of, list_models_and_proofs
 from ..frontend.discover import FoundModel, FoundProof
@@ -192,7 +192,7 @@ def run_jobs(new: Sequence[Job], options: Options) -> Iterator[tuple[Job, Report
     from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
     from .report_entries import check_for_report  # noqa: PLC0415  # likewise
 
-    options = replace(options, jobs=options.jobs or processors())
+    options = replace(options, jobs=options.jobs or count_processors())
     for kind, jobs in (((FoundModel, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
         tasks = [partial(check_for_report, q.found, q.at, options) for q in some]

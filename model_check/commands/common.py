@@ -16,7 +16,7 @@ from ...spec.lang.errors import (
 )
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
-from ..explore.search import Limits, Walks
+from ..explore.search import Limits, SimulationSettings
 from ..explore.system import NoEffect
 from .options import Options
 
@@ -80,7 +80,7 @@ def search_limits(options: Options) -> Limits:
     return Limits(states=options.max_states, seconds=options.time_s, depth=options.depth)
 
 
-def walk_settings(options: Options) -> Walks:
+def walk_settings(options: Options) -> SimulationSettings:
     seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
-    number = options.walks or (100 if options.time_s is None else Walks.MANY)
-    return Walks(seed=seed, number=number, steps=options.steps, first=options.first)
+    number = options.walks or (100 if options.time_s is None else SimulationSettings.MANY)
+    return SimulationSettings(seed=seed, number=number, steps=options.steps, first=options.first)

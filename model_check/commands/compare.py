@@ -30,7 +30,7 @@ from ..answers.progress import Progress
 from ..answers.replay import replay
 from ..answers.verdict import ExitCode, code_of
 from ..cache_keys import CacheKeys, verdict_cache
-from ..check import Mistake, check, property_names
+from ..check import RuntimeErrorReport, check, property_names
 from ..compare import ProtocolPair, with_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
@@ -266,7 +266,9 @@ def check_every_property(
     limits = Limits(states=most, seconds=options.time_s)
     try:
         verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
-    except Mistake:  # it may follow from a violated property, which is then reported instead
+    except (
+        RuntimeErrorReport
+    ):  # it may follow from a violated property, which is then reported instead
         verdict = check(model, limits=limits, cache=options.cache)
     if code_of(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt

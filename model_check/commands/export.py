@@ -12,7 +12,7 @@ from ...spec.lang.proof import Proof
 from ..answers.document import format_first_trace
 from ..answers.itf import behaviour_to_document
 from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
-from ..check import Walks, check, sample
+from ..check import SimulationSettings, check, sample
 from ..convert.dot import MOST_STATES, export_dot
 from ..convert.latex import export_latex
 from ..explore.search import Limits
@@ -125,7 +125,7 @@ def export_trace(found: FoundModel | FoundModule, steps: int | None, most: int) 
     said, file = headline(verdict), f"{_file_stem(found)}.itf.json"
     if (text := format_first_trace(found, verdict)) is not None:
         return {file: text}, [said]
-    walks = Walks(seed=0, steps=30 if steps is None else steps)
+    walks = SimulationSettings(seed=0, steps=30 if steps is None else steps)
     run = None if isinstance(verdict, AssumptionFalse) else sample(model, walks)
     if run is None:
         raise UsageError(f"{model.name} has no behaviour: {said}")

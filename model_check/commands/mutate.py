@@ -19,7 +19,7 @@ from ..answers.suggestions import suggest_name
 from ..answers.summary import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
-from ..explore.resources import processors
+from ..explore.resources import count_processors
 from ..frontend.discover import FoundProof
 from ..induction.mutation.classification import MutantClassifier, MutantOutcome, MutantResult
 from ..induction.mutation.mutant import Mutant, MutationKind
@@ -122,7 +122,7 @@ def _classify_mutants(
 ) -> MutationResult | ProofResult:
     """Classify the mutants of one proof. If the proof itself fails, return its result instead."""
     start_s = cpu_time_s()
-    jobs = options.jobs or processors()
+    jobs = options.jobs or count_processors()
     proved = prove(
         found.proof, ProverSettings(jobs=jobs), cache=options.cache,
         report=lambda done, of, name: progress.report_text(

@@ -18,7 +18,7 @@ from ..answers.summary import align_columns
 from ..answers.terminal import can_write, width
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
-from ..explore.resources import processors
+from ..explore.resources import count_processors
 from ..frontend.discover import FoundProof, slug_of
 from ..frontend.unchecked import warn_of_overwritten_list, warn_of_unchecked_methods
 from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
@@ -55,7 +55,7 @@ def run_prove(options: ProveOptions) -> int:
         make_folder(Path(options.smtlib))
     settings = ProverSettings(
         resources=options.resources or RESOURCES,
-        jobs=options.jobs or processors(),
+        jobs=options.jobs or count_processors(),
         solver=options.solver,
         seeds=options.seeds,
         smtlib=None if options.smtlib is None else Path(options.smtlib),

@@ -17,7 +17,7 @@ from ...spec.lang.model import Model
 from ..answers.paint import paint_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
-from ..check import Mistake, check, versions
+from ..check import RuntimeErrorReport, check, versions
 from ..engine import Engine
 from ..explore.search import Limits
 from ..frontend.discover import FoundProof
@@ -181,7 +181,7 @@ def _search_beyond_limits(conditions: VerificationConditions, made: BoundedProof
         verdict = check(
             unbounded, engine=Engine.INTERPRET, limits=Limits(states=STATES_BEYOND_LIMITS)
         )
-    except Mistake as mistake:
+    except RuntimeErrorReport as mistake:
         made.seen = InstanceExploration(0, 0, False, None, {}, mistake)
         return
     if isinstance(verdict, Violated):

@@ -16,7 +16,7 @@ from ..answers.itf_foreign import decode_foreign_trace, is_foreign_trace
 from ..answers.paint import paint_for
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
-from ..explore.claims import Kind
+from ..explore.property_checks import PropertyKind
 from ..frontend.discover import FoundModel, find_protocol, models_for
 from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import echo_lines
@@ -116,7 +116,7 @@ def _recorded_module(document: Document, module: str, trace: str, options: Optio
         Path(options.config) if options.config else recorded,
         (*constants, *options.constants),
         tuple(meta.properties),
-        deadlock=(meta.kind == Kind.DEADLOCK.value) if meta.kind else None,
+        deadlock=(meta.kind == PropertyKind.DEADLOCK.value) if meta.kind else None,
     )
 
 
@@ -137,7 +137,7 @@ def _replay_document(
     if not is_foreign_trace(document):
         model = model_from_meta(document.meta, protocol)
         behaviour = Codec(model.protocol, model.universe()).decode_behaviour(document)
-        deadlock = document.meta.kind == Kind.DEADLOCK.value
+        deadlock = document.meta.kind == PropertyKind.DEADLOCK.value
         return model, behaviour, replay(replace(model, deadlock=deadlock), behaviour)
     shown = protocol.__name__
     own = getattr(sys.modules[protocol.__module__], "MODELS", ())

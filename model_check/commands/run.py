@@ -39,7 +39,7 @@ from ..answers.summary import (
 )
 from ..answers.terminal import marks_for, width
 from ..answers.verdict import ExitCode, Verdict, worst_exit_code
-from ..check import Order, Walks, check, sample, simulate, versions, with_options
+from ..check import Order, SimulationSettings, check, sample, simulate, versions, with_options
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..models import AnyModel, FoundModule, TlaModel, is_tla
@@ -550,7 +550,7 @@ def _unchanged_expectation(expect: Expectation | None, _: Verdict) -> Expectatio
     return expect
 
 
-def run_sample(options: Options, walks: Walks) -> int:
+def run_sample(options: Options, walks: SimulationSettings) -> int:
     """``ballotproof simulate --sample``: print a random behaviour without checking it."""
     found, _ = select_models(options)
     if (options.json or options.itf is not None) and len(found) != 1:

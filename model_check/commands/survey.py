@@ -22,7 +22,7 @@ from ..answers.progress import Progress, format_duration
 from ..answers.summary import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..bound import unsupported_properties
-from ..explore.resources import processors
+from ..explore.resources import count_processors
 from ..frontend.discover import (
     SPEC,
     FoundModel,
@@ -67,7 +67,7 @@ def run_survey(options: Options) -> int:
     for one in proofs:
         table.setdefault(row_name(one), SurveyRow())
 
-    jobs = processors()
+    jobs = count_processors()
     if not options.targets:
         print_time_estimate(len(found), len(proofs), jobs)
     print_heading("every state of the instances", options, paint)
@@ -132,7 +132,7 @@ def attempt_all_proofs(
 ) -> Iterable[ProofAttempt[ProofResult]]:
     quiet = ProveOptions(cache=options.cache, quiet=True)
     progress = Progress(sys.stderr, quiet=options.quiet)
-    return run_proofs(proofs, ProverSettings(jobs=processors()), quiet, progress)
+    return run_proofs(proofs, ProverSettings(jobs=count_processors()), quiet, progress)
 
 
 def is_interrupted(table: Mapping[str, SurveyRow]) -> bool:

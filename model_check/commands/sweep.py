@@ -20,7 +20,7 @@ from ..answers.summary import ModelResult, align_columns, format_full_report
 from ..answers.terminal import width
 from ..answers.verdict import ExitCode, Unknown, Verdict, code_of, headline
 from ..check import with_options
-from ..explore.search import Why
+from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network, parse_network
 from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
@@ -110,7 +110,7 @@ def instance_arguments(grid: Grid, point: GridPoint) -> Iterator[str]:
 
 
 def format_verdict(verdict: Verdict) -> str:
-    postponed = isinstance(verdict, Unknown) and verdict.why in (Why.STATES, Why.TIME)
+    postponed = isinstance(verdict, Unknown) and verdict.why in (StopReason.STATES, StopReason.TIME)
     return "not finished" if postponed else headline(verdict)
 
 

@@ -57,7 +57,7 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
                 f"{max(0, visit.depth - 1)}, take a smaller instance, or raise --max-states"
             )
         declared += 1
-        broken = [f"breaks {b.name}" for b in claims.state(visit.state)]
+        broken = [f"breaks {b.name}" for b in claims.check_state(visit.state)]
         look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
         look += ", style=dotted" * (not is_expanded(visit.state))
         whole = _quote(notation.initial_lines(system.show(visit.state)), r"\n")
@@ -72,7 +72,7 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
             calls.setdefault((states.visit_of(step.target).number, step.target), []).append(call)
         for (number, reached), label in calls.items():
             target = states.visits[number]  # under a VIEW, it may differ from the state reached
-            broken = [f"breaks {b.name}" for b in claims.step(source.state, reached)]
+            broken = [f"breaks {b.name}" for b in claims.check_step(source.state, reached)]
             look = ", color=red" * bool(broken) + ", style=dashed" * (target.number < declared)
             if target.number == declared:
                 before, after = system.show(source.state), system.show(target.state)

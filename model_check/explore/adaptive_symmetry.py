@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ...spec.lang.errors import Unsupported
-from .search import Exploration, Limits, Report, Stopped, Why
+from .search import Exploration, Limits, Report, Stopped, StopReason
 
 __all__ = ["search_with_symmetry_if_large"]
 
@@ -37,7 +37,7 @@ def search_with_symmetry_if_large(
 
     def stop_if_large(found: Exploration) -> None:  # a state limit would serialise the threads
         if needs_symmetry(found):
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
         if report is not None:
             report(found)
 
@@ -47,7 +47,7 @@ def search_with_symmetry_if_large(
         return replace(limits, seconds=max(0.0, limits.seconds - (time.monotonic() - start_s)))
 
     first = by_states(limits, stop_if_large)
-    if first.stopped in (Why.TIME, Why.INTERRUPTED) or not needs_symmetry(first):
+    if first.stopped in (StopReason.TIME, StopReason.INTERRUPTED) or not needs_symmetry(first):
         return first, False
     first.expanded = ()  # releases the states
     try:
@@ -55,7 +55,7 @@ def search_with_symmetry_if_large(
     except Unsupported:
         found, orbits = by_states(remaining_limits(), report), False
     except KeyboardInterrupt:  # while it was compiled
-        found, orbits = Exploration(stopped=Why.INTERRUPTED), False
+        found, orbits = Exploration(stopped=StopReason.INTERRUPTED), False
     behind = (len(found.findings), found.depth) < (len(first.findings), first.depth)
     if found.stopped and behind:
         found, orbits = replace(first, stopped=found.stopped), False

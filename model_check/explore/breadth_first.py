@@ -14,7 +14,7 @@ from operator import itemgetter
 from typing import Any
 
 from ...spec.lang.errors import SpecError
-from .claims import Broken, Claims
+from .property_checks import PropertyChecker, ViolatedProperty
 from .search import (
     NO_LIMITS,
     Exploration,
@@ -23,7 +23,7 @@ from .search import (
     Report,
     Search,
     Stopped,
-    Why,
+    StopReason,
     path_of,
 )
 from .store import NO_PARENT, Store
@@ -55,7 +55,7 @@ MOST_CACHED_PROJECTIONS = 1 << 13
 
 def breadth_first(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits = NO_LIMITS,
     *,
     keep_going: bool = False,
@@ -85,7 +85,9 @@ class BreadthFirst(Search):
         self._outside: set[State] = set()
         self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         system = self.system
-        self._steps = system.triples if isinstance(system, FastSuccessors) else system.successors
+        self._steps = (
+            system.successor_tuples if isinstance(system, FastSuccessors) else system.successors
+        )
         self._key = key_function(system)
         self._step_constraint = system if isinstance(system, StepConstraint) else None
         self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
@@ -107,7 +109,7 @@ class BreadthFirst(Search):
             level_end = len(self._store)
             while self._expanded < level_end:
                 self.result.frontier = self.result.states - self._expanded
-                self.beat()
+                self.report_progress()
                 if not self._try_expand_batch(min(level_end, self._expanded + BATCH)):
                     self._expand(self._expanded)
                     self._expanded += 1
@@ -117,12 +119,12 @@ class BreadthFirst(Search):
         self._visit_initial(state)
         self._looking_at = None  # an error before the next one belongs to no state
         self.result.initial = len(self._store)
-        self.beat()
+        self.report_progress()
 
     def _visit_initial(self, state: State) -> None:
         self._looking_at = state
         if not self._is_excluded_now(state, NO_PARENT):
-            self._visit_if_new(state, NO_PARENT, self.claims.initial)
+            self._visit_if_new(state, NO_PARENT, self.claims.check_initial_state)
 
     def _flush_action_counts(self) -> None:
         """Add up the action counts. States that take the same actions are counted together."""
@@ -143,7 +145,7 @@ class BreadthFirst(Search):
         if result.states and not self._plain:
             result.last_path = partial(self._path_to, result.states - 1)
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         states = self._store.path_to(self._expanding)
         if self._looking_at is not None:
             states.append(self._looking_at)
@@ -163,7 +165,7 @@ class BreadthFirst(Search):
             new = (
                 self._collect_new_states(steps) if all(steps) or not self.claims.deadlock else None
             )
-            self._batches = new is not None and self.claims.unremarkable(new)
+            self._batches = new is not None and self.claims.confirm_batch(new)
         except SpecError:
             new, steps, self._batches = None, [], False
         if new is None or not self._batches:
@@ -187,7 +189,7 @@ class BreadthFirst(Search):
         """Return the new states with their parents and actions; None if a step has a violation."""
         new: dict[State, tuple[int, str]] = {}
         states, seen = self._store.states, self._store.numbers
-        of_steps, view, broken = self.claims.of_steps, self.claims.view, self.claims.step
+        of_steps, view, broken = self.claims.of_steps, self.claims.view, self.claims.check_step
         for number, its in enumerate(steps, self._expanded):
             state = states[number]
             read = state if view is None else view(state)
@@ -212,8 +214,8 @@ class BreadthFirst(Search):
         self.result.transitions += len(steps)
         self._taken[tuple(map(ACTION, steps))] += 1
         if not steps:
-            stuck = self.claims.stuck(state, 0)
-            self.found(stuck, partial(self._path_to, number))
+            stuck = self.claims.check_deadlock(state, 0)
+            self.record_violations(stuck, partial(self._path_to, number))
         if self._plain:
             self._take_plain_steps(number, state, steps)
         else:
@@ -228,19 +230,21 @@ class BreadthFirst(Search):
                 continue
             taken.add(target)
             self._looking_at = target
-            self.beat()
+            self.report_progress()
             excluded = self._is_excluded_now(target, number)
-            if broken := self.claims.step(state, target):
-                self.found(broken, partial(self._path_to, number, target))
+            if broken := self.claims.check_step(state, target):
+                self.record_violations(broken, partial(self._path_to, number, target))
             if excluded:
                 continue
             if constraint is None or constraint.allows(state, target):
                 if self._reevaluates:
                     self.result.admitted_steps.add((state, target))
-                self._visit_if_new(target, number, self.claims.state, action)
+                self._visit_if_new(target, number, self.claims.check_state, action)
             else:
                 self.result.cut |= target != state
-                self.found(self.claims.state(target), partial(self._path_to, number, target))
+                self.record_violations(
+                    self.claims.check_state(target), partial(self._path_to, number, target)
+                )
 
     def _is_excluded_now(self, state: State, parent: int) -> bool:
         """If the system reevaluates, check the constraint of every generated state, known or not.
@@ -251,14 +255,16 @@ class BreadthFirst(Search):
             return False
         self._outside.add(state)
         self._met_outside = len(self._outside)
-        self.found(self.claims.state(state), partial(self._path_to, parent, state))
+        self.record_violations(
+            self.claims.check_state(state), partial(self._path_to, parent, state)
+        )
         return True
 
     def _visit_if_new(
         self,
         state: State,
         parent: int,
-        judge: Callable[[State], list[Broken]],
+        judge: Callable[[State], list[ViolatedProperty]],
         action: str | None = None,
     ) -> None:
         key = self._key(state)
@@ -277,7 +283,7 @@ class BreadthFirst(Search):
                 continue
             if of_steps and (read := target if view is None else view(target)) not in judged:
                 self._looking_at = target
-                if broken := self.claims.step(state, target):
+                if broken := self.claims.check_step(state, target):
                     self._report_step_violation(
                         number, Transition(action, arguments, target), broken
                     )
@@ -285,7 +291,7 @@ class BreadthFirst(Search):
                     judged.add(read)
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
-                self._visit_new_state(target, target, number, self.claims.state, action)
+                self._visit_new_state(target, target, number, self.claims.check_state, action)
 
     def _trim_caches(self) -> None:
         if len(self._judged) > MOST_CACHED_PROJECTIONS:
@@ -293,18 +299,20 @@ class BreadthFirst(Search):
         if len(self._taken) > MOST_CACHED_PROJECTIONS:
             self._flush_action_counts()
 
-    def _report_step_violation(self, number: int, step: Transition, broken: list[Broken]) -> None:
+    def _report_step_violation(
+        self, number: int, step: Transition, broken: list[ViolatedProperty]
+    ) -> None:
         if step.target not in self._store and step.target not in self._outside:
             # One behaviour then shows the violations of the step and of its target.
-            broken = self.claims.state(step.target) + broken
-        self.found(broken, lambda: self._path_to(number).then(step))
+            broken = self.claims.check_state(step.target) + broken
+        self.record_violations(broken, lambda: self._path_to(number).extended_by(step))
 
     def _visit_new_state(
         self,
         state: State,
         key: Hashable,
         parent: int,
-        judge: Callable[[State], list[Broken]],
+        judge: Callable[[State], list[ViolatedProperty]],
         action: str | None = None,
     ) -> None:
         """Check a new state, and store it if it satisfies the constraint."""
@@ -328,7 +336,7 @@ class BreadthFirst(Search):
             if self.orbit is not None:
                 self._outside.update(self.orbit(state))
         if broken:
-            self.found(broken, partial(self._path_to, parent, state))
+            self.record_violations(broken, partial(self._path_to, parent, state))
 
     def _path_to(self, number: int, *further: State) -> Path:
         return path_of(self.system, [*self._store.path_to(number), *further])
@@ -341,6 +349,6 @@ class BreadthFirst(Search):
         """
         states, depth = self.limits.states, self.limits.depth
         if depth is not None and self.result.depth >= depth:
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
         if states is not None and len(self._store) >= states:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from array import array
 from collections.abc import Callable, Iterator, Sequence
 
-from .claims import Broken, Claims
+from .property_checks import PropertyChecker, ViolatedProperty
 from .search import (
     NO_LIMITS,
     Exploration,
@@ -19,7 +19,7 @@ from .search import (
     Report,
     Search,
     Stopped,
-    Why,
+    StopReason,
     path_of,
 )
 from .store import Store
@@ -30,7 +30,7 @@ __all__ = ["depth_first"]
 
 def depth_first(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits = NO_LIMITS,
     *,
     keep_going: bool = False,
@@ -67,7 +67,7 @@ class DepthFirst(Search):
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
         if any(self._has_unvisited_successor(self._store.states[number]) for number in self._cut):
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
 
     def finish(self) -> None:
         result = self.result
@@ -76,7 +76,7 @@ class DepthFirst(Search):
         result.frontier = len(self._store) - len(self._expanded)
         result.expanded = self._expanded
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         looking_at = [] if self._looking_at is None else [self._looking_at]
         states = [*self._trail, *looking_at]
         return path_of(self.system, states) if states else None
@@ -85,9 +85,9 @@ class DepthFirst(Search):
         self._looking_at = initial
         key = self._key(initial)
         if key in self._store or key in self._outside:  # a step has led there
-            self.found(self.claims.initial(initial), lambda: Path(initial))
+            self.record_violations(self.claims.check_initial_state(initial), lambda: Path(initial))
         else:
-            self._visit_new_state(initial, self.claims.initial)
+            self._visit_new_state(initial, self.claims.check_initial_state)
         if key in self._outside or key in self._initial_keys:
             return
         self._initial_keys.add(key)
@@ -107,7 +107,7 @@ class DepthFirst(Search):
         self._looking_at = target
         if not self._allows(self._trail[-1], target):
             self.result.cut |= target != self._trail[-1]
-            self._report_at_step(step, self.claims.state(target))
+            self._report_at_step(step, self.claims.check_state(target))
             return False
         key = self._key(target)
         number = self._store.number(key)
@@ -115,7 +115,7 @@ class DepthFirst(Search):
             return self.limits.depth is not None and len(self._trail) + 1 < self._shortest[number]
         if key in self._outside:
             return False
-        within = self._visit_new_state(target, self.claims.state)
+        within = self._visit_new_state(target, self.claims.check_state)
         if within:
             self.result.actions[step.action].discovered += 1
         return within
@@ -132,7 +132,7 @@ class DepthFirst(Search):
         self._looking_at = None
         self._trail.append(state)
         self.result.frontier = len(self._trail)
-        self.beat()
+        self.report_progress()
         number = self._store.number(self._key(state))
         assert number is not None
         steps = self.system.successors(state)
@@ -157,8 +157,10 @@ class DepthFirst(Search):
     def _count_and_check_steps(self, state: State, steps: Sequence[Transition]) -> None:
         """Count the steps out of a state, and check them."""
         self._expanded.append(state)
-        self.count(steps)
-        self.found(self.claims.stuck(state, len(steps)), lambda: path_of(self.system, self._trail))
+        self.count_steps(steps)
+        self.record_violations(
+            self.claims.check_deadlock(state, len(steps)), lambda: path_of(self.system, self._trail)
+        )
         if not self.claims.of_steps:
             return
         judged: set[State] = set()
@@ -166,18 +168,20 @@ class DepthFirst(Search):
             if step.target not in judged:
                 judged.add(step.target)
                 self._looking_at = step.target
-                self._report_at_step(step, self.claims.step(state, step.target))
+                self._report_at_step(step, self.claims.check_step(state, step.target))
         self._looking_at = None
 
-    def _report_at_step(self, step: Transition, broken: Sequence[Broken]) -> None:
-        self.found(broken, lambda: path_of(self.system, self._trail).then(step))
+    def _report_at_step(self, step: Transition, broken: Sequence[ViolatedProperty]) -> None:
+        self.record_violations(broken, lambda: path_of(self.system, self._trail).extended_by(step))
 
-    def _visit_new_state(self, state: State, judge: Callable[[State], list[Broken]]) -> bool:
+    def _visit_new_state(
+        self, state: State, judge: Callable[[State], list[ViolatedProperty]]
+    ) -> bool:
         """Check a new state. Store it and return True if it satisfies the constraint."""
         within = self.system.within(state)
         states = self.limits.states
         if within and states is not None and len(self._store) >= states:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
         broken = judge(state)
         if within:
             self._store.add(state, key=self._key(state))
@@ -185,5 +189,5 @@ class DepthFirst(Search):
             self.result.states = len(self._store)
         else:
             self._outside.add(self._key(state))
-        self.found(broken, lambda: path_of(self.system, [*self._trail, state]))
+        self.record_violations(broken, lambda: path_of(self.system, [*self._trail, state]))
         return within

@@ -16,14 +16,21 @@ from ...spec.lang.model import Model
 from .search import Path
 from .system import System, Transition
 
-__all__ = ["Concern", "Demand", "FairnessStatus", "concerns_of", "demands_of", "fairness_of_lasso"]
+__all__ = [
+    "Concern",
+    "FairnessAssumption",
+    "FairnessStatus",
+    "conditions_taken_by",
+    "fairness_assumptions",
+    "fairness_of_lasso",
+]
 
 Concern = tuple[int, tuple[Any, ...]]
 """A fairness condition: the index of an assumption, and the values of its ``each`` parameters."""
 
 
 @dataclass(frozen=True, slots=True)
-class Demand:
+class FairnessAssumption:
     """A fairness assumption. For each of its actions, ``places`` has the positions of the ``each``
     parameters among the arguments of a step."""
 
@@ -32,10 +39,10 @@ class Demand:
     text: str = ""
 
 
-def demands_of(model: Model) -> tuple[Demand, ...]:
+def fairness_assumptions(model: Model) -> tuple[FairnessAssumption, ...]:
     """Return the fairness assumptions of a model. **Errors** SpecError for an unknown action."""
     return tuple(
-        Demand(
+        FairnessAssumption(
             f.strength is Strength.STRONG,
             f.places(model.protocol, model.at("fairness")),
             str(f),
@@ -44,7 +51,9 @@ def demands_of(model: Model) -> tuple[Demand, ...]:
     )
 
 
-def concerns_of(demands: Sequence[Demand], step: Transition) -> Iterator[Concern]:
+def conditions_taken_by(
+    demands: Sequence[FairnessAssumption], step: Transition
+) -> Iterator[Concern]:
     """Yield the fairness conditions that a step takes, provided that it changes the state."""
     for number, demand in enumerate(demands):
         places = demand.places.get(step.action)
@@ -62,7 +71,7 @@ class FairnessStatus:
     """
 
     concern: Concern
-    demand: Demand
+    demand: FairnessAssumption
     step: Transition
     taken: int | None
     disabled: int | None
@@ -73,7 +82,7 @@ class FairnessStatus:
 
 
 def fairness_of_lasso(
-    system: System, demands: Sequence[Demand], path: Path, loop: int
+    system: System, demands: Sequence[FairnessAssumption], path: Path, loop: int
 ) -> list[FairnessStatus]:
     """Return how a lasso treats each fairness condition that is enabled somewhere in its cycle.
 
@@ -91,7 +100,7 @@ def fairness_of_lasso(
         for step in system.successors(state):
             if step.target == state:
                 continue
-            for concern in concerns_of(demands, step):
+            for concern in conditions_taken_by(demands, step):
                 here.add(concern)
                 first.setdefault(concern, step)
                 if step.target == goes_to:

@@ -23,14 +23,14 @@ class Fingerprint:
     asked_bits: int = 128
 
     @property
-    def omission(self) -> float:
+    def omission_probability(self) -> float:
         """An upper bound on the probability that a state was omitted.
 
         The search is exact until it omits its first state. So if it omits any and keeps n, two of
         the first n + 1 distinct states share a fingerprint. That makes n(n + 1)/2 pairs, each of
         which collides with probability 2^-bits.
 
-        >>> Fingerprint(bits=8, key_bytes=20, seed=0, kept=7).omission == 28 / 256
+        >>> Fingerprint(bits=8, key_bytes=20, seed=0, kept=7).omission_probability == 28 / 256
         True
         """
         if self.bits is None:
@@ -58,7 +58,7 @@ class Fingerprint:
             )
         return (
             f"states told apart by {self.bits}-bit fingerprints; the probability that any was "
-            f"omitted is below {format_rounded_up(self.omission)} "
+            f"omitted is below {format_rounded_up(self.omission_probability)} "
             f"(--fingerprint-seed {self.seed_text})"
         )
 

@@ -14,7 +14,7 @@ from array import array
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import Any
 
-from .fairness import Concern, Demand, concerns_of
+from .fairness import Concern, FairnessAssumption, conditions_taken_by
 from .system import FastSuccessors, State, System, Transition, key_function
 
 __all__ = ["Graph", "build_state_graph"]
@@ -76,7 +76,7 @@ class Graph:
 def build_state_graph(
     system: System,
     states: Sequence[State],
-    demands: Sequence[Demand] = (),
+    demands: Sequence[FairnessAssumption] = (),
     *,
     admits: Callable[[State, State], bool] | None = None,
     look: Callable[[int], None] = lambda _: None,
@@ -99,12 +99,14 @@ def build_state_graph(
 
 
 class _GraphBuilder:
-    def __init__(self, system: System, states: Sequence[State], demands: Sequence[Demand]) -> None:
+    def __init__(
+        self, system: System, states: Sequence[State], demands: Sequence[FairnessAssumption]
+    ) -> None:
         self.system = system
         self.demands = demands
         self.list_steps: Callable[[State], Sequence[tuple[str, Any, State]]] = system.successors
         if not demands and isinstance(system, FastSuccessors):
-            self.list_steps = system.triples
+            self.list_steps = system.successor_tuples
         self.graph = Graph(states)
         self.admits: Callable[[State, State], bool] | None = None
         keys = states if system.key is None else map(system.key, states)
@@ -143,7 +145,7 @@ class _GraphBuilder:
     def _fairness_label(self, step: Transition) -> int:
         """Return the index of the set of fairness conditions that a step takes."""
         numbers = set()
-        for concern in concerns_of(self.demands, step):
+        for concern in conditions_taken_by(self.demands, step):
             number = self._concerns.setdefault(concern, len(self._concerns))
             numbers.add(number)
         return self.graph.intern(frozenset(numbers))

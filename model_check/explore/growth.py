@@ -15,7 +15,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort
 from .random_walk import walk
-from .search import MistakeFound
+from .search import RuntimeErrorFound
 from .system import System
 
 __all__ = ["describe_unbounded_growth"]
@@ -36,7 +36,7 @@ def describe_unbounded_growth(system: System) -> tuple[str, ...]:
     for number in range(WALKS):
         try:
             path = walk(system, seed=SEED, number=number, steps=STEPS)
-        except (MistakeFound, SpecError):
+        except (RuntimeErrorFound, SpecError):
             continue
         if path is None:
             return ()

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-__all__ = ["defer_interrupt", "interruptions"]
+__all__ = ["defer_interrupt", "deferred_interrupts"]
 
 _DEFERRING: dict[threading.Thread, Callable[[], None]] = {}
-"""The threads other than the main one that are within :func:`interruptions`."""
+"""The threads other than the main one that are within :func:`deferred_interrupts`."""
 
 
 def defer_interrupt(thread: threading.Thread) -> bool:
@@ -23,7 +23,7 @@ def defer_interrupt(thread: threading.Thread) -> bool:
 
 
 @contextmanager
-def interruptions(note: Callable[[], None]) -> Iterator[None]:
+def deferred_interrupts(note: Callable[[], None]) -> Iterator[None]:
     """Let Ctrl-C wait for the edge of a batch; a second one does not wait."""
 
     def handle(signal_number: int, frame: FrameType | None) -> None:

@@ -22,24 +22,24 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple, Protocol
 
 from ...spec.lang.errors import InternalError, SpecError
-from .claims import Kind
 from .graph import Graph
 from .lasso import Lasso, find_lasso
 from .product import find_accepted_lasso
+from .property_checks import PropertyKind
 from .search import (
     Exploration,
     Finding,
     Limits,
-    MistakeFound,
+    NativeLivenessCheck,
     Path,
     Report,
-    Sift,
+    RuntimeErrorFound,
     Stopped,
-    Why,
+    StopReason,
     path_of,
 )
-from .system import Form, LongRun, State, System
-from .temporal import Always, Atom, Both, Eventually, Ltl
+from .system import LivenessInstance, State, System, TemporalOperator
+from .temporal import Always, Atom, Conjunction, Eventually, Ltl
 
 __all__ = ["Obligation", "TemporalProperties", "check_liveness"]
 
@@ -54,7 +54,7 @@ class Obligation(NamedTuple):
     """
 
     violation: frozenset[Ltl]
-    subject: LongRun | frozenset[Ltl]
+    subject: LivenessInstance | frozenset[Ltl]
     may_be_vacuous: bool = False
 
 
@@ -89,7 +89,7 @@ def check_liveness(
     *,
     keep_going: bool = False,
     report: Report | None = None,
-    sift: Sift | None = None,
+    sift: NativeLivenessCheck | None = None,
 ) -> None:
     """Check the named liveness properties, and add the results to ``found``.
 
@@ -108,14 +108,14 @@ def check_liveness(
                 if not keep_going:
                     break
         if (found.outside or found.cut) and not found.findings:
-            found.stopped = Why.CONSTRAINT
+            found.stopped = StopReason.CONSTRAINT
     except Stopped as stop:
         found.stopped, found.stopped_by = stop.why, stop.by
     except KeyboardInterrupt:
-        found.stopped = Why.INTERRUPTED
+        found.stopped = StopReason.INTERRUPTED
     except MemoryError:
-        found.stopped = Why.MEMORY
-    found.long_run = found.stopped in (None, Why.CONSTRAINT) or bool(found.findings)
+        found.stopped = StopReason.MEMORY
+    found.long_run = found.stopped in (None, StopReason.CONSTRAINT) or bool(found.findings)
     found.vacuous = (*found.vacuous, *checker.vacuous)
     found.seconds = checker.elapsed_s()
 
@@ -123,20 +123,22 @@ def check_liveness(
 class _CommonShape(NamedTuple):
     """A violation from the table above: ``atoms`` are ``~P``, or ``~Q`` and the premise ``P``."""
 
-    form: Form
+    form: TemporalOperator
     atoms: tuple[Atom, ...]
 
 
 def _match_common_shape(violation: frozenset[Ltl]) -> _CommonShape | None:
     match tuple(violation):
         case (Always(Atom(of_step=False) as bad),):
-            return _CommonShape(Form.EVENTUALLY, (bad,))
-        case (Eventually(Both((Atom(of_step=False) as p, Always(Atom(of_step=False) as bad)))),):
-            return _CommonShape(Form.LEADS_TO, (bad, p))
+            return _CommonShape(TemporalOperator.EVENTUALLY, (bad,))
+        case (
+            Eventually(Conjunction((Atom(of_step=False) as p, Always(Atom(of_step=False) as bad)))),
+        ):
+            return _CommonShape(TemporalOperator.LEADS_TO, (bad, p))
         case (Eventually(Always(Atom(of_step=False) as bad)),):
-            return _CommonShape(Form.ALWAYS_EVENTUALLY, (bad,))
+            return _CommonShape(TemporalOperator.ALWAYS_EVENTUALLY, (bad,))
         case (Always(Eventually(Atom(of_step=False) as bad)),):
-            return _CommonShape(Form.EVENTUALLY_ALWAYS, (bad,))
+            return _CommonShape(TemporalOperator.EVENTUALLY_ALWAYS, (bad,))
         case _:
             return None
 
@@ -169,7 +171,7 @@ class _LivenessChecker:
         if self._report is not None:
             self._report(self.found)
         if self._limit_s is not None and self.found.seconds >= self._limit_s:
-            raise Stopped(Why.TIME)
+            raise Stopped(StopReason.TIME)
 
     @property
     def graph(self) -> Graph:
@@ -178,7 +180,7 @@ class _LivenessChecker:
             self._graph = self.properties.build_graph(self.states, self.poll)
         return self._graph
 
-    def check_property(self, name: str, sift: Sift | None) -> Finding | None:
+    def check_property(self, name: str, sift: NativeLivenessCheck | None) -> Finding | None:
         """Return a behaviour that violates one of the property's obligations, or None."""
         self._premise_seen = False
         for obligation in self.properties.obligations(name):
@@ -189,14 +191,14 @@ class _LivenessChecker:
                 lasso = self.find_violation(obligation)
                 if lasso is not None and (path := self.path_through([*lasso.path, *lasso.cycle])):
                     subject = obligation.subject
-                    claim = subject if isinstance(subject, LongRun) else None
-                    return Finding(Kind.LIVENESS, name, path, len(lasso.path) - 1, claim)
+                    claim = subject if isinstance(subject, LivenessInstance) else None
+                    return Finding(PropertyKind.LIVENESS, name, path, len(lasso.path) - 1, claim)
         if not self._premise_seen:
             self.vacuous.append(name)
         return None
 
     def candidate_states(
-        self, name: str, obligation: Obligation, sift: Sift | None
+        self, name: str, obligation: Obligation, sift: NativeLivenessCheck | None
     ) -> Iterator[Sequence[State]]:
         """Yield the sets of states to search for a violation, until the caller finds one."""
         if sift is None:
@@ -217,7 +219,7 @@ class _LivenessChecker:
         if shape is not None:
             try:
                 marks = self.mark_states(obligation, shape.atoms)
-            except MistakeFound:
+            except RuntimeErrorFound:
                 if self.properties.atoms_are_total:
                     raise
             else:
@@ -228,7 +230,7 @@ class _LivenessChecker:
             try:
                 return self.properties.evaluate(obligation, (atom,), states[v], states[w])[0]
             except SpecError as error:
-                raise MistakeFound(error, self.path_through(self.graph.path_to(v))) from error
+                raise RuntimeErrorFound(error, self.path_through(self.graph.path_to(v))) from error
 
         return find_accepted_lasso(self.graph, obligation.violation, evaluate, self.poll)
 
@@ -245,23 +247,23 @@ class _LivenessChecker:
             try:
                 values.extend(evaluate(obligation, numbers, state, state))
             except SpecError as error:
-                raise MistakeFound(error, self.path_through(self.graph.path_to(v))) from error
+                raise RuntimeErrorFound(error, self.path_through(self.graph.path_to(v))) from error
         columns = [values[i :: len(atoms)] for i in range(len(atoms))]
         return [c if a.true else c.translate(_NEGATE) for a, c in zip(atoms, columns, strict=True)]
 
     def search_state_graph(
-        self, form: Form, bad: bytearray, premise: bytearray | None = None
+        self, form: TemporalOperator, bad: bytearray, premise: bytearray | None = None
     ) -> Lasso | None:
         """Find a violation of a common shape; ``bad`` marks where the conclusion is false."""
         graph = self.graph
         self._premise_seen |= premise is None or any(premise)
         match form:
-            case Form.EVENTUALLY:
+            case TemporalOperator.EVENTUALLY:
                 return find_lasso(graph, [v for v in graph.initial if bad[v]], bad)
-            case Form.LEADS_TO | Form.ALWAYS_EVENTUALLY:
+            case TemporalOperator.LEADS_TO | TemporalOperator.ALWAYS_EVENTUALLY:
                 sources = (v for v, marked in enumerate(premise or bad) if marked and bad[v])
                 return find_lasso(graph, sources, bad)
-            case Form.EVENTUALLY_ALWAYS:
+            case TemporalOperator.EVENTUALLY_ALWAYS:
                 return find_lasso(graph, graph.initial, bytearray(b"\x01") * len(graph), bad)
 
     def path_through(self, numbers: Sequence[int]) -> Path | None:
@@ -274,7 +276,7 @@ class _LivenessChecker:
         paths = {first: Path(first)}
         for wanted in map(system.key, rest):
             paths = {
-                step.target: path.then(step)
+                step.target: path.extended_by(step)
                 for path in paths.values()
                 for step in system.successors(path.last)
                 if system.key(step.target) == wanted

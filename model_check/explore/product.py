@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 
 from .graph import NOT_YET, Concerns, Graph
 from .lasso import Lasso, find_lasso
-from .temporal import Atom, Ltl, Move, moves
+from .temporal import Atom, AutomatonTransition, Ltl, automaton_transitions
 
 __all__ = ["find_accepted_lasso"]
 
@@ -60,7 +60,9 @@ class _ProductBuilder:
         self.product = Graph(self.nodes)
         self.must_move = 1 + max((max(each) for each in graph.sets if each), default=0)
         self._eventualities: dict[Ltl, int] = {}
-        self._moves: dict[frozenset[Ltl], tuple[Concerns, list[tuple[Move, Concerns]]]] = {}
+        self._moves: dict[
+            frozenset[Ltl], tuple[Concerns, list[tuple[AutomatonTransition, Concerns]]]
+        ] = {}
         self._values: dict[tuple[int, int, int], bool] = {}
 
     def build(self, poll: Callable[[], None]) -> Graph:
@@ -116,10 +118,12 @@ class _ProductBuilder:
             value = self._values[key] = self.evaluate(*key)
         return value is atom.true
 
-    def moves_from(self, formulas: frozenset[Ltl]) -> tuple[Concerns, list[tuple[Move, Concerns]]]:
+    def moves_from(
+        self, formulas: frozenset[Ltl]
+    ) -> tuple[Concerns, list[tuple[AutomatonTransition, Concerns]]]:
         """Return the eventualities that can be postponed, and each move with those it fulfils."""
         if formulas not in self._moves:
-            found = moves(formulas)
+            found = automaton_transitions(formulas)
             every = self.number_eventualities(frozenset(f for m in found for f in m.postponed))
             fulfilled = [(m, every - self.number_eventualities(m.postponed)) for m in found]
             self._moves[formulas] = every, fulfilled

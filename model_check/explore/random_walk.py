@@ -10,8 +10,8 @@ from __future__ import annotations
 import random
 from collections.abc import Sequence
 
-from .claims import Broken, Claims
-from .search import NO_LIMITS, Exploration, Limits, Path, Report, Search, Stopped, Why
+from .property_checks import PropertyChecker, ViolatedProperty
+from .search import NO_LIMITS, Exploration, Limits, Path, Report, Search, Stopped, StopReason
 from .system import State, StepConstraint, System, Transition
 
 __all__ = ["random_walks", "walk"]
@@ -19,7 +19,7 @@ __all__ = ["random_walks", "walk"]
 
 def random_walks(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits = NO_LIMITS,
     *,
     seed: int,
@@ -48,10 +48,12 @@ def random_walks(
 
 def walk(system: System, *, seed: int, number: int = 0, steps: int) -> Path | None:
     """Return walk ``number`` of this seed, unchecked; None if there is no initial state."""
-    search = RandomWalks(system, Claims(system, ()), NO_LIMITS, keep_going=True, report=None)
+    search = RandomWalks(
+        system, PropertyChecker(system, ()), NO_LIMITS, keep_going=True, report=None
+    )
     search.seed, search.walks, search.length, search.first = seed, 1, steps, number
     search.run()
-    return search.here()
+    return search.current_path()
 
 
 class RandomWalks(Search):
@@ -78,12 +80,12 @@ class RandomWalks(Search):
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
             self._take_walk(chance, initial)
             self.result.walks += 1
-        raise Stopped(Why.SAMPLED)
+        raise Stopped(StopReason.SAMPLED)
 
     def finish(self) -> None:
         self.result.expanded = tuple(self._expanded)
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         return None if self._start is None else Path(self._start, tuple(self._taken))
 
     def _begin_at(self, state: State) -> bool:
@@ -91,7 +93,9 @@ class RandomWalks(Search):
         self._start, self._taken = state, []
         if self._reevaluates or state not in self._seen:
             self._record_state(state)
-        self._report_violations(self.claims.initial(state))  # also if a step has led there before
+        self._report_violations(
+            self.claims.check_initial_state(state)
+        )  # also if a step has led there before
         return self._seen[state]
 
     def _take_walk(self, chance: random.Random, initial: Sequence[State]) -> None:
@@ -99,7 +103,7 @@ class RandomWalks(Search):
         if not self._begin_at(state):
             return
         for _ in range(self.length):
-            self.beat()
+            self.report_progress()
             steps = list(self.system.successors(state))
             if len(self._taken) > self._greatest_depth:
                 self._greatest_depth, self.result.deepest = len(self._taken), (state,)
@@ -107,7 +111,7 @@ class RandomWalks(Search):
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:
                     self.result.actions[action].enabled_in += 1
-            self._report_violations(self.claims.stuck(state, len(steps)))
+            self._report_violations(self.claims.check_deadlock(state, len(steps)))
             target = self._take_random_step(chance, state, steps)
             if target is None:
                 return
@@ -134,16 +138,16 @@ class RandomWalks(Search):
         target = step.target
         if self.claims.of_steps and (self._reevaluates or (source, target) not in self._judged):
             self._judged.add((source, target))
-            self._report_violations(self.claims.step(source, target))
+            self._report_violations(self.claims.check_step(source, target))
         if self._step_constraint is not None and not self._step_constraint.allows(source, target):
             self.result.cut |= target != source
-            self._report_violations(self.claims.state(target))
+            self._report_violations(self.claims.check_state(target))
             return False
         is_new = target not in self._seen
         if is_new or self._reevaluates:
             if self._record_state(target) and is_new:
                 self.result.actions[step.action].discovered += 1
-            self._report_violations(self.claims.state(target))
+            self._report_violations(self.claims.check_state(target))
         return self._seen[target]
 
     def _record_state(self, state: State) -> bool:
@@ -155,13 +159,13 @@ class RandomWalks(Search):
             self.result.states += 1
             limit = self.limits.states
             if limit is not None and self.result.states > limit:
-                raise Stopped(Why.STATES)
+                raise Stopped(StopReason.STATES)
         else:
             self.result.outside += 1
         return within
 
-    def _report_violations(self, broken: Sequence[Broken]) -> None:
+    def _report_violations(self, broken: Sequence[ViolatedProperty]) -> None:
         if broken:
-            made = self.here()
+            made = self.current_path()
             assert made is not None
-            self.found(broken, lambda: made)
+            self.record_violations(broken, lambda: made)

@@ -10,7 +10,7 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from .cgroup import read_processor_limit
 
-__all__ = ["NO_RESOURCES", "Resources", "bytes_in", "processors"]
+__all__ = ["NO_RESOURCES", "Resources", "bytes_in", "count_processors"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -47,7 +47,7 @@ class Resources:
     options: dict[str, Any] = field(default_factory=dict, compare=False)
 
     @property
-    def need_machine_code(self) -> bool:
+    def needs_native_code(self) -> bool:
         """Whether a setting is given that only the engine native supports."""
         asked = self.threads, self.memory_bytes, self.disk, self.checkpoint, self.fingerprint
         return any(x is not None for x in asked)
@@ -67,7 +67,7 @@ def bytes_in(text: str) -> int | None:
     return int(amount) if (1 << 20) <= amount < float("inf") else None
 
 
-def processors() -> int:
+def count_processors() -> int:
     """How many threads or processes can run at once, within a container's quota."""
     count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
     return min(count or 1, read_processor_limit() or count or 1)

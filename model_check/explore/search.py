@@ -11,30 +11,30 @@ from typing import Any, ClassVar, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
-from .claims import Broken, Claims, Kind
 from .fingerprint import Fingerprint
 from .probe import Probe
-from .system import LongRun, State, System, Transition
+from .property_checks import PropertyChecker, PropertyKind, ViolatedProperty
+from .system import LivenessInstance, State, System, Transition
 
 __all__ = [
     "ActionCount",
+    "CycleCandidates",
     "Exploration",
     "Finding",
     "Limits",
-    "MistakeFound",
+    "NativeLivenessCheck",
     "Path",
     "Report",
+    "RuntimeErrorFound",
     "Search",
-    "Sift",
+    "SimulationSettings",
+    "StopReason",
     "Stopped",
-    "Suspects",
-    "Walks",
-    "Why",
     "path_of",
 ]
 
 
-class Why(Enum):
+class StopReason(Enum):
     """Why a search ended before it had seen all states. The values appear in JSON output."""
 
     STATES = "state limit"
@@ -66,7 +66,7 @@ NO_LIMITS = Limits()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Walks:
+class SimulationSettings:
     """The settings of a random simulation. ``steps`` is the greatest length of a walk."""
 
     MANY: ClassVar[int] = 1 << 40
@@ -93,15 +93,17 @@ class Path:
         """Return all states in order, the initial one first."""
         return [self.initial, *(step.target for step in self.steps)]
 
-    def then(self, step: Transition) -> Path:
+    def extended_by(self, step: Transition) -> Path:
         return Path(self.initial, (*self.steps, step))
 
-    def taking(self, system: System, action: str, arguments: tuple[object, ...]) -> Path | None:
+    def extended_by_action(
+        self, system: System, action: str, arguments: tuple[object, ...]
+    ) -> Path | None:
         """Return the path extended by the step with this action and arguments; None if there is
         none."""
         for step in system.successors(self.last):
             if step.action == action and step.arguments == arguments:
-                return self.then(step)
+                return self.extended_by(step)
         return None
 
 
@@ -115,11 +117,11 @@ class Finding:
     arguments of a liveness property.
     """
 
-    kind: Kind
+    kind: PropertyKind
     name: str
     path: Path | None
     loop: int | None = None
-    claim: LongRun | None = None
+    claim: LivenessInstance | None = None
 
 
 @dataclass(slots=True)
@@ -182,7 +184,7 @@ class Exploration:
     walks: int = 0
     actions: dict[str, ActionCount] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
-    stopped: Why | None = None
+    stopped: StopReason | None = None
     stopped_by: str = ""
     halted: bool = False
     seconds: float = 0.0
@@ -199,7 +201,7 @@ class Exploration:
     again: bool = True
     waiting: str = ""
     growing: tuple[str, ...] = ()
-    sifter: Callable[[Exploration, Sequence[str]], Sift] | None = None
+    sifter: Callable[[Exploration, Sequence[str]], NativeLivenessCheck] | None = None
     earlier_s: float = 0.0
     deepest: Sequence[State] = ()
     reachable_states: Sequence[State] = ()
@@ -217,7 +219,7 @@ class Exploration:
         return self.stopped is None and not self.halted
 
 
-class Suspects(NamedTuple):
+class CycleCandidates(NamedTuple):
     """What native code found out about one liveness obligation.
 
     ``spoken`` is whether its premise is ever true. ``states`` contain a violating behaviour or a
@@ -230,12 +232,12 @@ class Suspects(NamedTuple):
     otherwise: Sequence[State] | None = None
 
 
-Sift = Callable[[Any, Callable[[], None]], Suspects]
+NativeLivenessCheck = Callable[[Any, Callable[[], None]], CycleCandidates]
 """A liveness check in native code. It takes the ``subject`` of a :class:`.liveness.Obligation`, and
 a function to call periodically, which may raise."""
 
 
-class MistakeFound(Exception):
+class RuntimeErrorFound(Exception):
     """The specification has a run-time error in the last state of ``path`` (exit code 65)."""
 
     def __init__(self, error: SpecError, path: Path | None) -> None:
@@ -247,7 +249,7 @@ class MistakeFound(Exception):
 class Stopped(Exception):
     """A limit was reached. ``by`` has details, if there are any."""
 
-    def __init__(self, why: Why, by: str = "") -> None:
+    def __init__(self, why: StopReason, by: str = "") -> None:
         super().__init__(why.value)
         self.why = why
         self.by = by
@@ -265,13 +267,14 @@ class Search(ABC):
     """The base class of searches. It keeps the counts, the time and the findings.
 
     A subclass chooses the order of states in :meth:`explore`. For each state that it expands, it
-    calls :meth:`beat` and :meth:`count` once, and it passes every violation to :meth:`found`.
+    calls :meth:`report_progress` and :meth:`count_steps` once, and it passes every violation to
+    :meth:`record_violations`.
     """
 
     def __init__(
         self,
         system: System,
-        claims: Claims,
+        claims: PropertyChecker,
         limits: Limits,
         *,
         keep_going: bool,
@@ -283,7 +286,7 @@ class Search(ABC):
         self.keep_going = keep_going
         self.result = Exploration(actions={name: ActionCount() for name in system.actions})
         self._report = report
-        self._broken: set[Broken] = set()
+        self._broken: set[ViolatedProperty] = set()
         self._start_s = time.monotonic()
         watched = report is not None or limits.seconds is not None
         self._next_look_s = 0.0 if watched else float("inf")
@@ -293,7 +296,7 @@ class Search(ABC):
         """Visit states until there are no more. **Errors** Stopped when a limit is met."""
 
     @abstractmethod
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         """Return the path to the state being evaluated, for the report of an error in it."""
 
     @abstractmethod
@@ -301,7 +304,7 @@ class Search(ABC):
         """Complete the counts that are not kept up to date during the search."""
 
     def run(self) -> Exploration:
-        """Explore, and return the result however the search ends. **Errors** MistakeFound."""
+        """Explore, and return the result however the search ends. **Errors** RuntimeErrorFound."""
         result = self.result
         try:
             self.explore()
@@ -310,22 +313,24 @@ class Search(ABC):
         except Stopped as stop:
             result.stopped, result.stopped_by = stop.why, stop.by
         except KeyboardInterrupt:
-            result.stopped = Why.INTERRUPTED
+            result.stopped = StopReason.INTERRUPTED
         except MemoryError:
-            result.stopped = Why.MEMORY
+            result.stopped = StopReason.MEMORY
         except SpecError as error:
-            raise MistakeFound(error, self.here()) from error
+            raise RuntimeErrorFound(error, self.current_path()) from error
         self.finish()
         result.unreached = self.claims.unreached
         result.vacuous = self.claims.vacuous
         result.reachable_states = self.claims.reachable_states
         if result.complete:
-            result.findings += [Finding(Kind.REACHABLE, name, None) for name in result.unreached]
+            result.findings += [
+                Finding(PropertyKind.REACHABLE, name, None) for name in result.unreached
+            ]
         result.seconds = self.elapsed_s()
         return result
 
     # --------------------------------------------------------------------------- on the way
-    def beat(self) -> None:
+    def report_progress(self) -> None:
         """Report progress and enforce the time limit. **Errors** Stopped."""
         elapsed = self.elapsed_s()
         if elapsed < self._next_look_s:
@@ -335,7 +340,7 @@ class Search(ABC):
             self._report(self.result)
         limit = self.limits.seconds
         if limit is not None and elapsed >= limit:
-            raise Stopped(Why.TIME)
+            raise Stopped(StopReason.TIME)
         self._next_look_s = elapsed + REPORT_EVERY_S
         if limit is not None:
             self._next_look_s = min(self._next_look_s, limit)
@@ -352,7 +357,7 @@ class Search(ABC):
     def clock(self, clock: tuple[float, Limits]) -> None:
         self._start_s, self.limits = clock
 
-    def count(self, steps: Sequence[Transition]) -> None:
+    def count_steps(self, steps: Sequence[Transition]) -> None:
         """Count the steps out of one state."""
         self.result.transitions += len(steps)
         enabled = set()
@@ -362,7 +367,9 @@ class Search(ABC):
         for action in enabled:
             self.result.actions[action].enabled_in += 1
 
-    def found(self, broken: Sequence[Broken], path: Callable[[], Path]) -> None:
+    def record_violations(
+        self, broken: Sequence[ViolatedProperty], path: Callable[[], Path]
+    ) -> None:
         """Record the first counterexample of each property, and halt unless ``keep_going``."""
         new = [claim for claim in broken if claim not in self._broken]
         if not new:

@@ -16,7 +16,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 
-from .claims import Broken, Claims, Kind
+from .property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from .search import Finding, Path
 from .system import State, StepConstraint, System, Transition
 
@@ -33,21 +33,25 @@ def shorten(
     """
     if finding.path is None or finding.loop is not None:
         return finding
-    claim = Broken(finding.kind, finding.name)
-    claims = Claims(system, {finding.name}, deadlock=deadlock or finding.kind is Kind.DEADLOCK)
+    claim = ViolatedProperty(finding.kind, finding.name)
+    claims = PropertyChecker(
+        system, {finding.name}, deadlock=deadlock or finding.kind is PropertyKind.DEADLOCK
+    )
     shortener = _Shortener(system, claims, claim, time.monotonic() + limit_s)
     return Finding(finding.kind, finding.name, shortener.shorten(finding.path))
 
 
 class _Shortener:
-    def __init__(self, system: System, claims: Claims, claim: Broken, until_s: float) -> None:
+    def __init__(
+        self, system: System, claims: PropertyChecker, claim: ViolatedProperty, until_s: float
+    ) -> None:
         self.system = system
         self.claims = claims
         self.claim = claim
         self.until_s = until_s
         self.step_constraint = system if isinstance(system, StepConstraint) else None
         # A step property needs the last step unchanged; the others need only its target.
-        self.of_state = claim.kind in (Kind.INVARIANT, Kind.DEADLOCK)
+        self.of_state = claim.kind in (PropertyKind.INVARIANT, PropertyKind.DEADLOCK)
 
     def shorten(self, path: Path) -> Path:
         while True:
@@ -120,7 +124,7 @@ class _Shortener:
         """Replay steps from the initial state up to the violation; None if there is none."""
         taken: list[Transition] = []
         state = initial
-        if self.violates_property(state, self.claims.initial(state)):
+        if self.violates_property(state, self.claims.check_initial_state(state)):
             return Path(initial)
         for wanted in steps:
             if self.is_out_of_time():
@@ -129,8 +133,8 @@ class _Shortener:
             if found is None:
                 return None
             taken.append(found)
-            if self.claim in self.claims.step(state, found.target) or self.violates_property(
-                found.target, self.claims.state(found.target)
+            if self.claim in self.claims.check_step(state, found.target) or self.violates_property(
+                found.target, self.claims.check_state(found.target)
             ):
                 return Path(initial, tuple(taken))
             if not self.allows(state, found.target) or not self.system.within(found.target):
@@ -144,7 +148,7 @@ class _Shortener:
             if step.action == wanted.action and step.arguments == wanted.arguments:
                 yield step
 
-    def violates_property(self, state: State, broken: Sequence[Broken]) -> bool:
-        if self.claim.kind is Kind.DEADLOCK:
-            return bool(self.claims.stuck(state, len(self.system.successors(state))))
+    def violates_property(self, state: State, broken: Sequence[ViolatedProperty]) -> bool:
+        if self.claim.kind is PropertyKind.DEADLOCK:
+            return bool(self.claims.check_deadlock(state, len(self.system.successors(state))))
         return self.claim in broken

@@ -19,9 +19,8 @@ from ...spec.lang.errors import Span
 __all__ = [
     "BatchInvariants",
     "FastSuccessors",
-    "Form",
     "Liveness",
-    "LongRun",
+    "LivenessInstance",
     "NoEffect",
     "Notation",
     "PredicateLiveness",
@@ -36,6 +35,7 @@ __all__ = [
     "StepProjection",
     "StreamedInitialStates",
     "System",
+    "TemporalOperator",
     "TerminalStates",
     "Transition",
     "key_function",
@@ -52,7 +52,7 @@ class Transition(NamedTuple):
     target: State
 
 
-class Form(Enum):
+class TemporalOperator(Enum):
     """The temporal operator of a liveness property that is written in Python."""
 
     EVENTUALLY = "eventually"
@@ -62,11 +62,11 @@ class Form(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class LongRun:
+class LivenessInstance:
     """A liveness property for one choice of its parameters, which are opaque like a step's."""
 
     name: str
-    form: Form
+    form: TemporalOperator
     arguments: tuple[Any, ...] = ()
 
 
@@ -160,7 +160,7 @@ class Reachability(Protocol):
 
     reachables: tuple[str, ...]
 
-    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
         """Return those of the named ``@reachable`` properties that are true in ``state``."""
         ...
 
@@ -179,7 +179,7 @@ class Refinements(Protocol):
         """Return the refinements that map the step to neither a step nor a stuttering step."""
         ...
 
-    def image(self, name: str, state: State) -> Mapping[str, Any]:
+    def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         """Return the abstract state to which a refinement maps ``state``, field by field."""
         ...
 
@@ -205,17 +205,18 @@ class Liveness(Protocol):
 
 
 class PredicateLiveness(System, Liveness, Protocol):
-    """A system whose liveness properties each apply one :class:`Form` to state predicates."""
+    """A system whose liveness properties each apply one :class:`TemporalOperator` to state
+    predicates."""
 
-    def long_run(self, name: str) -> Sequence[LongRun]:
+    def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
         """Return a liveness property once for each choice of its parameters."""
         ...
 
-    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
+    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
         """Evaluate the premise and the conclusion in ``state``. A missing premise is True."""
         ...
 
-    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
+    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
         """Return the arguments of a liveness property by parameter name, as Python objects."""
         ...
 
@@ -251,7 +252,7 @@ class StreamedInitialStates(Protocol):
 class FastSuccessors(Protocol):
     """A system that lists steps faster if it need not build :class:`Transition` objects."""
 
-    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+    def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return what ``successors`` returns, as plain tuples. TLA+ leaves the arguments out."""
         ...
 

@@ -16,8 +16,8 @@ from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError, Unsupported
 from .breadth_first import BreadthFirst, Orbit
-from .claims import Claims
-from .search import NO_LIMITS, Exploration, Limits, Report, Why
+from .property_checks import PropertyChecker
+from .search import NO_LIMITS, Exploration, Limits, Report, StopReason
 from .system import System
 
 __all__ = [
@@ -108,7 +108,7 @@ class TakeoverResult(NamedTuple):
 
 def search_with_takeover(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     other: Other,
     limits: Limits = NO_LIMITS,
     *,
@@ -140,7 +140,7 @@ def search_with_takeover(
 
 def search_if_small(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits,
     *,
     most_states: int,
@@ -169,10 +169,10 @@ class _BudgetedSearch(BreadthFirst):
     most_states: int
     until_cpu_s: float
 
-    def beat(self) -> None:
+    def report_progress(self) -> None:
         if self.result.states > self.most_states or time.thread_time() > self.until_cpu_s:
             raise _BudgetExceeded
-        super().beat()
+        super().report_progress()
 
 
 class _TakeoverSearch(BreadthFirst):
@@ -192,8 +192,8 @@ class _TakeoverSearch(BreadthFirst):
                 self._hand_over()
         super().explore()
 
-    def beat(self) -> None:
-        super().beat()
+    def report_progress(self) -> None:
+        super().report_progress()
         if self.refused is not None:
             return
         if self.foresees and self._depth != len(self.result.levels):
@@ -231,7 +231,7 @@ class _TakeoverSearch(BreadthFirst):
         except Unsupported as reason:
             self.refused = str(reason)
             return
-        if result.stopped is Why.TIME and result.states < self.result.states:
+        if result.stopped is StopReason.TIME and result.states < self.result.states:
             return  # compiling used up the time; the next poll ends with the counts so far
         result.seconds += elapsed
         raise TakenOver(result)

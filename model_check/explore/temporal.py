@@ -1,9 +1,9 @@
 """Linear temporal logic with ``[]`` and ``<>``, and its translation to an automaton by tableau.
 
 A state of the automaton is a set of formulas that must hold from the current position on. A
-:class:`Move` splits that set into atoms about the current state and step, and formulas about the
-rest of the behaviour. A run is accepting if it postpones no ``<>`` for ever (a generalised Büchi
-condition).
+:class:`AutomatonTransition` splits that set into atoms about the current state and step, and
+formulas about the rest of the behaviour. A run is accepting if it postpones no ``<>`` for ever (a
+generalised Büchi condition).
 
 **Source** R. Gerth, D. Peled, M. Y. Vardi, P. Wolper, "Simple On-the-fly Automatic Verification of
 Linear Temporal Logic" (PSTV 1995), restricted to the two operators that TLA+ has.
@@ -19,14 +19,14 @@ from ...spec.lang.classes import dataclass
 __all__ = [
     "Always",
     "Atom",
-    "Both",
-    "Either",
+    "AutomatonTransition",
+    "Conjunction",
+    "Disjunction",
     "Eventually",
     "Ltl",
-    "Move",
-    "moves",
+    "automaton_transitions",
+    "flatten_conjunction",
     "negated",
-    "together",
 ]
 
 
@@ -41,12 +41,12 @@ class Atom:
 
 
 @dataclass(frozen=True, slots=True)
-class Both:
+class Conjunction:
     parts: tuple[Ltl, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Either:
+class Disjunction:
     parts: tuple[Ltl, ...]
 
 
@@ -60,7 +60,7 @@ class Eventually:
     of: Ltl
 
 
-Ltl = Atom | Both | Either | Always | Eventually
+Ltl = Atom | Conjunction | Disjunction | Always | Eventually
 
 
 def negated(f: Ltl) -> Ltl:
@@ -68,17 +68,17 @@ def negated(f: Ltl) -> Ltl:
     match f:
         case Atom(number, of_step, true):
             return Atom(number, of_step, not true)
-        case Both(parts):
-            return Either(tuple(map(negated, parts)))
-        case Either(parts):
-            return Both(tuple(map(negated, parts)))
+        case Conjunction(parts):
+            return Disjunction(tuple(map(negated, parts)))
+        case Disjunction(parts):
+            return Conjunction(tuple(map(negated, parts)))
         case Always(of):
             return Eventually(negated(of))
         case Eventually(of):
             return Always(negated(of))
 
 
-def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
+def flatten_conjunction(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
     """Flatten a conjunction into a set of formulas.
 
     All conjuncts ``<>[]P`` are merged into one, since there is a time from which all hold.
@@ -89,20 +89,20 @@ def together(formulas: Iterable[Ltl]) -> frozenset[Ltl]:
     waiting = list(formulas)
     for f in waiting:  # grows while it is read
         match f:
-            case Both(parts):
+            case Conjunction(parts):
                 waiting += parts
             case Eventually(Always(of)):
                 settled[of] = None
             case _:
                 found[f] = None
     if settled:
-        of = next(iter(settled)) if len(settled) == 1 else Both(tuple(settled))
+        of = next(iter(settled)) if len(settled) == 1 else Conjunction(tuple(settled))
         found[Eventually(Always(of))] = None
     return frozenset(found)
 
 
 @dataclass(frozen=True, slots=True)
-class Move:
+class AutomatonTransition:
     """A transition of the automaton. The ``atoms`` hold now, and the formulas ``after`` from the
     next state on. The ``postponed`` eventualities are put off once more, which must not go on for
     ever."""
@@ -113,15 +113,15 @@ class Move:
 
 
 @cache
-def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
+def automaton_transitions(obliged: frozenset[Ltl]) -> tuple[AutomatonTransition, ...]:
     """Return all transitions out of the automaton state with these formulas."""
-    found: dict[Move, None] = {}
+    found: dict[AutomatonTransition, None] = {}
 
     def expand_tableau(
         left: tuple[Ltl, ...], atoms: frozenset[Atom], after: frozenset[Ltl], late: frozenset[Ltl]
     ) -> None:
         if not left:
-            found[Move(atoms, after, late)] = None
+            found[AutomatonTransition(atoms, after, late)] = None
             return
         first, *others = left
         rest = tuple(others)
@@ -129,9 +129,9 @@ def moves(obliged: frozenset[Ltl]) -> tuple[Move, ...]:
             case Atom(number, of_step, true):
                 if Atom(number, of_step, not true) not in atoms:
                     expand_tableau(rest, atoms | {first}, after, late)
-            case Both(parts):
+            case Conjunction(parts):
                 expand_tableau((*parts, *rest), atoms, after, late)
-            case Either(parts):
+            case Disjunction(parts):
                 for part in parts:
                     expand_tableau((part, *rest), atoms, after, late)
             case Always(of):

@@ -22,7 +22,7 @@ from ..backends.codec import State, Value
 from ..backends.plain_python import PlainPythonSystem
 from ..backends.z3.circuit import FALSE, TRUE, Literal
 from ..backends.z3.guarded_values import Guarded
-from ..explore.claims import Kind
+from ..explore.property_checks import PropertyKind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
 from .conditions import ObligationKind, ProofObligation
@@ -292,7 +292,11 @@ class _CtiReplayer:
             return Cti(cell, found.before, behaviour, None, error)
         if true:
             raise self._disagreement_error(found)
-        kind = Kind.STEP_INVARIANT if cell.part is ObligationKind.STEP else Kind.INVARIANT
+        kind = (
+            PropertyKind.STEP_INVARIANT
+            if cell.part is ObligationKind.STEP
+            else PropertyKind.INVARIANT
+        )
         claim = describe_violated_property(
             self.model, self.finite.codec.universe, kind, cell.property_name, behaviour
         )

@@ -31,10 +31,10 @@ from ..backends.codec import State
 from ..backends.interpret import Interpreter
 from ..backends.z3.bounded import bounded_model_check
 from ..backends.z3.solver import SolverName
-from ..check import Mistake
+from ..check import RuntimeErrorReport
 from ..explore.breadth_first import breadth_first
-from ..explore.claims import Claims
-from ..explore.search import Exploration, Finding, Limits, MistakeFound, Path
+from ..explore.property_checks import PropertyChecker
+from ..explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
 from ..ir import nodes as n
 from ..ir.sorts import SetSort
 from .conditions import VerificationConditions
@@ -101,7 +101,7 @@ class InstanceExploration:
     complete: bool
     broken: Counterexample | None
     candidates: Mapping[str, int | None]
-    mistake: Mistake | None = None
+    mistake: RuntimeErrorReport | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +143,7 @@ class ReachabilityChecker:
         system = self._interpreter_with((*self.kept, *mine, *asked))
         try:
             found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
-        except MistakeFound as mistake:
+        except RuntimeErrorFound as mistake:
             return self._report_error(system, mistake, len(states))
         seen = self._summarise_exploration(system, found)
         by_name = {f.name: f for f in found.findings}
@@ -157,17 +157,17 @@ class ReachabilityChecker:
             else:
                 try:
                     made.append(self._search_pruned(state, seen))
-                except MistakeFound as mistake:
+                except RuntimeErrorFound as mistake:
                     way = None if mistake.path is None else behaviour_of(system, mistake.path)
-                    raise Mistake(mistake.error, way) from mistake
+                    raise RuntimeErrorReport(mistake.error, way) from mistake
         return ReachabilityReport(seen, tuple(made))
 
     def _report_error(
-        self, system: Interpreter, mistake: MistakeFound, states: int
+        self, system: Interpreter, mistake: RuntimeErrorFound, states: int
     ) -> ReachabilityReport:
         """Build the report for a search that a run-time error ended."""
         way = None if mistake.path is None else behaviour_of(system, mistake.path)
-        seen = InstanceExploration(0, 0, False, None, {}, Mistake(mistake.error, way))
+        seen = InstanceExploration(0, 0, False, None, {}, RuntimeErrorReport(mistake.error, way))
         return ReachabilityReport(seen, (Reachability(None, 0),) * states)
 
     def candidates_excluding(self, state: State) -> tuple[str, ...]:
@@ -188,7 +188,9 @@ class ReachabilityChecker:
         return n.Property(name, n.PropertyKind.INVARIANT, (body,))
 
     def _search_breadth_first(self, system: Interpreter, states: int) -> Exploration:
-        return breadth_first(system, Claims(system), Limits(states=states), keep_going=True)
+        return breadth_first(
+            system, PropertyChecker(system), Limits(states=states), keep_going=True
+        )
 
     def _summarise_exploration(
         self, system: Interpreter, found: Exploration
@@ -230,7 +232,7 @@ class ReachabilityChecker:
             with suppress(Unsupported):  # the interpreter's result then stands
                 from ..native.search.search import native  # noqa: PLC0415  # brings the compiler
 
-                found = native(system, Claims(system), limits)
+                found = native(system, PropertyChecker(system), limits)
         if found.findings:
             return self._confirm_path(
                 system, found.findings[0].path, state, found.states, apart=True

@@ -161,7 +161,7 @@ class _WitnessSearch:
                 self.record_action(path.last, step)
             if not by_action:
                 return
-            path = path.then(chance.choice(by_action[chance.choice(sorted(by_action))]))
+            path = path.extended_by(chance.choice(by_action[chance.choice(sorted(by_action))]))
 
     def record_action(self, source: State, step: Transition) -> None:
         if step.action not in self.found.fired:

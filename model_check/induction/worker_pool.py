@@ -18,7 +18,7 @@ from threading import Thread
 from types import FrameType, TracebackType
 from typing import Any, ParamSpec, TypeVar
 
-from ..explore.resources import processors
+from ..explore.resources import count_processors
 
 __all__ = ["can_fork", "fork_pool", "run_in_parallel", "submit_tasks"]
 
@@ -99,7 +99,7 @@ def run_in_parallel(
     ``jobs`` tasks run at a time; 0 means one per processor. Tasks may refer to any object, but
     results must be picklable, because they pass between processes.
     """
-    jobs = min(jobs or processors(), len(tasks))
+    jobs = min(jobs or count_processors(), len(tasks))
     if jobs < 2 or not can_fork():
         yield from (task() for task in tasks)
         return

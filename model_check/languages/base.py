@@ -12,20 +12,20 @@ from ..answers.counterexample import Behaviour
 from ..answers.evidence import ActionCoverage, Evidence, Property
 from ..answers.verdict import AssumptionFalse, Verdict, Violation
 from ..explore.breadth_first import Orbit, breadth_first
-from ..explore.claims import Claims, Kind
-from ..explore.search import Exploration, Finding, Limits, Report, Why
+from ..explore.property_checks import PropertyChecker, PropertyKind
+from ..explore.search import Exploration, Finding, Limits, Report, StopReason
 from ..explore.system import System
 from ..plan import Order, Plan
 
-__all__ = ["ABORTED", "LoadedModel", "Mistake", "discard_checkpoint"]
+__all__ = ["ABORTED", "LoadedModel", "RuntimeErrorReport", "discard_checkpoint"]
 
 S = TypeVar("S", bound=System)
 
-ABORTED = (Why.INTERRUPTED, Why.MEMORY, Why.DISK, Why.WORKERS)
+ABORTED = (StopReason.INTERRUPTED, StopReason.MEMORY, StopReason.DISK, StopReason.WORKERS)
 """After these a run reports at once, because its verdict is unknown and resources are short."""
 
 
-class Mistake(SpecError):
+class RuntimeErrorReport(SpecError):
     """A run-time error of the specification, with the behaviour that leads to it."""
 
     def __init__(self, error: SpecError, behaviour: Behaviour | None) -> None:
@@ -46,7 +46,7 @@ class LoadedModel(ABC, Generic[S]):
     """
 
     system: S
-    claims: Claims
+    claims: PropertyChecker
     walks_check_all_initial_states = False
 
     def __init__(self, plan: Plan, engine: str) -> None:
@@ -90,7 +90,7 @@ class LoadedModel(ABC, Generic[S]):
     def search_interpreted(
         self,
         system: System,
-        claims: Claims,
+        claims: PropertyChecker,
         limits: Limits,
         orbit: Orbit | None = None,
     ) -> Exploration:
@@ -166,12 +166,12 @@ class LoadedModel(ABC, Generic[S]):
         """Return the properties by kind, and within a kind in the order of the specification."""
         claims = self.claims
         kinds = {
-            Kind.INVARIANT: claims.invariants,
-            Kind.STEP_INVARIANT: claims.step_invariants,
-            Kind.REACHABLE: claims.reachables,
-            Kind.REFINEMENT: claims.refinements,
-            Kind.LIVENESS: claims.liveness if with_liveness else (),
-            Kind.DEADLOCK: ("no deadlock",) if claims.deadlock else (),
+            PropertyKind.INVARIANT: claims.invariants,
+            PropertyKind.STEP_INVARIANT: claims.step_invariants,
+            PropertyKind.REACHABLE: claims.reachables,
+            PropertyKind.REFINEMENT: claims.refinements,
+            PropertyKind.LIVENESS: claims.liveness if with_liveness else (),
+            PropertyKind.DEADLOCK: ("no deadlock",) if claims.deadlock else (),
         }
         return tuple(Property(kind, name) for kind, names in kinds.items() for name in names)
 
@@ -179,7 +179,11 @@ class LoadedModel(ABC, Generic[S]):
 def discard_checkpoint(plan: Plan, found: Exploration) -> None:
     """Delete the checkpoint of a search that has ended and so cannot be resumed."""
     folder = plan.resources.checkpoint
-    if folder and found.checkpoint and found.stopped in (None, Why.CONSTRAINT, Why.VIEW):
+    if (
+        folder
+        and found.checkpoint
+        and found.stopped in (None, StopReason.CONSTRAINT, StopReason.VIEW)
+    ):
         from ..native.search.checkpoint import discard  # noqa: PLC0415  # loaded by the search
 
         discard(folder)

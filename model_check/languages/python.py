@@ -20,8 +20,8 @@ from ..answers.evidence import DeadAction, Evidence, versions
 from ..answers.explanation import describe_violated_property, docstring_summary
 from ..answers.verdict import Verdict, Violation
 from ..engine import Engine, system_of, universe_of
-from ..explore.claims import Claims, Kind
-from ..explore.search import Exploration, Finding, Why
+from ..explore.property_checks import PropertyChecker, PropertyKind
+from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import NoEffect, PythonSystem, State
 from ..frontend.unused import warn_of_unused
 from ..plan import Plan, refuse_fingerprints_for_liveness
@@ -77,7 +77,9 @@ class LoadedProtocol(SearchableProtocol):
 
     def compile(self) -> None:
         self.system = system_of(self.model, self.plan.engine)
-        self.claims = Claims(self.system, self.model.properties, deadlock=self.model.deadlock)
+        self.claims = PropertyChecker(
+            self.system, self.model.properties, deadlock=self.model.deadlock
+        )
 
     # ---------------------------------------------------------------------------------- search
     def walk_natively(self) -> Exploration:
@@ -116,7 +118,9 @@ class LoadedProtocol(SearchableProtocol):
     def validate(self, found: Exploration) -> None:
         self.cross_check(self.system, self.claims, found)
 
-    def cross_check(self, system: PythonSystem, claims: Claims, found: Exploration) -> None:
+    def cross_check(
+        self, system: PythonSystem, claims: PropertyChecker, found: Exploration
+    ) -> None:
         """Compare states of the run with plain Python, unless that was the engine.
 
         **Errors** InternalError when they disagree.
@@ -161,8 +165,10 @@ class LoadedProtocol(SearchableProtocol):
             from .python_lasso import explain_lasso  # noqa: PLC0415  # only for liveness
 
             claim = explain_lasso(self.model, system, finding, claim)
-        if finding.kind is Kind.REFINEMENT and finding.path is not None:
-            images = [system.image(finding.name, state) for state in finding.path.states()[-2:]]
+        if finding.kind is PropertyKind.REFINEMENT and finding.path is not None:
+            images = [
+                system.abstract_state(finding.name, state) for state in finding.path.states()[-2:]
+            ]
             claim = claim.with_images(*images)
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
@@ -210,7 +216,7 @@ class LoadedProtocol(SearchableProtocol):
 
     def _find_unbounded_growth(self, found: Exploration) -> tuple[str, ...]:
         """Say what seems to grow without bound, if a limit has ended a deep search."""
-        if found.stopped in (None, Why.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
+        if found.stopped in (None, StopReason.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
             return ()
         from ..explore.growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 

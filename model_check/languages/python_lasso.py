@@ -7,10 +7,10 @@ from ...spec.lang.model import Model
 from ..answers.counterexample import ViolatedProperty, behaviour_of
 from ..answers.rendering import render, render_call
 from ..answers.replay import replay
-from ..explore.fairness import FairnessStatus, demands_of, fairness_of_lasso
+from ..explore.fairness import FairnessStatus, fairness_assumptions, fairness_of_lasso
 from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path
-from ..explore.system import Form, LongRun, PythonSystem
+from ..explore.system import LivenessInstance, PythonSystem, TemporalOperator
 
 __all__ = ["explain_lasso"]
 
@@ -33,7 +33,7 @@ def explain_lasso(
     if chosen:
         reasons.append("for " + ", ".join(f"{n} = {render(v)}" for n, v in chosen.items()))
     reasons += _locate_violation(system, finding.claim, finding.path, finding.loop)
-    accounts = fairness_of_lasso(system, demands_of(model), finding.path, finding.loop)
+    accounts = fairness_of_lasso(system, fairness_assumptions(model), finding.path, finding.loop)
     if not all(account.is_fair for account in accounts):
         raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
     _replay_in_python(model, system, finding)
@@ -56,13 +56,15 @@ def explain_lasso(
     return claim.with_reasons(*reasons)
 
 
-def _locate_violation(system: PythonSystem, claim: LongRun, path: Path, loop: int) -> list[str]:
+def _locate_violation(
+    system: PythonSystem, claim: LivenessInstance, path: Path, loop: int
+) -> list[str]:
     """Say in which state of the behaviour the violation shows."""
     number = index_of_violating_state(system, claim, path, loop)
     if number is None:
         return []
     where = f"after step {number}" if number else "in the initial state"
-    if claim.form is Form.LEADS_TO:
+    if claim.form is TemporalOperator.LEADS_TO:
         return [f"its premise is true {where}, and its conclusion never from then on"]
     again = "for ever" if loop == len(path.steps) else "again and again"
     return [f"it is false {where}, {again}"]

@@ -13,7 +13,7 @@ from ...spec.lang.model import Violated as ExpectViolated
 from ..answers.bounds import liveness_property_names
 from ..engine import Engine
 from ..explore.breadth_first import breadth_first
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
 from ..explore.system import PythonSystem, System
@@ -109,7 +109,7 @@ def _restart_natively(
     ) -> Exploration:
         return search_natively(
             loaded.system,
-            loaded.claims.anew(),
+            loaded.claims.fresh_copy(),
             limits,
             keep_going=plan.keep_going,
             cache=plan.cache,
@@ -138,7 +138,7 @@ def _restart_natively(
 
 def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Exploration:
     """Check the liveness properties after a complete search. **Errors** MistakeFound."""
-    from ..explore.fairness import demands_of  # noqa: PLC0415  # only for liveness
+    from ..explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
     from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
     from ..explore.predicate_liveness import PredicateProperties  # noqa: PLC0415  # likewise
 
@@ -147,7 +147,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
         from ..native.search.memory import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
 
         report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
-    properties = PredicateProperties(loaded.system, demands_of(loaded.model))
+    properties = PredicateProperties(loaded.system, fairness_assumptions(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
     if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(loaded.model):
         checked = replace(found, findings=list(found.findings))
@@ -172,7 +172,7 @@ def _interpret_all_states(
 ) -> Exploration:
     """Repeat a native search with the interpreter, since native code returns only a sample of its
     states. **Errors** InternalError if the counts differ."""
-    again = breadth_first(system, Claims(system, ()), limits, report=report)
+    again = breadth_first(system, PropertyChecker(system, ()), limits, report=report)
     if again.stopped is None and again.states != found.states:
         raise InternalError(
             f"engines disagree: {found.states:,} states in native code, and {again.states:,} in "
@@ -211,7 +211,7 @@ def uses_symmetry(model: Model, engine: Engine, order: Order) -> bool:
 
 def search_natively(
     system: System,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits,
     *,
     keep_going: bool,

@@ -12,9 +12,9 @@ from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour
 from ..answers.evidence import DeadAction, Evidence, Property, Remarks, versions
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
 from ..engine import Engine
-from ..explore.claims import Claims, Kind
+from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
-from ..explore.search import Exploration, Finding, Limits, Path, Stopped, Why
+from ..explore.search import Exploration, Finding, Limits, Path, Stopped, StopReason
 from ..explore.system import NoEffect
 from ..explore.takeover import search_if_small
 from ..models import TlaModel
@@ -25,7 +25,7 @@ from ..tla.assumptions import (
     no_behaviours_error,
     reset_registers,
 )
-from ..tla.evaluate.machine import Machine
+from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.registers import REGISTERS
 from ..tla.evaluate.values import Function, Value
 from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
@@ -60,7 +60,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         super().__init__(plan, EVALUATOR)
         self.settings = settings
         self.model = settings.load()
-        self.machine = Machine(self.model)
+        self.machine = Evaluator(self.model)
         configured = self.model.configuration.deadlock
         self.deadlock = configured if settings.deadlock is None else settings.deadlock
         self.asymmetric_line = ""
@@ -92,7 +92,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 confirm = self._confirm_natively if may_compile else None
                 false = find_false_assumption(self.machine, confirm)
         except DeadlineReached:
-            return Unknown(self.describe_instance(), Why.TIME)
+            return Unknown(self.describe_instance(), StopReason.TIME)
         if false is not None:
             name, place = false
             return self.assumption_false(name, f"It is false of these constants ({place}).")
@@ -117,7 +117,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             with limit_time(self.limits.seconds):
                 yield
         except DeadlineReached:
-            raise Stopped(Why.TIME) from None
+            raise Stopped(StopReason.TIME) from None
 
     def compile(self) -> None:
         self.system = self._build_system(symmetry=self.plan.walks is None)
@@ -127,7 +127,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self._refuse_depth_first()
 
     def _build_system(self, *, symmetry: bool) -> TlaSystem:
-        with self.machine.explained():
+        with self.machine.translating_errors():
             system = TlaSystem(
                 self.machine,
                 symmetry=symmetry,
@@ -138,8 +138,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         REGISTERS.update(self._after_assumptions)
         return system
 
-    def _select_properties(self, system: TlaSystem) -> Claims:
-        return Claims(system, deadlock=self.deadlock, skip_violated=True)
+    def _select_properties(self, system: TlaSystem) -> PropertyChecker:
+        return PropertyChecker(system, deadlock=self.deadlock, skip_violated=True)
 
     def _refuse_depth_first(self) -> None:
         needs_order = {
@@ -162,9 +162,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self._after_search = dict(REGISTERS)
         if not (system.formulas.group and found.complete):
             return found
-        from ..tla.symmetry import doubt  # noqa: PLC0415  # only with SYMMETRY
+        from ..tla.symmetry import find_asymmetry  # noqa: PLC0415  # only with SYMMETRY
 
-        self.asymmetric_line = doubt(system.formulas)
+        self.asymmetric_line = find_asymmetry(system.formulas)
         if self.asymmetric_line and self.settings.symmetry is not True:
             discard_checkpoint(self.plan, found)
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
@@ -182,7 +182,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         _merge_validation(result, found, again)
         return result
 
-    def _run_engine(self, system: TlaSystem, claims: Claims, resources: Resources) -> Exploration:
+    def _run_engine(
+        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
+    ) -> Exploration:
         """Search with the evaluator while the model is small, and otherwise in native code."""
         engine, start_s = self.plan.engine, time.monotonic()
         self.engine = EVALUATOR
@@ -195,18 +197,18 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 else:
                     found = self.search_interpreted(system, claims, self.limits)
             except (DeadlineReached, Stopped):  # while compiling, or while rebuilding a path
-                found = Exploration(stopped=Why.TIME)
+                found = Exploration(stopped=StopReason.TIME)
         found.seconds = max(found.seconds, time.monotonic() - start_s)
         return found
 
     def _search_automatically(
-        self, system: TlaSystem, claims: Claims, resources: Resources
+        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
             with suppress(BudgetExceeded), speculative():
                 small = search_if_small(
                     system,
-                    claims.anew(),
+                    claims.fresh_copy(),
                     self.limits,
                     most_states=SMALL_STATES,
                     most_cpu_s=SMALL_CPU_S,
@@ -216,13 +218,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 if small is not None:
                     return small
         try:
-            return self._search_natively(system, claims.anew(), resources)
+            return self._search_natively(system, claims.fresh_copy(), resources)
         except Unsupported as reason:
             self.engine_note = str(reason).removesuffix("; the engine interpret can")
-        return self.search_interpreted(system, claims.anew(), self.limits)
+        return self.search_interpreted(system, claims.fresh_copy(), self.limits)
 
     def _search_natively(
-        self, system: TlaSystem, claims: Claims, resources: Resources
+        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
     ) -> Exploration:
         self._refuse_side_effects(system)
         from ..tla.native.entry import search_natively  # noqa: PLC0415  # loads the kernel
@@ -247,7 +249,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
         found = walk_natively(
             self.system,
-            self.claims.anew(),
+            self.claims.fresh_copy(),
             plan.walks,
             self.limits,
             keep_going=plan.keep_going,
@@ -269,15 +271,15 @@ class LoadedModule(LoadedModel[TlaSystem]):
     # ------------------------------------------------------------------------ after the search
     def check_behaviours(self, found: Exploration) -> Exploration:
         try:
-            with limit_time(self.limits.seconds), self.machine.explained():
+            with limit_time(self.limits.seconds), self.machine.translating_errors():
                 found.findings += self._check_initial_predicates()
                 if self.claims.liveness and (self.plan.keep_going or not found.findings):
                     found = self._check_liveness(found)
                 self._check_postcondition(found)
         except (DeadlineReached, Stopped):
-            found.stopped = Why.TIME
+            found.stopped = StopReason.TIME
         except MemoryError:
-            found.stopped = Why.MEMORY
+            found.stopped = StopReason.MEMORY
         return found
 
     def _check_initial_predicates(self) -> Iterator[Finding]:
@@ -285,13 +287,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system = self.system
         for name, parts in system.parts.items():
             for formula in parts.initial:
-                holds = self.machine.function(formula)
+                holds = self.machine.compile_function(formula)
                 states = map(unwrap, system.initial())
                 bad = next(
                     (s for s in states if system.evaluate(holds, 1, s.values) is not True), None
                 )
                 if bad is not None:
-                    yield Finding(Kind.REFINEMENT, name, Path(bad))
+                    yield Finding(PropertyKind.REFINEMENT, name, Path(bad))
                     if not self.plan.keep_going:
                         return
                     break
@@ -317,7 +319,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         )
         _merge_validation(result, found, graph)
         if self.model.view is not None and not result.findings and result.long_run:
-            result.stopped, result.long_run = Why.VIEW, False  # a behaviour may be missing
+            result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
         return result
 
     def _search_whole_graph(self, found: Exploration) -> tuple[TlaSystem, Exploration]:
@@ -328,7 +330,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self.unreduced
         system, engine = self._build_system(symmetry=False), self.engine
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
-        graph = self._run_engine(system, Claims(system, ()), resources)
+        graph = self._run_engine(system, PropertyChecker(system, ()), resources)
         self.engine = engine
         found.seconds += graph.seconds
         return system, graph
@@ -343,13 +345,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
         REGISTERS.update(self._after_search)
         REGISTERS.update(figures)
         REGISTERS["stats"] = Function(figures)
-        if self.machine.value(claim.formula, claim.scope) is not True:
+        if self.machine.evaluate_constant(claim.formula, claim.scope) is not True:
             path = found.last_path and found.last_path()
-            found.findings.append(Finding(Kind.REACHABLE, claim.name, path))
+            found.findings.append(Finding(PropertyKind.REACHABLE, claim.name, path))
 
     # ---------------------------------------------------------------------------------- report
     def shorten(self, finding: Finding) -> Finding:
-        if self.system.reevaluates or finding.kind is Kind.REFINEMENT:
+        if self.system.reevaluates or finding.kind is PropertyKind.REFINEMENT:
             return finding  # a shorter path would change levels and registers
         try:
             return super().shorten(finding)
@@ -405,7 +407,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         evidence = super().describe_search(found)
         never_enabled = [name for name, count in found.actions.items() if not count.enabled_in]
         dead = [DeadAction(name, found.states - found.frontier, ()) for name in never_enabled]
-        notes = (*evidence.remarks.notes, *[MORE_MEMORY] * (found.stopped is Why.MEMORY))
+        notes = (*evidence.remarks.notes, *[MORE_MEMORY] * (found.stopped is StopReason.MEMORY))
         return replace(
             evidence,
             levels=evidence.levels if self.plan.walks is None else (found.initial,),
@@ -421,18 +423,18 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 yield NoEffect(message, claim.at, "widen it, or no step is checked")
 
     def list_checked_properties(self, *, with_liveness: bool) -> tuple[Property, ...]:
-        checked = [Property(Kind.INVARIANT, claim.name) for claim in self.model.invariants]
+        checked = [Property(PropertyKind.INVARIANT, claim.name) for claim in self.model.invariants]
         for name, parts in self.system.parts.items():
             kinds = {
-                Kind.INVARIANT: parts.invariants,
-                Kind.STEP_INVARIANT: parts.steps,
-                Kind.LIVENESS: with_liveness and parts.long_run,
+                PropertyKind.INVARIANT: parts.invariants,
+                PropertyKind.STEP_INVARIANT: parts.steps,
+                PropertyKind.LIVENESS: with_liveness and parts.long_run,
             }
             checked += [Property(kind, name) for kind, is_checked in kinds.items() if is_checked]
         if self.model.postcondition is not None and self.plan.walks is None:
-            checked.append(Property(Kind.REACHABLE, self.model.postcondition.name))
+            checked.append(Property(PropertyKind.REACHABLE, self.model.postcondition.name))
         if self.deadlock:
-            checked.append(Property(Kind.DEADLOCK, "no deadlock"))
+            checked.append(Property(PropertyKind.DEADLOCK, "no deadlock"))
         return tuple(checked)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..answers.bounds import Bounds
 from ..tla import syntax as s
 from ..tla.errors import TlaError
-from ..tla.evaluate.machine import Machine
+from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.values import show
 from ..tla.evaluate.work_budget import BudgetExceeded, speculative
 from ..tla.names import Constant
@@ -16,7 +16,7 @@ LONGEST_CONSTANT = 60
 """The value of a constant is cut to this many characters."""
 
 
-def bounds_of_module(machine: Machine, *, trusts_symmetry: bool = False) -> Bounds:
+def bounds_of_module(machine: Evaluator, *, trusts_symmetry: bool = False) -> Bounds:
     """Return the bounds. A constant that is the model value of its own name is left out."""
     model = machine.model
     shown = {c.name: _show_constant(machine, c) for c in model.root.constants.values()}
@@ -30,12 +30,12 @@ def bounds_of_module(machine: Machine, *, trusts_symmetry: bool = False) -> Boun
     )
 
 
-def _show_constant(machine: Machine, constant: Constant) -> str:
+def _show_constant(machine: Evaluator, constant: Constant) -> str:
     if constant.arity:
         return "as configured"
     try:
         with speculative():
-            text = show(machine.value(s.Apply(constant.name), machine.model.root.scope))
+            text = show(machine.evaluate_constant(s.Apply(constant.name), machine.model.root.scope))
     except BudgetExceeded:
         return "as configured"
     except TlaError:

@@ -16,8 +16,8 @@ from pathlib import Path
 from ...spec.lang.errors import Span
 from ...spec.lang.model import Model
 from ..backends.interpret import Interpreter
-from ..explore.claims import Claims
-from ..explore.search import Limits, MistakeFound
+from ..explore.property_checks import PropertyChecker
+from ..explore.search import Limits, RuntimeErrorFound
 from ..ir import nodes as n
 from . import standalone_main
 from .kernels import intrinsics
@@ -49,11 +49,11 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     selected = None if model.properties is None else set(model.properties)
-    claims = Claims(system, selected, deadlock=model.deadlock)
+    claims = PropertyChecker(system, selected, deadlock=model.deadlock)
     symmetry = system.symmetry() if symmetric else None
-    with suppress(MistakeFound):  # widens the bounds to the values that occur
+    with suppress(RuntimeErrorFound):  # widens the bounds to the values that occur
         search_with_widening(system, claims, FIRST, None, Compiled, bounds, symmetry, programs)
-    source = programs.program(claims.anew(), bounds, symmetry)
+    source = programs.program(claims.fresh_copy(), bounds, symmetry)
     states = []
     for state in system.initial():
         whole = system.cells.cells_to_fields(cells_of(state))

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 
-from ..explore.search import Walks
+from ..explore.search import SimulationSettings
 from .errors import TlaError
-from .evaluate.machine import Machine
+from .evaluate.evaluator import Evaluator
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
 from .evaluate.work_budget import BudgetExceeded, speculative
@@ -19,7 +19,7 @@ __all__ = ["find_false_assumption", "load_system", "no_behaviours_error", "reset
 Assumption = Callable[[], object]
 
 
-def reset_registers(*, deadlock: bool, walks: Walks | None = None) -> None:
+def reset_registers(*, deadlock: bool, walks: SimulationSettings | None = None) -> None:
     """Clear the registers of TLCSet, and set what ``TLCGet("config")`` returns."""
     mode = "bfs" if walks is None else "simulate"
     config = Function(AT_FIRST["config"], deadlock=deadlock, mode=mode)
@@ -30,16 +30,16 @@ def reset_registers(*, deadlock: bool, walks: Walks | None = None) -> None:
 
 
 def find_false_assumption(
-    machine: Machine, confirm: Callable[[Assumption], bool] | None = None
+    machine: Evaluator, confirm: Callable[[Assumption], bool] | None = None
 ) -> tuple[str, str] | None:
     """Return the name and the place of the first false assumption, or None.
 
     ``confirm`` is a faster engine, for an assumption that takes long. If it does not confirm the
     assumption, the evaluator decides. **Errors** TlaError, DeadlineReached.
     """
-    with machine.explained():
+    with machine.translating_errors():
         for name, e, scope in machine.model.root.assumptions:
-            assumption = machine.assumption(e, scope)
+            assumption = machine.compile_assumption(e, scope)
             if not _is_true(assumption, None if machine.x.asks_level else confirm):
                 place = f"{e.at.file.rsplit('/', 1)[-1]}:{e.at.line}"
                 return name or f"ASSUME at {place}", place
@@ -75,11 +75,11 @@ def load_system(model: Model) -> TlaSystem:
     one is false.
     """
     reset_registers(deadlock=model.configuration.deadlock)
-    machine = Machine(model)
+    machine = Evaluator(model)
     if false := find_false_assumption(machine):
         name, place = false
         raise TlaError(f"the assumption {name} is false ({place})", "choose other constants")
     if model.next is None:
         raise no_behaviours_error(model)
-    with machine.explained():
+    with machine.translating_errors():
         return TlaSystem(machine, reports_all=True, skips_undefined=True)

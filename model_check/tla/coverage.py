@@ -17,11 +17,11 @@ from typing import Any
 
 from ...spec.lang.errors import shown_path
 from ..explore.breadth_first import breadth_first
-from ..explore.claims import Claims
-from ..explore.search import Exploration, Limits, MistakeFound
+from ..explore.property_checks import PropertyChecker
+from ..explore.search import Exploration, Limits, RuntimeErrorFound
 from .assumptions import load_system
 from .evaluate.ast_builder import FILENAME
-from .evaluate.machine import Machine
+from .evaluate.evaluator import Evaluator
 from .large_stack import with_large_stack
 from .model import Model
 
@@ -46,7 +46,7 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
     return lines
 
 
-def _count_lines(model: Model, limits: Limits) -> tuple[Machine, Exploration, Counter[int]]:
+def _count_lines(model: Model, limits: Limits) -> tuple[Evaluator, Exploration, Counter[int]]:
     counts: Counter[int] = Counter()
 
     def trace(frame: FrameType, event: str, _: object) -> Any:
@@ -61,14 +61,14 @@ def _count_lines(model: Model, limits: Limits) -> tuple[Machine, Exploration, Co
     sys.settrace(trace)
     try:
         system = load_system(model)
-        with suppress(MistakeFound):  # beyond the violation at which the check has stopped
-            found = breadth_first(system, Claims(system), limits)
+        with suppress(RuntimeErrorFound):  # beyond the violation at which the check has stopped
+            found = breadth_first(system, PropertyChecker(system), limits)
     finally:
         sys.settrace(before)
     return system.machine, found, counts
 
 
-def _compiled_lines(machine: Machine) -> Iterator[int]:
+def _compiled_lines(machine: Evaluator) -> Iterator[int]:
     """Yield the line numbers of all generated code."""
     for definition in machine.x.sources.values():
         module = compile(ast.Module([definition], []), FILENAME, "exec")

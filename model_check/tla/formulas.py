@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .evaluate.machine import Machine
+from .evaluate.evaluator import Evaluator
 from .evaluate.symmetry import Orbits, make_permuter
 from .evaluate.values import ModelValue
-from .model import Claim
+from .model import NamedFormula
 
 __all__ = ["SearchFormulas"]
 
@@ -23,9 +23,9 @@ class SearchFormulas:
 
     def __init__(
         self,
-        machine: Machine,
-        invariants: Sequence[Claim],
-        step_claims: Sequence[Claim],
+        machine: Evaluator,
+        invariants: Sequence[NamedFormula],
+        step_claims: Sequence[NamedFormula],
         *,
         symmetry: bool,
     ) -> None:
@@ -33,18 +33,20 @@ class SearchFormulas:
         self.machine = machine
         self.invariants = invariants
         self.step_claims = step_claims
-        self.holds = machine.claims(invariants)
-        self.steps_hold = machine.claims(step_claims, steps=True)
-        self.within = machine.claims(model.constraints)
-        self.allowed = machine.claims(model.action_constraints, steps=True)
-        self.view = machine.function((model.view.formula, model.view.scope)) if model.view else None
-        self.group = machine.exchanges() if symmetry else []
+        self.holds = machine.compile_conjunction(invariants)
+        self.steps_hold = machine.compile_conjunction(step_claims, steps=True)
+        self.within = machine.compile_conjunction(model.constraints)
+        self.allowed = machine.compile_conjunction(model.action_constraints, steps=True)
+        self.view = (
+            machine.compile_function((model.view.formula, model.view.scope)) if model.view else None
+        )
+        self.group = machine.symmetry_permutations() if symmetry else []
         self.orbits = Orbits.from_group(self.group) if self.group and not self.view else None
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
         self.order_dependent_lines: set[int] = set()
         """The result of :meth:`arbitrary` for what native code has evaluated."""
         machine.successors()
-        machine.starts()
+        machine.compile_initial()
 
     def arbitrary(self) -> set[int]:
         """Return the lines whose result has depended on the order of symmetric values."""

@@ -10,7 +10,7 @@ from ..explore.graph import Graph, build_state_graph
 from ..explore.liveness import Obligation
 from ..explore.search import Exploration
 from ..explore.system import State, System, key_function
-from ..explore.temporal import negated, together
+from ..explore.temporal import flatten_conjunction, negated
 from .evaluate.values import Value, values_equal
 from .side_effects import refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
@@ -40,17 +40,19 @@ class TlaProperties:
         machine = system.machine
         if "TLCGet" in machine.model.root.facts.used:
             atoms = map(self._compile_atom, range(len(system.reader.atoms)))
-            refuse_tlcget_in_liveness(machine, *atoms, *map(machine.action, self.fairness))
+            refuse_tlcget_in_liveness(
+                machine, *atoms, *map(machine.compile_fair_action, self.fairness)
+            )
 
     def obligations(self, name: str) -> Sequence[Obligation]:
         conjuncts = self._tla.parts[name].long_run
-        violations = [together((negated(each), *self._assumed)) for each in conjuncts]
+        violations = [flatten_conjunction((negated(each), *self._assumed)) for each in conjuncts]
         return [Obligation(violation, violation) for violation in violations]
 
     def _compile_atom(self, number: int) -> Callable[..., Any]:
         if number not in self._atoms:
             formula, of_step = self._tla.reader.atoms[number]
-            self._atoms[number] = self._tla.machine.function(formula, steps=of_step)
+            self._atoms[number] = self._tla.machine.compile_function(formula, steps=of_step)
         return self._atoms[number]
 
     def evaluate(
@@ -77,7 +79,7 @@ class TlaProperties:
         A fair action need not be a disjunct of Next, so it is evaluated by itself.
         """
         system, key = self._tla, key_function(self._tla)
-        actions = [system.machine.action(condition) for condition in self.fairness]
+        actions = [system.machine.compile_fair_action(condition) for condition in self.fairness]
         states = [unwrap(state) for state in graph.states]
         numbers = {key(state): v for v, state in enumerate(states)}
         graph.strong = frozenset(i for i, each in enumerate(self.fairness) if each.strong)

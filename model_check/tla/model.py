@@ -32,14 +32,14 @@ from .names import (
 )
 from .parse import parse_expression
 
-__all__ = ["Claim", "Fairness", "Model", "bare_action_error", "load", "select_properties"]
+__all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
 Formula = tuple[s.Expr, Scope]
 STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class NamedFormula:
     """A formula that the configuration names, such as an invariant or a constraint."""
 
     name: str
@@ -69,14 +69,14 @@ class Model:
     subscript: Formula | None = None
     fairness: list[Fairness] = field(default_factory=list)
     behaviours: list[Formula] = field(default_factory=list)
-    invariants: list[Claim] = field(default_factory=list)
-    properties: list[Claim] = field(default_factory=list)
-    constraints: list[Claim] = field(default_factory=list)
-    action_constraints: list[Claim] = field(default_factory=list)
-    symmetry: list[Claim] = field(default_factory=list)
-    view: Claim | None = None
-    alias: Claim | None = None
-    postcondition: Claim | None = None
+    invariants: list[NamedFormula] = field(default_factory=list)
+    properties: list[NamedFormula] = field(default_factory=list)
+    constraints: list[NamedFormula] = field(default_factory=list)
+    action_constraints: list[NamedFormula] = field(default_factory=list)
+    symmetry: list[NamedFormula] = field(default_factory=list)
+    view: NamedFormula | None = None
+    alias: NamedFormula | None = None
+    postcondition: NamedFormula | None = None
     levels: LevelAnalysis | None = None  # the level analysis, with its cache
     configured: bool = True  # whether a non-empty .cfg was read
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
@@ -103,7 +103,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     return replace(ModelBuilder(root, config).read(), configured=configured, unused=unused)
 
 
-def look_up_formula(model: Model, name: str) -> Claim:
+def look_up_formula(model: Model, name: str) -> NamedFormula:
     """Look up a definition of the module by name. **Errors** TlaError if there is none."""
     return ModelBuilder(model.root, model.configuration).look_up(name)
 
@@ -122,7 +122,7 @@ def select_properties(model: Model, names: Sequence[str]) -> None:
     model.invariants = [c for c in wanted if c not in model.properties]
 
 
-def is_action_or_temporal(model: Model, claim: Claim) -> bool:
+def is_action_or_temporal(model: Model, claim: NamedFormula) -> bool:
     """Whether a formula is an action or a temporal formula, and not a state predicate."""
     return bool(
         ExpressionCompiler(model.root).levels.level_of(claim.formula, claim.scope)
@@ -416,7 +416,7 @@ class ModelBuilder:
                 raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
         return model
 
-    def look_up_state_predicate(self, name: str, keyword: str) -> Claim:
+    def look_up_state_predicate(self, name: str, keyword: str) -> NamedFormula:
         """Look up a definition that must be a state predicate."""
         claim = self.look_up(name)
         level = self.levels.level_of(claim.formula, claim.scope)
@@ -432,7 +432,7 @@ class ModelBuilder:
             raise TlaError(what, advice, self.config.places.get(name), "TLA108")
         return claim
 
-    def look_up(self, name: str) -> Claim:
+    def look_up(self, name: str) -> NamedFormula:
         at = self.config.places.get(name, s.NOWHERE)
         *path, last = name.split("!")
         e = s.Apply(last, (), tuple((p, ()) for p in path), at=at)
@@ -453,7 +453,7 @@ class ModelBuilder:
                 "TLA112",
             )
         place = meaning.definition.at if isinstance(meaning, DefinedOperator) else at
-        return Claim(name, e, scope, place)
+        return NamedFormula(name, e, scope, place)
 
     def split_specification(self, e: s.Expr, scope: Scope) -> None:
         """Split ``Init /\\ [][Next]_vars /\\ fairness`` into its conjuncts, and record them."""

@@ -15,16 +15,16 @@ from contextlib import suppress
 from typing import Any
 
 from .errors import TlaError
-from .evaluate.machine import Machine
+from .evaluate.evaluator import Evaluator
 from .evaluate.registers import unsupported_error
-from .model import Claim
+from .model import NamedFormula
 
 __all__ = ["needs_reevaluation", "refuse_tlcget_in_liveness"]
 
 Compiled = Callable[..., Any] | None
 
 
-def names_in_reachable_code(machine: Machine, *trees: ast.AST) -> Iterator[ast.Name]:
+def names_in_reachable_code(machine: Evaluator, *trees: ast.AST) -> Iterator[ast.Name]:
     """Yield the names in some generated code, and in the functions that it calls."""
     sources, waiting, seen = machine.x.sources, list(trees), set[str]()
     for tree in waiting:  # grows while it is read
@@ -36,7 +36,7 @@ def names_in_reachable_code(machine: Machine, *trees: ast.AST) -> Iterator[ast.N
                     waiting.append(sources[node.id])
 
 
-def find_helper_call(machine: Machine, helper: str, *functions: Compiled) -> ast.Name | None:
+def find_helper_call(machine: Evaluator, helper: str, *functions: Compiled) -> ast.Name | None:
     """Find a call of the helper ``level``, ``get_register`` or ``set_register``."""
     trees = [machine.x.sources[f.__name__] for f in functions if f is not None]
     return next(
@@ -45,7 +45,7 @@ def find_helper_call(machine: Machine, helper: str, *functions: Compiled) -> ast
 
 
 def needs_reevaluation(
-    machine: Machine, invariants: Sequence[Claim], step_claims: Sequence[Claim]
+    machine: Evaluator, invariants: Sequence[NamedFormula], step_claims: Sequence[NamedFormula]
 ) -> bool:
     """Whether TLC's result needs formulas evaluated again for every generated state.
 
@@ -54,17 +54,20 @@ def needs_reevaluation(
     model, x = machine.model, machine.x
     if "TLCGet" not in model.root.facts.used:
         return False
-    holds, steps_hold = machine.claims(invariants), machine.claims(step_claims, steps=True)
-    within = machine.claims(model.constraints)
-    allowed = machine.claims(model.action_constraints, steps=True)
-    successors, starts = machine.successors()[0], machine.starts()
-    view = machine.function((model.view.formula, model.view.scope)) if model.view else None
+    holds, steps_hold = (
+        machine.compile_conjunction(invariants),
+        machine.compile_conjunction(step_claims, steps=True),
+    )
+    within = machine.compile_conjunction(model.constraints)
+    allowed = machine.compile_conjunction(model.action_constraints, steps=True)
+    successors, starts = machine.successors()[0], machine.compile_initial()
+    view = machine.compile_function((model.view.formula, model.view.scope)) if model.view else None
     checks = holds, within, allowed
     end = model.postcondition
     impure = x.impure  # of the search, which the postcondition is no part of
     after = None
     with suppress(TlaError):  # reported if the search gets that far
-        after = machine.assumption(end.formula, end.scope) if end else None
+        after = machine.compile_assumption(end.formula, end.scope) if end else None
     x.impure = impure
     others = successors, view, steps_hold
     if find_helper_call(machine, "get_register", starts, after, *others, *checks):
@@ -87,7 +90,7 @@ def needs_reevaluation(
     )
 
 
-def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
+def only_bounds_level(machine: Evaluator, code: ast.AST | None) -> bool:
     """Whether a predicate that is false of a state is false of it at every deeper level too."""
 
     def is_level_free(tree: ast.AST) -> bool:
@@ -126,7 +129,7 @@ def only_bounds_level(machine: Machine, code: ast.AST | None) -> bool:
             return False
 
 
-def refuse_tlcget_in_liveness(machine: Machine, *functions: Compiled) -> None:
+def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:
     """Check the compiled parts of temporal formulas and of fairness.
 
     **Errors** TlaError if one depends on more than a state or a step."""

@@ -17,13 +17,13 @@ from ...spec.lang.errors import shown_path
 from .errors import TlaError
 from .evaluate import sets, standard_modules
 from .evaluate.ast_builder import FILE
+from .evaluate.evaluator import Evaluator
 from .evaluate.library import MODULES
-from .evaluate.machine import Machine
 from .evaluate.operators import HELPERS
 from .evaluate.symmetry import Exchange, Orbits, make_permuter
 from .evaluate.values import Value, values_equal
 
-__all__ = ["doubt"]
+__all__ = ["find_asymmetry"]
 
 ORDERLY = (
     "Sequences", "FiniteSets", "Bags", "BagsExt", "Bitwise", "Folds", "Functions", "FiniteSetsExt",
@@ -47,7 +47,7 @@ Permuter = Callable[[Value], Value]
 class ReducedSearch(Protocol):
     """The attributes of :class:`.formulas.SearchFormulas` that the analysis reads."""
 
-    machine: Machine
+    machine: Evaluator
     group: list[Exchange]
     holds: Any
     steps_hold: Any
@@ -58,7 +58,7 @@ class ReducedSearch(Protocol):
     def arbitrary(self) -> set[int]: ...
 
 
-def doubt(search: ReducedSearch) -> str:
+def find_asymmetry(search: ReducedSearch) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does."""
     whole = Orbits.from_group(search.group) is not None  # then swaps generate the whole group
     exchanges = [make_permuter(moves) for moves in search.group if len(moves) == 2 or not whole]

@@ -8,20 +8,20 @@ from itertools import pairwise
 from typing import Any
 
 from ...spec.lang.errors import Span, SpecError
-from ..explore.search import Path, Stopped, Why
+from ..explore.search import Path, Stopped, StopReason
 from ..explore.system import Notation, State, Transition
 from ..explore.temporal import Ltl
 from . import syntax as s
 from .evaluate.actions import ActionLabel
-from .evaluate.machine import Machine
+from .evaluate.evaluator import Evaluator
 from .evaluate.registers import REGISTERS
 from .evaluate.values import Function, ModelValue, UndefinedValue, Value, same_kinds
 from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
-from .model import Claim, Fairness
+from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
 from .side_effects import needs_reevaluation
-from .temporal import Reader
+from .temporal import TemporalDecomposer
 
 __all__ = ["TlaState", "TlaSystem", "unwrap"]
 
@@ -87,7 +87,7 @@ class TlaSystem:
 
     def __init__(
         self,
-        machine: Machine,
+        machine: Evaluator,
         *,
         symmetry: bool = True,
         safety_only: bool = False,
@@ -96,14 +96,14 @@ class TlaSystem:
         sampling: bool = False,
     ) -> None:
         self.machine = machine
-        self.reader = Reader(machine)
+        self.reader = TemporalDecomposer(machine)
         model = machine.model
         self.parts = {claim.name: self.reader.split_property(claim) for claim in model.properties}
-        invariants, step_claims = list(model.invariants), list[Claim]()
+        invariants, step_claims = list(model.invariants), list[NamedFormula]()
         for claim in model.properties:
             parts = self.parts[claim.name]
-            invariants += [Claim(claim.name, *f, claim.at) for f in parts.invariants]
-            step_claims += [Claim(claim.name, *f, claim.at) for f in parts.steps]
+            invariants += [NamedFormula(claim.name, *f, claim.at) for f in parts.invariants]
+            step_claims += [NamedFormula(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
         self.has_side_effects = needs_reevaluation(machine, invariants, step_claims)
@@ -140,9 +140,9 @@ class TlaSystem:
         try:
             return function(*arguments)
         except DeadlineReached:
-            raise Stopped(Why.TIME) from None
+            raise Stopped(StopReason.TIME) from None
         except Exception:
-            with self.machine.explained():
+            with self.machine.translating_errors():
                 raise
 
     # ------------------------------------------------------------------------ states and steps
@@ -168,7 +168,7 @@ class TlaSystem:
             REGISTERS["level"] = 1
 
         try:
-            self.evaluate(self.machine.starts(), 1, add)
+            self.evaluate(self.machine.compile_initial(), 1, add)
         except _VisitFailed:
             raise raised[0] from raised[0].__cause__
         self._initial = list(found)
@@ -190,13 +190,13 @@ class TlaSystem:
 
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
         steps = []
-        for number, values, target in self.machine.detailed(source.values):
+        for number, values, target in self.machine.steps_with_arguments(source.values):
             arguments = _Arguments(NO_VALUE if type(v) is UndefinedValue else v for v in values)
             label = arguments.label = self.machine.labels[number]
             steps.append(Transition(label.name, arguments, TlaState(target, source.level + 1)))
         return steps
 
-    def triples(self, state: State) -> Sequence[tuple[str, Any, State]]:
+    def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return the steps out of a state without their arguments."""
         if self._remembers_steps:
             return self.successors(state)
@@ -274,7 +274,7 @@ class TlaSystem:
         if only is None or only == self.invariants:
             return self._violated(formulas.invariants, formulas.holds, state)
         claims = [claim for claim in formulas.invariants if claim.name in only]
-        return self._violated(claims, self.machine.claims(claims), state)
+        return self._violated(claims, self.machine.compile_conjunction(claims), state)
 
     def broken_step_invariants(
         self, state: State, target: State, only: Container[str] | None = None
@@ -285,10 +285,13 @@ class TlaSystem:
         if only is None or only == self.step_invariants:
             return self._violated(formulas.step_claims, formulas.steps_hold, *step)
         claims = [claim for claim in formulas.step_claims if claim.name in only]
-        return self._violated(claims, self.machine.claims(claims, steps=True), *step)
+        return self._violated(claims, self.machine.compile_conjunction(claims, steps=True), *step)
 
     def _violated(
-        self, claims: Sequence[Claim], conjunction: Callable[..., Any] | None, *states: TlaState
+        self,
+        claims: Sequence[NamedFormula],
+        conjunction: Callable[..., Any] | None,
+        *states: TlaState,
     ) -> Sequence[str]:
         """Return the names of the formulas that are false in a state, or on a step."""
         level, values = states[0].level, [state.values for state in states]
@@ -296,7 +299,7 @@ class TlaSystem:
             return ()
         names: dict[str, None] = {}
         for claim in claims:
-            formula = self.machine.claims([claim], steps=len(states) > 1)
+            formula = self.machine.compile_conjunction([claim], steps=len(states) > 1)
             try:
                 holds = self.evaluate(formula, level, *values) is True
             except SpecError:
@@ -327,7 +330,7 @@ class TlaSystem:
 
     def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
         """Apply ALIAS to each state. Where it has no value, the variables are shown."""
-        alias = self.machine.alias()
+        alias = self.machine.compile_alias()
         if alias is None:
             return None
         shown: list[Mapping[str, Any]] = []

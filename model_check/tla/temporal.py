@@ -10,17 +10,17 @@ from collections.abc import Iterator
 from dataclasses import field
 
 from ...spec.lang.classes import dataclass
-from ..explore.temporal import Always, Atom, Both, Either, Eventually, Ltl, negated
+from ..explore.temporal import Always, Atom, Conjunction, Disjunction, Eventually, Ltl, negated
 from . import syntax as s
 from .errors import EvaluationError, unsupported_construct
+from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT, TEMPORAL
-from .evaluate.machine import Machine
 from .evaluate.sets import LazySet
 from .evaluate.values import show
-from .model import Claim, Fairness, Formula, bare_action_error, unfold
+from .model import Fairness, Formula, NamedFormula, bare_action_error, unfold
 from .names import Constant, Scope
 
-__all__ = ["PropertyParts", "Reader"]
+__all__ = ["PropertyParts", "TemporalDecomposer"]
 
 
 @dataclass(slots=True)
@@ -33,16 +33,16 @@ class PropertyParts:
     long_run: list[Ltl] = field(default_factory=list)
 
 
-class Reader:
+class TemporalDecomposer:
     """Decomposes temporal formulas. ``atoms`` are the state predicates and actions in the liveness
     parts, each with whether it is an action."""
 
-    def __init__(self, machine: Machine) -> None:
+    def __init__(self, machine: Evaluator) -> None:
         self.machine = machine
         self.levels = machine.x.levels
         self.atoms: list[tuple[Formula, bool]] = []
 
-    def split_property(self, claim: Claim) -> PropertyParts:
+    def split_property(self, claim: NamedFormula) -> PropertyParts:
         found = PropertyParts()
         self.add_conjunct(claim.formula, claim.scope, found)
         return found
@@ -112,7 +112,7 @@ class Reader:
                     "choose from a constant set",
                     bound.at,
                 )
-            over = self.machine.value(bound.domain, scope)
+            over = self.machine.evaluate_constant(bound.domain, scope)
             if not isinstance(over, frozenset | LazySet):
                 raise EvaluationError(f"{show(over)} is no set", "choose from a set", bound.at)
             values = list(over)
@@ -131,33 +131,33 @@ class Reader:
             return self.add_atom(e, scope, of_step=bool(level & NEXT))
         match e:
             case s.Apply("/\\", args):
-                return Both(tuple(self.to_ltl(a, scope) for a in args))
+                return Conjunction(tuple(self.to_ltl(a, scope) for a in args))
             case s.Apply("\\/", args):
-                return Either(tuple(self.to_ltl(a, scope) for a in args))
+                return Disjunction(tuple(self.to_ltl(a, scope) for a in args))
             case s.Apply("~", (inner,)):
                 return negated(self.to_ltl(inner, scope))
             case s.Apply("=>", (left, right)):
-                return Either((negated(self.to_ltl(left, scope)), self.to_ltl(right, scope)))
+                return Disjunction((negated(self.to_ltl(left, scope)), self.to_ltl(right, scope)))
             case s.Apply("<=>", (left, right)):
                 a, b = self.to_ltl(left, scope), self.to_ltl(right, scope)
-                return Either((Both((a, b)), Both((negated(a), negated(b)))))
+                return Disjunction((Conjunction((a, b)), Conjunction((negated(a), negated(b)))))
             case s.Apply("[]", (inner,)):
                 return Always(self.to_ltl(inner, scope))
             case s.Apply("<>", (inner,)):
                 return Eventually(self.to_ltl(inner, scope))
             case s.Apply("~>", (left, right)):
                 promise = Eventually(self.to_ltl(right, scope))
-                return Always(Either((negated(self.to_ltl(left, scope)), promise)))
+                return Always(Disjunction((negated(self.to_ltl(left, scope)), promise)))
             case s.Fairness(strong, subscript, action):
                 return self.fairness_to_ltl(Fairness(strong, action, subscript, scope))
             case s.Quantified("\\A"):
-                return Both(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
+                return Conjunction(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
             case s.Quantified("\\E"):
-                return Either(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
+                return Disjunction(tuple(self.to_ltl(*i) for i in self.expand_quantifier(e, scope)))
             case s.If(test, then, orelse):
                 a = self.to_ltl(test, scope)
                 yes, no = self.to_ltl(then, scope), self.to_ltl(orelse, scope)
-                return Either((Both((a, yes)), Both((negated(a), no))))
+                return Disjunction((Conjunction((a, yes)), Conjunction((negated(a), no))))
             case _:
                 pass
         opened = self.unfold_definition(e, scope)
@@ -175,8 +175,8 @@ class Reader:
         taken = Always(Eventually(self.add_atom(step, scope, of_step=True)))
         disabled = negated(enabled)
         if fairness.strong:
-            return Either((Eventually(Always(disabled)), taken))
-        return Either((Always(Eventually(disabled)), taken))
+            return Disjunction((Eventually(Always(disabled)), taken))
+        return Disjunction((Always(Eventually(disabled)), taken))
 
     def add_atom(self, e: s.Expr, scope: Scope, *, of_step: bool) -> Atom:
         checked = s.Apply("/\\", (e,), at=e.at)  # anything but TRUE or FALSE is an error there

@@ -17,7 +17,7 @@ from ..backends.interpret import Interpreter
 from ..backends.z3.circuit import Literal
 from ..backends.z3.free_states import decode_value
 from ..backends.z3.unroll import StepChoice, UnrolledStep, Unrolling
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
 from .interpreter import InterpreterValidator
@@ -32,7 +32,7 @@ ENGINE = "the formula"
 
 def simulate_circuit(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     unrolling: Unrolling,
     violated: Sequence[Mapping[str, Literal]],
 ) -> Exploration:
@@ -98,7 +98,9 @@ class _CircuitWalks:
         self, behaviour: int, layer: UnrolledStep, state: State
     ) -> tuple[StepChoice, State] | None:
         self.expanded[state] = None
-        steps = {(name, arguments): to for name, arguments, to in self.system.triples(state)}
+        steps = {
+            (name, arguments): to for name, arguments, to in self.system.successor_tuples(state)
+        }
         self.transitions += len(steps)
         enabled = {(x.action, x.arguments): x for x in self._enabled_choices(behaviour, layer)}
         for name, _ in steps.keys() ^ enabled.keys():

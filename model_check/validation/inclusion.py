@@ -8,7 +8,7 @@ from ...spec.lang.model import Model
 from ..backends.codec import Codec, State
 from ..backends.interpret import Interpreter
 from ..backends.symmetry import SymmetryGroup
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from .reference import PROPERTY_CALLS, PythonReference
 from .search import validate_search
@@ -28,7 +28,7 @@ def validate_inclusion(
     ``system`` is the first model with one refinement, which maps fields to those of the same name.
     """
     reference = _InclusionReference(system, *models)
-    return validate_search(system, Claims(system), found, {}, symmetry, reference)
+    return validate_search(system, PropertyChecker(system), found, {}, symmetry, reference)
 
 
 class _InclusionReference(PythonReference):

@@ -18,7 +18,7 @@ from ...spec.lang.source import class_span
 from ..answers.rendering import render
 from ..backends.codec import State as Fields
 from ..backends.interpret import Interpreter
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.system import State
 from ..ir import nodes as n
 from .reference import Arguments, Outcome, PythonReference, evaluate_or_error
@@ -48,7 +48,7 @@ class InterpreterValidator:
     def __init__(
         self,
         system: Interpreter,
-        claims: Claims,
+        claims: PropertyChecker,
         holding: Collection[str] = (),
         *,
         symmetric: bool = False,
@@ -64,7 +64,7 @@ class InterpreterValidator:
         self._actions = {action.name: action for action in system.spec.actions}
         self._constraints = tuple(methods_of(system.protocol, "constraint"))
         self._terminals = tuple(methods_of(system.protocol, "terminal"))
-        self._liveness = [system.long_run(name) for name in claims.liveness]
+        self._liveness = [system.liveness_instances(name) for name in claims.liveness]
         self._fields: dict[State, Fields] = {}
         self._compare_names(only_actions=reference is not None)
 
@@ -126,7 +126,7 @@ class InterpreterValidator:
         if actions is None:
             self.compare_properties(state)
         try:
-            triples = self.system.triples(state)
+            triples = self.system.successor_tuples(state)
             if set(self.system.successors(state)) != set(triples):
                 what = "the interpreter's cached steps differ from those it computes"
                 raise self.reference.disagreement_error(what, None, self.field_values(state))
@@ -181,7 +181,7 @@ class InterpreterValidator:
             for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
                 arguments = tuple(system.show_choice(choice).values())
                 expected = reference.liveness_atoms(choice.name, arguments, fields)
-                found = evaluate_or_error(partial(system.judge, choice, state))
+                found = evaluate_or_error(partial(system.evaluate_liveness, choice, state))
                 self._require_agreement(choice.name, expected, found, state)
 
     def compare_unreachable(self, state: State, target: State) -> None:
@@ -207,7 +207,7 @@ class InterpreterValidator:
             return not self.system.broken_step_invariants(state, target, (name,))
         if name in self.claims.invariants:
             return not self.system.broken_invariants(state, (name,))
-        return bool(self.system.reached(state, (name,)))
+        return bool(self.system.satisfied_reachables(state, (name,)))
 
     def _compare_terminal(self, state: State) -> None:
         values = (self.reference.holds(name, self.field_values(state)) for name in self._terminals)

@@ -57,7 +57,7 @@ def _check_write_sets(validator: InterpreterValidator, states: Sequence[State]) 
         kept[action.name] = [c for c in system.cells.all_cells if c.component not in written]
     for state in cast("Sequence[Cells]", states):
         with suppress(SpecError):  # as in _find_difference
-            for name, _, target in system.triples(state):
+            for name, _, target in system.successor_tuples(state):
                 for cell in kept[name]:
                     if cast("Cells", target)[cell.number] != state[cell.number]:
                         what = f"{name} changes {cell.field}, but native code assumes otherwise"
@@ -76,7 +76,7 @@ def _find_difference(
     """Return the action on which native code differs and a description, or None."""
     system = validator.system
     try:
-        steps = [step for state in states for step in system.triples(state)]
+        steps = [step for state in states for step in system.successor_tuples(state)]
         inside = {x: system.within(x) for x in dict.fromkeys(step[2] for step in steps)}
     except SpecError:
         return None  # the search stopped before it got there, or it would have raised this

@@ -7,7 +7,7 @@ from itertools import islice
 
 from ..backends.interpret import Interpreter
 from ..backends.symmetry import SymmetryGroup
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
 from .crossover import compare_native_on_crossovers, compare_on_crossovers
@@ -36,7 +36,7 @@ SMALL_STEPS = 1_000
 
 def validate_search(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     found: Exploration,
     witnesses: Mapping[State, Iterable[str]],
     symmetry: SymmetryGroup | None = None,
@@ -107,7 +107,7 @@ def validate_search(
     return len(validator.states)
 
 
-def _properties_reported_holding(claims: Claims, found: Exploration) -> set[str]:
+def _properties_reported_holding(claims: PropertyChecker, found: Exploration) -> set[str]:
     """Return the properties that the search says are true of every state and step."""
     if not found.complete:
         return set()
@@ -120,7 +120,7 @@ def _states_enabling(system: Interpreter, found: Exploration, action: str) -> It
     if action in found.enabling:
         yield found.enabling[action]
     for state in found.expanded:
-        if any(name == action for name, _, _ in system.triples(state)):
+        if any(name == action for name, _, _ in system.successor_tuples(state)):
             yield state
 
 

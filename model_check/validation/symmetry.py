@@ -8,7 +8,7 @@ from collections.abc import Callable
 from ...spec.lang.errors import InternalError, SpecError
 from ..backends.interpret import Interpreter
 from ..backends.symmetry import Permutation, SymmetryGroup
-from ..explore.claims import Claims
+from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
 from ..ir.nodes import PropertyKind
@@ -31,8 +31,8 @@ def compare_permuted_state(
     if image == state:
         return
     validator.compare(image)
-    expected = {(action, permute(target)) for action, _, target in system.triples(state)}
-    found = {(action, target) for action, _, target in system.triples(image)}
+    expected = {(action, permute(target)) for action, _, target in system.successor_tuples(state)}
+    found = {(action, target) for action, _, target in system.successor_tuples(image)}
     different = sorted({action for action, _ in expected ^ found})
     if not system.within(image):
         different += [p.name for p in system.spec.properties_of_kind(PropertyKind.CONSTRAINT)]
@@ -45,7 +45,7 @@ def compare_permuted_state(
 
 
 def find_errors_in_orbits(
-    system: Interpreter, claims: Claims, found: Exploration, symmetry: SymmetryGroup
+    system: Interpreter, claims: PropertyChecker, found: Exploration, symmetry: SymmetryGroup
 ) -> None:
     """Raise an error that only a state which a complete search has skipped by symmetry raises.
 
@@ -57,14 +57,14 @@ def find_errors_in_orbits(
     if spec is None:
         return
     selected = (*claims.invariants, *claims.step_invariants, *claims.refinements)
-    exact = Claims(system, selected, deadlock=claims.deadlock)
+    exact = PropertyChecker(system, selected, deadlock=claims.deadlock)
     for state in system.initial():
         system.within(state)
-        exact.initial(state)
+        exact.check_initial_state(state)
     if found.probe is not None:
         return
     changed = {p.name for p in spec.properties if p not in system.inlined.properties}
-    strict = Claims(
+    strict = PropertyChecker(
         Interpreter(spec, system.model, protocol=system.protocol),
         changed.union(claims.refinements).intersection(selected),
         deadlock=claims.deadlock,

@@ -72,7 +72,7 @@ def check(
     from .model_check.answers.result import Result  # noqa: PLC0415  # keeps the import light
     from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
-    from .model_check.explore.search import Limits, Why  # noqa: PLC0415  # likewise
+    from .model_check.explore.search import Limits, StopReason  # noqa: PLC0415  # likewise
 
     _check_limits(timeout=timeout, max_states=max_states)
     if isinstance(properties, str):
@@ -107,7 +107,7 @@ def check(
         raise
     except BallotproofError as error:  # the author's error: our traceback would not help
         raise error.with_traceback(None) from None
-    if isinstance(verdict, Unknown) and verdict.why is Why.INTERRUPTED:
+    if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
         raise KeyboardInterrupt
     return Result(model, verdict)
 

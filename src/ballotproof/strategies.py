@@ -70,7 +70,7 @@ def behaviours(
     def behaviour(draw: st.DrawFn) -> Behaviour:
         path = Path(draw(st.sampled_from(initial)))
         while len(path.steps) < max_steps and (step := draw(step_from(path))) is not None:
-            path = path.then(step)
+            path = path.extended_by(step)
         assume(len(path.steps) >= min_steps)
         return behaviour_of(system, path)
 

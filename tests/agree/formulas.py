@@ -13,8 +13,13 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded_model_check
 from ballotproof.model_check.backends.z3.circuit import Circuit, Literal
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound, Why
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import (
+    Exploration,
+    Limits,
+    RuntimeErrorFound,
+    StopReason,
+)
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.machine.runtime import Interpreted
 from ballotproof.model_check.native.search.search import native
@@ -55,10 +60,10 @@ def by_formulas(
     too_large = _Enough(0)
     while True:
         try:
-            explicit = breadth_first(system, Claims(system, left), limits)
-        except MistakeFound as mistake:
+            explicit = breadth_first(system, PropertyChecker(system, left), limits)
+        except RuntimeErrorFound as mistake:
             return _mistake(spec, model, system, left, mistake) or lengths
-        if explicit.stopped is Why.STATES:
+        if explicit.stopped is StopReason.STATES:
             return "too many states"
         length = shortest(explicit)
         if also_native:
@@ -68,7 +73,7 @@ def by_formulas(
             result = _asked(spec, model, system, left)
         except Unsupported:
             return "no formula"
-        except MistakeFound as mistake:  # within a level it may be met before a claim falls
+        except RuntimeErrorFound as mistake:  # within a level it may be met before a claim falls
             if length is None or (mistake.path and len(mistake.path.steps) > length):
                 raise
             return lengths
@@ -86,7 +91,7 @@ def by_formulas(
         assert length is not None
         name = explicit.findings[0].name
         if found.name != name:  # another claim that falls as soon
-            other = breadth_first(system, Claims(system, {found.name}), limits)
+            other = breadth_first(system, PropertyChecker(system, {found.name}), limits)
             assert shortest(other) == length
         left -= {name, found.name}
         lengths.append(length)
@@ -122,12 +127,15 @@ def shortest(found: Exploration) -> int | None:
 
 
 def _natively(system: Interpreter, left: set[str], limits: Limits, length: int | None) -> None:
-    with suppress(MistakeFound):  # within a level it may be met before a claim falls
-        assert shortest(native(system, Claims(system, left), limits, code=Interpreted)) == length
+    with suppress(RuntimeErrorFound):  # within a level it may be met before a claim falls
+        assert (
+            shortest(native(system, PropertyChecker(system, left), limits, code=Interpreted))
+            == length
+        )
 
 
 def _mistake(
-    spec: n.Spec, model: Model, system: Interpreter, left: set[str], mistake: MistakeFound
+    spec: n.Spec, model: Model, system: Interpreter, left: set[str], mistake: RuntimeErrorFound
 ) -> str | None:
     """Where one step or claim makes a mistake, the formula tells of that, or of a claim that falls
     no later; None if it has none."""
@@ -136,7 +144,7 @@ def _mistake(
         result = _asked(spec, model, system, left)
     except _Enough:
         return None
-    except MistakeFound as found:
+    except RuntimeErrorFound as found:
         other = 0 if found.path is None else len(found.path.steps)
         assert abs(other - at) <= 1, f"mistakes after {at} and {other} steps"
         return None

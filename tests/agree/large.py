@@ -15,9 +15,9 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, Why, path_of
+from ballotproof.model_check.explore.search import Limits, StopReason, path_of
 from ballotproof.model_check.native.machine.object_code import Tier
 from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import search, store
@@ -65,12 +65,16 @@ def agree(system, seed, states, code):
 
     def interpreted(limits):
         orbit = symmetry and symmetry.orbit
-        return outcome(lambda: breadth_first(system, Claims(system, selected), limits, orbit=orbit))
+        return outcome(
+            lambda: breadth_first(system, PropertyChecker(system, selected), limits, orbit=orbit)
+        )
 
     def natively(limits, **given):
         resources = Resources(threads=chance.choice((None, None, 1, 2, 3)), **given)
         given = {"code": code, "symmetry": symmetry, "resources": resources}
-        return outcome(lambda: search.native(system, Claims(system, selected), limits, **given))
+        return outcome(
+            lambda: search.native(system, PropertyChecker(system, selected), limits, **given)
+        )
 
     limits, theirs = Limits(), interpreted(Limits(states=states))
     if not isinstance(theirs, str) and theirs.stopped:
@@ -85,7 +89,7 @@ def agree(system, seed, states, code):
         if chance.random() < 0.3:
             early = replace(limits, states=chance.randint(theirs.initial, theirs.states))
             mine = natively(early, checkpoint=Path(at))
-            if not isinstance(mine, str) and mine.stopped is Why.STATES:
+            if not isinstance(mine, str) and mine.stopped is StopReason.STATES:
                 mine = natively(limits, checkpoint=Path(at), resume=bool(mine.checkpoint))
         elif chance.random() < 0.15:
             with patch.object(store, "MOST_HELD", theirs.states // 4 + 1):
@@ -102,4 +106,4 @@ def agree(system, seed, states, code):
     elif mine.halted:
         assert shortest(mine) >= theirs.depth
     else:
-        assert (mine.stopped, mine.levels) == (Why.DEPTH, theirs.levels)
+        assert (mine.stopped, mine.levels) == (StopReason.DEPTH, theirs.levels)

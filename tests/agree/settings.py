@@ -95,7 +95,7 @@ def as_if_large(chance: Random) -> Iterator[None]:
             "BUDGET": pick((7, 100)),
             "SHARED_BUDGET": pick((7, 100)),
             "BOX": pick((1, 30)),
-            "processors": lambda: processors,
+            "count_processors": lambda: processors,
         },
         carry_over: {"WORTH": 0},
         rounds: {"FEW": 0},

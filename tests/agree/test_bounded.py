@@ -34,8 +34,8 @@ from ballotproof.model_check.backends.z3.unroll import Unrolling
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import Limits, MistakeFound, Path
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Limits, Path, RuntimeErrorFound
 from ballotproof.model_check.explore.system import State
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
@@ -142,7 +142,7 @@ class InGivenStates:
             assert [i for i, b in enumerate(broken) if not b] == list(circuit.numbers(held))
         for p in self.claims(PropertyKind.REACHABLE):
             held = evaluator.encode_property(value_of(p), guarded)
-            reached = [bool(self.system.reached(s, [p.name])) for s in states]
+            reached = [bool(self.system.satisfied_reachables(s, [p.name])) for s in states]
             assert [i for i, r in enumerate(reached) if r] == list(circuit.numbers(held))
         assert all(m == FALSE for m in evaluator.mistakes)
         self.compare_steps(
@@ -349,7 +349,7 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
     assert expect.steps is not None
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
-    explored = native(system, Claims(system, [expect.property]), code=Compiled)
+    explored = native(system, PropertyChecker(system, [expect.property]), code=Compiled)
     (finding,) = explored.findings
     assert finding.path is not None
     assert len(finding.path.steps) == expect.steps
@@ -382,7 +382,7 @@ def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> N
     if quick_safe(found):
         steps = min(steps, STEPS)
         system = Interpreter(read(found.model.protocol, found.model), found.model)
-        explored = breadth_first(system, Claims(system), Limits(depth=steps + 1))
+        explored = breadth_first(system, PropertyChecker(system), Limits(depth=steps + 1))
         assert not explored.findings
     result = asked(found, steps, None, SolverName.Z3 if quick_safe(found) else SolverName.CADICAL)
     assert result.finding is None
@@ -598,9 +598,9 @@ def test_a_step_beyond_the_bounds_of_the_model_is_a_mistake(limits: dict[str, An
         assert bounded_model_check(spec, model, system, 2).finding is None
         for ask in (
             lambda: bounded_model_check(spec, model, system, 3),
-            lambda: breadth_first(system, Claims(system)),
+            lambda: breadth_first(system, PropertyChecker(system)),
         ):
-            with pytest.raises(MistakeFound, match="holds") as caught:
+            with pytest.raises(RuntimeErrorFound, match="holds") as caught:
                 ask()
             assert caught.value.path is not None
             assert len(caught.value.path.steps) == 2
@@ -663,7 +663,7 @@ def test_a_constraint_bounds_formulas_as_it_bounds_a_search(claim: str, length: 
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
         for found in (
-            breadth_first(system, Claims(system)).findings[:1],
+            breadth_first(system, PropertyChecker(system)).findings[:1],
             [f for f in [bounded_model_check(spec, model, system, 5).finding] if f is not None],
         ):
             lengths = [len(f.path.steps) for f in found if f.path is not None]
@@ -725,5 +725,5 @@ def test_a_mistake_before_there_is_an_initial_state_is_one() -> None:
     with loaded(text) as (model,):
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
-        with pytest.raises(MistakeFound):
+        with pytest.raises(RuntimeErrorFound):
             bounded_model_check(spec, model, system, 2)

@@ -86,9 +86,13 @@ class Pair:
             mine, theirs = (getattr(x, question)(y) for x, y in self.both(state, snapshot))
             assert mine == theirs, f"{question} of {self.plain.show(snapshot)}"
         names = self.fast.reachables
-        assert self.fast.reached(state, names) == self.plain.reached(snapshot, names)
+        assert self.fast.satisfied_reachables(state, names) == self.plain.satisfied_reachables(
+            snapshot, names
+        )
         for name in self.fast.refinements:
-            assert dict(self.fast.image(name, state)) == dict(self.plain.image(name, snapshot))
+            assert dict(self.fast.abstract_state(name, state)) == dict(
+                self.plain.abstract_state(name, snapshot)
+            )
         self.agree_on_steps(state, snapshot)
 
     def both(self, state: State, snapshot: Snapshot) -> list[tuple[object, State]]:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.model_check.check import Walks, check, simulate
+from ballotproof.model_check.check import SimulationSettings, check, simulate
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.lower import layout
@@ -75,7 +75,7 @@ def test_a_field_of_any_name_is_bounded_in_searches_and_walks():
         with pytest.raises(SpecError, match="BP511"):
             check(bounded, engine=Engine.INTERPRET)
         with pytest.raises(SpecError, match="BP511"):
-            simulate(bounded, Walks(seed=1, number=20, steps=20), engine=Engine.NATIVE)
+            simulate(bounded, SimulationSettings(seed=1, number=20, steps=20), engine=Engine.NATIVE)
 
 
 def test_quorums_of_a_sort_whose_sets_are_lists(monkeypatch):

@@ -21,9 +21,9 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import NO_RESOURCES, Resources
-from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound
+from ballotproof.model_check.explore.search import Exploration, Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
@@ -72,7 +72,7 @@ def outcome(search: Callable[[], Exploration]) -> Outcome:
     """What a search finds; the code of the mistake that it meets, if any."""
     try:
         return search()
-    except MistakeFound as found:
+    except RuntimeErrorFound as found:
         return found.error.code
 
 
@@ -89,8 +89,8 @@ def both(
     system = system or Interpreter(read(model.protocol, model), model)
     deadlock = model.deadlock and selected is None
 
-    def claims() -> Claims:
-        return Claims(system, selected, deadlock=deadlock)
+    def claims() -> PropertyChecker:
+        return PropertyChecker(system, selected, deadlock=deadlock)
 
     def mine() -> Exploration:
         return native(system, claims(), limits, code=code, resources=resources, checked=checked)
@@ -124,7 +124,7 @@ def counted(found: Exploration) -> dict[str, Any]:
 
 def first_mistakes(system: Interpreter, selected: tuple[str, ...] | None) -> set[str]:
     """The codes of the mistakes in the first level of a search that has any."""
-    claims = Claims(system, selected)
+    claims = PropertyChecker(system, selected)
     codes: set[str] = set()
 
     def tried(ask: Callable[..., Any], *states: Any) -> Any:
@@ -139,8 +139,8 @@ def first_mistakes(system: Interpreter, selected: tuple[str, ...] | None) -> set
     while level and not codes:
         steps = {(s, t.target) for s in level for t in tried(system.successors, s)}
         for source, target in steps:
-            tried(claims.step, source, target)
-            tried(claims.state, target)
+            tried(claims.check_step, source, target)
+            tried(claims.check_state, target)
         level = {t for _, t in steps if tried(system.within, t)} - seen
         seen |= level
     return codes
@@ -238,7 +238,7 @@ def test_random_specifications_agree_by_machine_code() -> None:
 
 def explored(model: Model) -> Exploration:
     system = Interpreter(read(model.protocol, model), model)
-    return native(system, Claims(system))
+    return native(system, PropertyChecker(system))
 
 
 def paxos(ballots: int) -> Model:

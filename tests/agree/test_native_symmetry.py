@@ -19,8 +19,8 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.symmetry import Permutation
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Exploration, Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer
@@ -85,8 +85,8 @@ def agree(
     if symmetry.order == 1 or symmetry.order > LARGEST_GROUP:
         return
 
-    def claims() -> Claims:
-        return Claims(system, selected, deadlock=model.deadlock and selected is None)
+    def claims() -> PropertyChecker:
+        return PropertyChecker(system, selected, deadlock=model.deadlock and selected is None)
 
     mine = outcome(lambda: native(system, claims(), limits, code=code, symmetry=symmetry))
     theirs = outcome(lambda: breadth_first(system, claims(), limits, orbit=symmetry.orbit))
@@ -124,7 +124,7 @@ def test_orbits_add_up(identity: str, orbits: int) -> None:
     model = BY_IDENTITY[identity].model
     system = system_of(model)
     symmetry = system.symmetry()
-    found = native(system, Claims(system), code=CHECKED, symmetry=symmetry)
+    found = native(system, PropertyChecker(system), code=CHECKED, symmetry=symmetry)
     assert isinstance(model.expect, Holds)
     assert (found.states, found.depth, found.complete) == (orbits, model.expect.depth, True)
     assert sum(len({s, *symmetry.orbit(s)}) for s in found.expanded) == model.expect.states
@@ -134,7 +134,7 @@ def test_counts_of_tlc_and_of_an_independent_search() -> None:
     """Three ballots: TLC with symmetry sets finds 17,153 (docs/reference/counts)."""
     model = Model(name="", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 3, Value: 2})
     system = system_of(model)
-    found = native(system, Claims(system), symmetry=system.symmetry())
+    found = native(system, PropertyChecker(system), symmetry=system.symmetry())
     assert (found.states, found.depth) == (17_153, 25)
 
 
@@ -149,7 +149,7 @@ def test_counts_beyond_the_reach_of_the_interpreter(
     sizes = {Acceptor: 3, Ballot: ballots, Value: values}
     model = Model(name="", protocol=SingleDecree, sizes=sizes)
     system = system_of(model)
-    found = native(system, Claims(system, ("agreement",)), symmetry=system.symmetry())
+    found = native(system, PropertyChecker(system, ("agreement",)), symmetry=system.symmetry())
     assert (found.states, found.depth) == (orbits, depth)
 
 
@@ -182,7 +182,7 @@ def test_more_random_specifications_agree(start: int, monkeypatch: pytest.Monkey
             try:
                 agree(model, Limits(states=1_000), Interpreted, ())
                 lawful(model, 300)
-            except (MistakeFound, SpecError):
+            except (RuntimeErrorFound, SpecError):
                 pass
             except Unsupported:
                 refused.append(seed)
@@ -204,7 +204,7 @@ def lawful(model: Model, states: int) -> None:
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
     source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
     code = Interpreted(source.text)
-    memory, scratch = code.memory(source.words), code.memory(max(1, source.scratch))
+    memory, scratch = code.allocate(source.words), code.allocate(max(1, source.scratch))
 
     def words_of(state: Any) -> list[int]:
         return source.layout.pack(system.cells.cells_to_fields(cells_of(state)))

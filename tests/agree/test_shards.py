@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Exploration, Limits, Why
+from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
@@ -51,7 +51,7 @@ def explored(
     code: Callable[[str], Code] = Interpreted,
 ) -> Exploration:
     system = Interpreter(read(model.protocol, model), model)
-    claims = Claims(system, deadlock=model.deadlock)
+    claims = PropertyChecker(system, deadlock=model.deadlock)
     resources = Resources(threads=threads)
     return native(system, claims, limits or Limits(), code=code, resources=resources)
 
@@ -122,15 +122,15 @@ def test_limits_are_exact(threads: int) -> None:
     model = Model(name="3", protocol=TwoPhase, sizes={ResourceManager: 3})
     for most in (1, 5, 100, 287):
         found = explored(model, threads, Limits(states=most))
-        assert (found.states, sum(found.levels), found.stopped) == (most, most, Why.STATES)
+        assert (found.states, sum(found.levels), found.stopped) == (most, most, StopReason.STATES)
     found = explored(model, threads, Limits(depth=4))
-    assert (found.depth, found.stopped, found.levels) == (4, Why.DEPTH, [1, 7, 21, 38])
+    assert (found.depth, found.stopped, found.levels) == (4, StopReason.DEPTH, [1, 7, 21, 38])
     assert explored(model, threads, Limits(depth=11, states=288)).complete
 
 
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a number of threads, one at first."""
-    monkeypatch.setattr(program_search, "processors", lambda: 2)
+    monkeypatch.setattr(program_search, "count_processors", lambda: 2)
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 20_000)
     found = explored(paxos(3), None, code=Compiled)
     one = explored(paxos(3), 1, code=Compiled)

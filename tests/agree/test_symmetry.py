@@ -10,7 +10,7 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
@@ -36,7 +36,7 @@ def by_orbit(found: FoundModel) -> tuple[Interpreter, Exploration]:
     model = found.model
     system = Interpreter(read(model.protocol, model), model)
     selected = None if model.properties is None else set(model.properties)
-    claims = Claims(system, selected)
+    claims = PropertyChecker(system, selected)
     return system, breadth_first(system, claims, orbit=system.symmetry().orbit)
 
 

@@ -308,7 +308,9 @@ class _Checked:
         check("invariant", lambda: sorted(engine.broken_invariants(state)), lambda: broken)
         reached = sorted(x for x, truth in truths["reachable"].items() if truth)
         names = engine.reachables
-        check("reachable", lambda: sorted(engine.reached(state, names)), lambda: reached)
+        check(
+            "reachable", lambda: sorted(engine.satisfied_reachables(state, names)), lambda: reached
+        )
         check(
             "constraint", lambda: engine.within(state), lambda: all(truths["constraint"].values())
         )
@@ -324,10 +326,12 @@ class _Checked:
         codes: set[str] = set()
         expected: dict[str, Any] = {}
         try:
-            expected = dict(self.plain.system.image(name, snapshot))
+            expected = dict(self.plain.system.abstract_state(name, snapshot))
         except SpecError as error:
             codes.add(error.code)
-        found = attempt(lambda: dict(engine.image(name, self.encode(snapshot))), codes, where)
+        found = attempt(
+            lambda: dict(engine.abstract_state(name, self.encode(snapshot))), codes, where
+        )
         self.explored.codes |= codes
         if found is not None:
             same(where, expected, found)
@@ -349,7 +353,7 @@ class _Checked:
             same(where, broken, sorted(found))
         try:
             for name in engine.refinements:
-                self.plain.system.image(name, before)
+                self.plain.system.abstract_state(name, before)
         except SpecError:
             return  # a search ends where it meets this state, and that mistake is compared there
         if engine.refinements:

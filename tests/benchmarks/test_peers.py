@@ -11,7 +11,7 @@ import shutil
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.search.search import native
@@ -23,7 +23,7 @@ from benchmarks.process import Failed
 def explored(name: str) -> Exploration:
     model = MODELS[name]
     system = Interpreter(read(model.protocol, model), model)
-    return native(system, Claims(system))
+    return native(system, PropertyChecker(system))
 
 
 @pytest.mark.slow

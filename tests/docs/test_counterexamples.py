@@ -112,5 +112,5 @@ def test_the_machine_makes_no_difference(monkeypatch: pytest.MonkeyPatch) -> Non
     recorded = normal(file_of(found).read_text(encoding="utf-8"))
     assert states_in(recorded) > program_search.STATES_TO_DIVIDE
     for number in (1, 3):
-        monkeypatch.setattr(program_search, "processors", lambda number=number: number)
+        monkeypatch.setattr(program_search, "count_processors", lambda number=number: number)
         assert normal(printed(found)) == recorded

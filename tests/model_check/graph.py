@@ -7,10 +7,10 @@ from collections.abc import Callable, Collection, Container, Iterable, Mapping, 
 from typing import Any, cast
 
 from ballotproof.model_check.explore.system import (
-    Form,
-    LongRun,
+    LivenessInstance,
     RequireCount,
     State,
+    TemporalOperator,
     Transition,
 )
 
@@ -43,7 +43,8 @@ class Graph:
         true_in: Mapping[str, Collection[int]] | None = None,
         said_in: Mapping[str, Collection[int]] | None = None,
         bad_images: Mapping[str, Collection[int | tuple[int, int]]] | None = None,
-        long_run: Mapping[str, tuple[Form, Collection[int], Collection[int]]] | None = None,
+        long_run: Mapping[str, tuple[TemporalOperator, Collection[int], Collection[int]]]
+        | None = None,
         on_visit: Callable[[int], None] | None = None,
         on_judge: Callable[[int], None] | None = None,
     ) -> None:
@@ -102,17 +103,17 @@ class Graph:
             if (only is None or name in only) and (state, target) in steps
         ]
 
-    def reached(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
         return [name for name in names if state in self._true_in[name]]
 
-    def long_run(self, name: str) -> Sequence[LongRun]:
-        return [LongRun(name, self._long_run[name][0])]
+    def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
+        return [LivenessInstance(name, self._long_run[name][0])]
 
-    def judge(self, claim: LongRun, state: State) -> tuple[bool, bool]:
+    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
         _, premise, conclusion = self._long_run[claim.name]
         return state in premise, state in conclusion
 
-    def show_choice(self, claim: LongRun) -> Mapping[str, Any]:
+    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
         return {}
 
     def broken_initial_refinements(self, state: State) -> Sequence[str]:
@@ -133,7 +134,7 @@ class Graph:
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         return {}
 
-    def image(self, name: str, state: State) -> Mapping[str, Any]:
+    def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         return {"there": state}
 
     def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:

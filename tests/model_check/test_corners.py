@@ -15,10 +15,10 @@ from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.depth_first import depth_first
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.random_walk import random_walks
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.languages import python_search
 
@@ -102,7 +102,7 @@ def run(tmp_path, monkeypatch):
 @pytest.mark.parametrize("wrong", [0, 1])
 def test_an_initial_state_that_a_step_leads_to_is_judged_as_initial(search, wrong):
     graph = Graph({0: [("a", 1)], 1: [("a", 0)]}, initial=(0, 1), bad_images={"r": {wrong}})
-    found = search(graph, Claims(graph), keep_going=True)
+    found = search(graph, PropertyChecker(graph), keep_going=True)
     assert [(f.name, f.path.states()) for f in found.findings] == [("r", [wrong])]
     assert (found.initial, found.states) == (2, 2)
 
@@ -111,10 +111,12 @@ def test_an_initial_state_that_a_step_leads_to_is_judged_as_initial(search, wron
 @pytest.mark.parametrize("shape", [{"initial": (0, 1)}, {"outside": {2}}])
 def test_a_limit_of_depth_hides_nothing_within_it(search, shape):
     graph = Graph({0: [("a", 1)], 1: [("a", 2)]}, bad={"x": {2}}, **shape)
-    assert [f.name for f in search(graph, Claims(graph), Limits(depth=2)).findings] == ["x"]
+    assert [f.name for f in search(graph, PropertyChecker(graph), Limits(depth=2)).findings] == [
+        "x"
+    ]
 
 
-@pytest.mark.parametrize("why", [Why.TIME, Why.INTERRUPTED])
+@pytest.mark.parametrize("why", [StopReason.TIME, StopReason.INTERRUPTED])
 def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeypatch):
     """After machine code the interpreter lists the states again, and may be stopped in that."""
     file = tmp_path / f"never_{why.name}.py"

@@ -14,7 +14,7 @@ from ballotproof.model_check.answers.verdict import ExitCode, Holds, Unknown, Vi
 from ballotproof.model_check.check import Order, check
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine, system_of
-from ballotproof.model_check.explore.search import Why
+from ballotproof.model_check.explore.search import StopReason
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
 from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
@@ -67,11 +67,13 @@ def test_the_interpreter_judges_every_state_as_python_does() -> None:
         states += [t.target for t in plain.successors(state) if t.target not in states]
     assert len(states) == 8
     for name in fast.liveness:
-        ours, theirs = fast.long_run(name), plain.long_run(name)
+        ours, theirs = fast.liveness_instances(name), plain.liveness_instances(name)
         assert list(map(fast.show_choice, ours)) == list(map(plain.show_choice, theirs))
         for a, b in zip(ours, theirs, strict=True):
             for state in states:
-                assert fast.judge(a, fast.encode(state)) == plain.judge(b, state)  # type: ignore[attr-defined]  # the interpreter translates states
+                assert fast.evaluate_liveness(a, fast.encode(state)) == plain.evaluate_liveness(
+                    b, state
+                )  # type: ignore[attr-defined]  # the interpreter translates states
 
 
 # ------------------------------------------------------------------------------ the verdicts
@@ -162,7 +164,7 @@ def test_a_constraint_leaves_open_what_it_does_not_break() -> None:
     held = replace(STRONGLY, protocol=OneWaits, expect=None)
     verdict = check(held)
     assert isinstance(verdict, Unknown)
-    assert (verdict.why, code_of(verdict)) == (Why.CONSTRAINT, ExitCode.INCONCLUSIVE)
+    assert (verdict.why, code_of(verdict)) == (StopReason.CONSTRAINT, ExitCode.INCONCLUSIVE)
     assert verdict.evidence.unjudged == ()
     broken = replace(NOTHING, protocol=OneWaits, expect=None)
     assert shape(broken) == [("served", 1, 0)]

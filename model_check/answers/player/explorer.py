@@ -15,7 +15,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.values import Sort
 from ...engine import load_with_properties
-from ...explore.claims import Broken, Kind
+from ...explore.property_checks import PropertyKind, ViolatedProperty
 from ...explore.reachable import without_cut_steps
 from ...explore.search import Path
 from ...explore.system import State
@@ -138,11 +138,17 @@ class Explorer:
         state = self.states[number]
         inside = self.system.within(state)
         steps = self.system.successors(state) if inside else ()
-        broken = self.claims.initial(state) if number in self.first else self.claims.state(state)
-        broken += self.claims.stuck(state, len(steps)) if inside else []
+        broken = (
+            self.claims.check_initial_state(state)
+            if number in self.first
+            else self.claims.check_state(state)
+        )
+        broken += self.claims.check_deadlock(state, len(steps)) if inside else []
         choices: list[EnabledStep] = []
         for step in without_cut_steps(self.system, state, steps):
-            breaks = [self.describe_violation(b) for b in self.claims.step(state, step.target)]
+            breaks = [
+                self.describe_violation(b) for b in self.claims.check_step(state, step.target)
+            ]
             if step.target == state and not breaks:
                 continue  # it would only be in the way of the others
             behaviour = behaviour_of(self.system, Path(state, (step,)))
@@ -161,9 +167,9 @@ class Explorer:
             "choices": choices,
         }
 
-    def describe_violation(self, broken: Broken) -> str:
+    def describe_violation(self, broken: ViolatedProperty) -> str:
         """Describe a violated property, quoting its docstring."""
-        if broken.kind is Kind.DEADLOCK:
+        if broken.kind is PropertyKind.DEADLOCK:
             return "Nothing can happen any more."
         said = self.docs.get(broken.name)
         return f"{broken.name} is false" + (f": {said}" if said else "")

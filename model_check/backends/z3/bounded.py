@@ -13,8 +13,8 @@ from dataclasses import field
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, SpecError
 from ....spec.lang.model import Model
-from ...explore.claims import Kind
-from ...explore.search import Finding, MistakeFound, Path
+from ...explore.property_checks import PropertyKind
+from ...explore.search import Finding, Path, RuntimeErrorFound
 from ...ir import nodes as n
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
@@ -145,10 +145,10 @@ def _confirm_finding(
             broken = [p for p in claims if _is_violated(p, path, system)]
             for p in false:
                 if p in broken:
-                    return Finding(Kind[p.kind.name], p.name, path)
+                    return Finding(PropertyKind[p.kind.name], p.name, path)
             system.successors(path.last)  # the error may be in a guard of a step not taken
         except SpecError as error:
-            raise MistakeFound(error, path) from error
+            raise RuntimeErrorFound(error, path) from error
     if not met:
         raise InternalError("engines disagree: a behaviour of the formula cannot be replayed")
     what = f"breaks {false[0].name}" if false else "finds an error"
@@ -178,7 +178,7 @@ def _replay_paths(
         try:
             starts = [Path(state) for state in system.initial()]
         except SpecError as error:
-            raise MistakeFound(error, None) from error
+            raise RuntimeErrorFound(error, None) from error
     else:
         starts = [after]
     for start in starts:
@@ -194,6 +194,6 @@ def _replay_paths(
 
 def _replay_step(system: Interpreter, path: Path, choice: StepChoice) -> Path | None:
     try:
-        return path.taking(system, choice.action, choice.arguments)
+        return path.extended_by_action(system, choice.action, choice.arguments)
     except SpecError as error:
-        raise MistakeFound(error, path) from error
+        raise RuntimeErrorFound(error, path) from error

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
-from ...tla.evaluate.machine import Machine
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, unfold
 from ...tla.names import (
@@ -104,7 +104,7 @@ class BaseTranslator(ValueBuilder, ABC):
     composed actions.
     """
 
-    def __init__(self, machine: Machine, types: TypeInference, fields: FieldTypes) -> None:
+    def __init__(self, machine: Evaluator, types: TypeInference, fields: FieldTypes) -> None:
         super().__init__(types, fields.names)
         self.names = fields.names
         self.machine, self.fields = machine, fields
@@ -211,7 +211,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if self.levels.level_of(e, scope):
             return None
         try:
-            value = self.machine.value(e, scope)
+            value = self.machine.evaluate_constant(e, scope)
             made = self.literal(value)
         except TlaError:
             return None

@@ -15,14 +15,14 @@ from ....spec import lang
 from ....spec.lang.errors import BallotproofError
 from ...answers.document import violations_of
 from ...answers.verdict import Verdict
-from ...check import Walks, check, simulate
+from ...check import SimulationSettings, check, simulate
 from ...engine import Engine
-from ...explore.claims import Kind
+from ...explore.property_checks import PropertyKind
 from ...explore.search import Limits
 from ...frontend.discover import find_models
 from ...frontend.read import read
 from ...models import TlaModel
-from ...tla.model import Claim, Model
+from ...tla.model import Model, NamedFormula
 from .properties import PropertyMethod
 
 __all__ = [
@@ -40,7 +40,7 @@ WIDEST = 20
 NOT_COMPARED = "Not compared with the module: it has too many states within a step or two."
 COUNTED = Limits(states=2_000_000, seconds=10)
 """The limits for searching the module alone, to find the model's expected result."""
-WALKS = Walks(seed=1, number=20, steps=100)
+WALKS = SimulationSettings(seed=1, number=20, steps=100)
 """Random walks beyond the compared states, to find deeper recursion or an ambiguous CHOOSE."""
 
 
@@ -66,7 +66,7 @@ class Comparison:
     marked: Mapping[str, PropertyMethod]
     dropped: set[str]
     partly: set[str]
-    owed: list[Claim]
+    owed: list[NamedFormula]
 
     def check_module(
         self, limits: Limits, *, safety: bool = True, keep_going: bool = True
@@ -171,7 +171,7 @@ def violation_depths(verdict: Verdict, depth: int) -> dict[str, int]:
     """Return the number of steps to each violation. Those near the depth limit are ignored, because
     the engines differ there."""
     steps = {
-        v.name if v.kind is not Kind.DEADLOCK else "": v.counterexample.steps
+        v.name if v.kind is not PropertyKind.DEADLOCK else "": v.counterexample.steps
         for v in violations_of(verdict)[::-1]
     }
     return {name: n for name, n in steps.items() if n < depth - 1}
@@ -180,9 +180,9 @@ def violation_depths(verdict: Verdict, depth: int) -> dict[str, int]:
 def format_expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
     """Format the ``expect=`` value; empty if it is unknown which of the ``methods`` is violated."""
     for first in violations_of(verdict):
-        if first.kind is Kind.DEADLOCK:
+        if first.kind is PropertyKind.DEADLOCK:
             return f"Deadlocks(steps={first.counterexample.steps})"
-        steps = f", steps={first.counterexample.steps}" * (first.kind is not Kind.LIVENESS)
+        steps = f", steps={first.counterexample.steps}" * (first.kind is not PropertyKind.LIVENESS)
         return f'Violated("{methods[first.name]}"{steps})' if first.name in methods else ""
     evidence = verdict.evidence
     return f"Holds(states={evidence.states:_}, depth={evidence.depth})" * evidence.complete

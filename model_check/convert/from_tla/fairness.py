@@ -15,9 +15,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ...tla import syntax as s
-from ...tla.model import Claim
+from ...tla.model import NamedFormula
 from ...tla.names import Scope, Substitution
-from ...tla.temporal import Reader
+from ...tla.temporal import TemporalDecomposer
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
@@ -41,12 +41,12 @@ class FairnessTranslator:
 
     def __init__(self, protocol: ProtocolWriter, *, needed: bool) -> None:
         self.protocol, self.t, self.needed = protocol, protocol.t, needed
-        self.model, self.reader = self.t.machine.model, Reader(self.t.machine)
+        self.model, self.reader = self.t.machine.model, TemporalDecomposer(self.t.machine)
         self.methods = ActionTranslator(self.t)
         self.bodies = {name: protocol.parameters_and_body(m) for name, m in protocol.steps.items()}
         self.texts: list[str] = []
         self.added: list[str] = []
-        self.owed: list[Claim] = []
+        self.owed: list[NamedFormula] = []
 
     def translate(self) -> None:
         """Translate all fairness conditions. **Errors** TlaError for any other temporal
@@ -158,7 +158,7 @@ class FairnessTranslator:
                         apply_operator("ENABLED", apply_operator("/\\", other, step)),
                     )
                 scope = f.scope.child_scope({other.name: Substitution(*self.model.next)})
-                self.owed.append(Claim(f"fairness {len(self.owed)}", claim, scope, e.at))
+                self.owed.append(NamedFormula(f"fairness {len(self.owed)}", claim, scope, e.at))
 
 
 def subscript_variables(t: BaseTranslator, e: s.Expr, scope: Scope) -> Iterator[str]:

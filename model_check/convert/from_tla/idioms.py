@@ -12,8 +12,8 @@ from functools import lru_cache
 
 from ...tla import syntax as s
 from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
-from ...tla.evaluate.machine import Machine
 from ...tla.evaluate.values import Value, function
 from ...tla.names import Constant, DefinedOperator, Substitution
 
@@ -36,7 +36,7 @@ SETS = [
 
 @lru_cache(maxsize=64)
 def recognise_extremum(
-    machine: Machine, defined: DefinedOperator
+    machine: Evaluator, defined: DefinedOperator
 ) -> tuple[str, int | None, bool] | None:
     """Recognise ``max`` or ``min``, and return None for any other operator.
 
@@ -86,7 +86,7 @@ def needs_choose_or_recursion(e: s.Expr) -> bool:
 
 
 def sample_extremum(
-    machine: Machine, defined: DefinedOperator
+    machine: Evaluator, defined: DefinedOperator
 ) -> tuple[str, int | None, bool] | None:
     found = [evaluate_at(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
@@ -101,19 +101,19 @@ def sample_extremum(
     return None
 
 
-def evaluate_at(machine: Machine, defined: DefinedOperator, *args: Value) -> Value:
+def evaluate_at(machine: Evaluator, defined: DefinedOperator, *args: Value) -> Value:
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     pairs = zip(definition.parameters, args, strict=True)
     given = {p.name: Constant(p.name, 0, definition.at, x, True) for p, x in pairs}
     try:
-        return machine.value(definition.body, defined.scope.child_scope(given))
+        return machine.evaluate_constant(definition.body, defined.scope.child_scope(given))
     except TlaError:
         return None
 
 
 @lru_cache(maxsize=256)
-def recognise_bag_operator(machine: Machine, defined: DefinedOperator) -> tuple[str, int] | None:
+def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tuple[str, int] | None:
     """Recognise ``add`` or ``remove`` and the position of the bag; None for any other operator."""
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0, 0] or not isinstance(definition.body, s.If):

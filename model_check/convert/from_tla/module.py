@@ -15,7 +15,7 @@ from ...explore.search import Limits
 from ...models import TlaModel
 from ...tla import syntax as s
 from ...tla.errors import TlaError
-from ...tla.evaluate.machine import Machine
+from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, Model
 from ...tla.names import DefinedOperator, Scope
@@ -85,8 +85,8 @@ def import_model(model: Model, *, with_expectation: bool = True) -> ImportResult
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
-    machine, lessons = Machine(model), RefutedGuesses()
-    with locate_errors(model.next[0]), machine.explained():
+    machine, lessons = Evaluator(model), RefutedGuesses()
+    with locate_errors(model.next[0]), machine.translating_errors():
         for _ in range(MOST_ATTEMPTS):
             writer = _ModuleTranslator(machine, lessons)
             try:
@@ -107,7 +107,7 @@ class _ModuleTranslator:
     claims: PropertyTranslator
     fairness: FairnessTranslator
 
-    def __init__(self, machine: Machine, lessons: RefutedGuesses) -> None:
+    def __init__(self, machine: Evaluator, lessons: RefutedGuesses) -> None:
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
         self.name = class_name(root.module.name, "Module")

@@ -21,9 +21,9 @@ from dataclasses import dataclass, replace
 from ...tla import syntax as s
 from ...tla.evaluate.levels import NEXT, NOW, TEMPORAL
 from ...tla.evaluate.values import show
-from ...tla.model import Claim, Formula
+from ...tla.model import Formula, NamedFormula
 from ...tla.names import Scope
-from ...tla.temporal import Reader
+from ...tla.temporal import TemporalDecomposer
 from .actions import ActionTranslator, PartialMethod
 from .code import TRUE, TypedCode, make_junction, make_not
 from .protocol import ProtocolWriter
@@ -80,7 +80,7 @@ class PropertyTranslator:
         self, protocol: ProtocolWriter, refined: Callable[[str, s.Expr, Scope], str]
     ) -> None:
         self.protocol, self.t, self.refined = protocol, protocol.t, refined
-        self.reader = Reader(self.t.machine)
+        self.reader = TemporalDecomposer(self.t.machine)
         self.marked: dict[str, PropertyMethod] = {}
         self.left: dict[tuple[str, str], s.Expr] = {}
 
@@ -88,7 +88,7 @@ class PropertyTranslator:
         t = self.t
         t.nexts, t.state, t.used, t.facts, t.work = None, "self", {}, {}, 0
 
-    def add_property(self, mark: str, claim: Claim) -> None:
+    def add_property(self, mark: str, claim: NamedFormula) -> None:
         """Translate one property. ``mark`` is a state predicate's decorator, or empty for a
         temporal formula."""
         self.reset()
@@ -168,7 +168,7 @@ class PropertyTranslator:
         ):
             self.marked[name] = PropertyMethod(around.claim, "refines")
             self.reset()
-            if self.reader.split_property(Claim("", e, scope, e.at)).long_run:
+            if self.reader.split_property(NamedFormula("", e, scope, e.at)).long_run:
                 self.left[around.claim, "fairness as a property"] = self.expand_top_level(e, scope)[
                     0
                 ]

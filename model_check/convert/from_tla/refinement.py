@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ...tla import syntax as s
-from ...tla.model import Claim, Formula
+from ...tla.model import Formula, NamedFormula
 from ...tla.modules import RootModule
 from ...tla.names import DefinedOperator, Scope, Variable
-from ...tla.temporal import Reader
+from ...tla.temporal import TemporalDecomposer
 from .base_translator import BaseTranslator, FieldTypes
 from .expressions import ExpressionTranslator
 from .fairness import subscript_variables
@@ -42,7 +42,7 @@ def declared_variables(root: RootModule, name: str) -> Iterator[s.Parameter]:
 
 def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractSpec | None:
     r"""Match ``Init /\ [][Next]_vars`` of an instance, with or without fairness; else None."""
-    reader, root = Reader(t.machine), t.machine.model.root
+    reader, root = TemporalDecomposer(t.machine), t.machine.model.root
     while isinstance(e, s.Apply) and not e.path and (inner := reader.unfold_definition(e, scope)):
         e, scope = inner
     if not isinstance(e, s.Apply) or e.args or len(e.path) != 1 or e.path[0][1]:
@@ -65,7 +65,7 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
     names = root.instantiate(
         replace(instance, substitutions=tuple(given.items())), found.scope.child_scope(own)
     )
-    parts = reader.split_property(Claim(e.name, s.Apply(e.name), Scope(names), e.at))
+    parts = reader.split_property(NamedFormula(e.name, s.Apply(e.name), Scope(names), e.at))
     match parts.steps:
         case [(s.SubscriptedAction(action, subscript, False), inside)] if (
             own and parts.initial and not parts.invariants

@@ -13,8 +13,8 @@ from pathlib import Path
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children
-from ...tla.evaluate.machine import Machine
 from ...tla.evaluate.values import ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
@@ -33,7 +33,7 @@ class Restrictions:
     """The restrictions of an import. ``fixed`` lists the root module's constants whose configured
     value was used."""
 
-    def __init__(self, machine: Machine) -> None:
+    def __init__(self, machine: Evaluator) -> None:
         self.machine, self.root, self.levels = machine, machine.model.root, machine.x.levels
         self.fixed: set[str] = set()
         self.conditions: dict[str, None] = {}
@@ -107,7 +107,7 @@ class Restrictions:
         distinct = []
         for name, constant in self.root.constants.items():
             if name in self.fixed and not constant.arity:
-                value = self.machine.value(s.Apply(name), self.root.scope)
+                value = self.machine.evaluate_constant(s.Apply(name), self.root.scope)
                 if isinstance(value, frozenset) and value:
                     sizes[name] = len(value)
                 elif isinstance(value, ModelValue) and value.name == name:

@@ -72,7 +72,7 @@ def replay_in_full_system(system: Interpreter, path: Path) -> Path | None:
         return None
     made = Path(initial[0])
     for step in path.steps:
-        longer = made.taking(system, step.action, step.arguments)
+        longer = made.extended_by_action(system, step.action, step.arguments)
         if longer is None:
             return None
         made = longer

@@ -27,8 +27,8 @@ from ...answers.explanation import describe_violated_property
 from ...answers.itf import behaviour_to_document
 from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
-from ...explore.claims import Claims, Kind
-from ...explore.search import Exploration, Finding, Limits, MistakeFound, Path
+from ...explore.property_checks import PropertyChecker, PropertyKind
+from ...explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
 from ...explore.shorten import shorten
 from ...ir import nodes as n
 from ..cache import universe_key
@@ -265,8 +265,8 @@ class _InstanceSearch:
         system = self.system
         name = self.model.name
         try:
-            made = breadth_first(system, Claims(system), Limits(states=self.effort.states))
-        except MistakeFound as mistake:
+            made = breadth_first(system, PropertyChecker(system), Limits(states=self.effort.states))
+        except RuntimeErrorFound as mistake:
             broken = self.report_error(mistake.path)
             return SearchSummary(name, 0, False, frozenset(), frozenset(), broken)
         finding = next((f for f in made.findings if f.path is not None), None)
@@ -294,7 +294,7 @@ class _InstanceSearch:
             InternalError,
         ):  # the interpreter, which is the reference, finds no error
             return None
-        except MistakeFound as mistake:
+        except RuntimeErrorFound as mistake:
             return mistake.path
         return next((f for f in made.findings if f.path is not None), None)
 
@@ -302,7 +302,7 @@ class _InstanceSearch:
         """Find the actions taken, with the native engine; None if it cannot run the mutant."""
         try:
             made = self.run_native_search(())
-        except (Unsupported, InternalError, MistakeFound):
+        except (Unsupported, InternalError, RuntimeErrorFound):
             return None
         fired = frozenset(name for name, c in made.actions.items() if c.transitions)
         return SearchSummary(self.model.name, made.states, made.stopped is None, fired, frozenset())
@@ -313,7 +313,7 @@ class _InstanceSearch:
 
         system = self.system
         limits = Limits(states=self.effort.deep)
-        return native(system, Claims(system, claims), limits, symmetry=system.symmetry())
+        return native(system, PropertyChecker(system, claims), limits, symmetry=system.symmetry())
 
     def replay_reduced_path(self, path: Path | None) -> MutantViolation | None:
         """Replay a path of the reduced system in this one, and return its violation, if any."""
@@ -322,15 +322,15 @@ class _InstanceSearch:
             whole = None if path is None else replay_in_full_system(system, path)
             if whole is None:
                 return None
-            claims = Claims(system, (*system.invariants, *system.step_invariants))
+            claims = PropertyChecker(system, (*system.invariants, *system.step_invariants))
             made = Path(whole.initial)
-            wrong = claims.initial(whole.initial)
+            wrong = claims.check_initial_state(whole.initial)
             for step in whole.steps:
                 if wrong:
                     break
-                wrong = claims.step(made.last, step.target) if claims.of_steps else []
-                wrong += claims.state(step.target)
-                made = made.then(step)
+                wrong = claims.check_step(made.last, step.target) if claims.of_steps else []
+                wrong += claims.check_state(step.target)
+                made = made.extended_by(step)
             if not wrong:
                 return None
             finding = Finding(wrong[0].kind, wrong[0].name, made)
@@ -355,7 +355,7 @@ class _InstanceSearch:
             return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
         behaviour = behaviour_of(self.system, path)
         made = self.format_counterexample(
-            Counterexample(ViolatedProperty(Kind.INVARIANT, ""), behaviour), shortest=True
+            Counterexample(ViolatedProperty(PropertyKind.INVARIANT, ""), behaviour), shortest=True
         )
         text = (*behaviour.text(), "", "the next step reads an undefined value")
         return msgspec.structs.replace(made, steps=made.steps + 1, text=text)

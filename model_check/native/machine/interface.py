@@ -8,22 +8,22 @@ __all__ = [
     "APART",
     "BUCKET",
     "EXPORTED",
+    "FIRST",
     "LOOKAHEAD",
     "LOOPS",
+    "MANY_INITIAL_STATES",
     "NEVER",
+    "ROWS",
     "SHARED",
     "SORTED_BITS",
-    "FIRST",
     "SWITCHES",
     "TRAILED",
     "WALKS_EXPORTED",
-    "MANY_INITIAL_STATES",
-    "ROWS",
+    "GraphCounter",
     "Meta",
     "Node",
-    "Tally",
-    "Walk",
     "Status",
+    "Walk",
 ]
 
 WALKS_EXPORTED = ("run_walks", "rehash", "all_successors", "within_constraint")
@@ -206,7 +206,7 @@ class Node(IntEnum):
     CALLER = 7
 
 
-class Tally(IntEnum):
+class GraphCounter(IntEnum):
     """The indices of the words that Python and the liveness kernel share. Each count is followed by
     its capacity."""
 

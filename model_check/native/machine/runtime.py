@@ -52,12 +52,12 @@ class Code(Protocol):
     """
 
     def function(self, name: str) -> Function: ...
-    def memory(self, words: int, *, half: bool = False) -> Any: ...
-    def grown(self, memory: Any, words: int, *, half: bool = False) -> Any: ...
+    def allocate(self, words: int, *, half: bool = False) -> Any: ...
+    def grow(self, memory: Any, words: int, *, half: bool = False) -> Any: ...
     def view(self, memory: Any, first: int, size: int) -> memoryview: ...
     def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
-    def shed(self) -> bool: ...
-    def expect(self, times: float) -> None: ...
+    def free_compiler_memory(self) -> bool: ...
+    def expect_more_work(self, times: float) -> None: ...
 
 
 # --------------------------------------------------------------------------------- by CPython
@@ -83,11 +83,11 @@ class Interpreted:
         found: Function = self._names[name]
         return found
 
-    def memory(self, words: int, *, half: bool = False) -> Any:
+    def allocate(self, words: int, *, half: bool = False) -> Any:
         return array("i" if half else "q", bytes((4 if half else 8) * words))
 
-    def grown(self, memory: Any, words: int, *, half: bool = False) -> Any:
-        made = self.memory(words, half=half)
+    def grow(self, memory: Any, words: int, *, half: bool = False) -> Any:
+        made = self.allocate(words, half=half)
         made[: len(memory)] = memory
         return made
 
@@ -98,10 +98,10 @@ class Interpreted:
         first = max(first, before)
         self.view(memory, first, end - first)[:] = bytes(end - first)
 
-    def shed(self) -> bool:
+    def free_compiler_memory(self) -> bool:
         return False
 
-    def expect(self, times: float) -> None:
+    def expect_more_work(self, times: float) -> None:
         pass
 
 
@@ -267,7 +267,7 @@ class Compiled:
         else:
             self._load_or_compile(self._compile_request(Tier.QUICK if quick else Tier.BEST))
         if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
-            self.shed()
+            self.free_compiler_memory()
 
     def _compile_request(self, tier: Tier, *functions: str) -> CompileRequest:
         if not functions:
@@ -344,10 +344,10 @@ class Compiled:
 
         return call_native
 
-    def expect(self, times: float) -> None:
+    def expect_more_work(self, times: float) -> None:
         self._ahead = min(times, MOST_AHEAD)
 
-    def shed(self) -> bool:
+    def free_compiler_memory(self) -> bool:
         loaded, self._shed_at = self._shed_at, len(self._engines)
         if loaded < self._shed_at:
             if f"{__package__}.emit" in sys.modules:
@@ -357,19 +357,19 @@ class Compiled:
             release_library_pages("llvmlite")
         return loaded < self._shed_at
 
-    def memory(self, words: int, *, half: bool = False) -> NativeMemory:
+    def allocate(self, words: int, *, half: bool = False) -> NativeMemory:
         try:
             return NativeMemory(words, half=half)
         except (OSError, ValueError, OverflowError) as error:
             raise MemoryError from error
 
-    def grown(self, memory: NativeMemory, words: int, *, half: bool = False) -> NativeMemory:
+    def grow(self, memory: NativeMemory, words: int, *, half: bool = False) -> NativeMemory:
         try:
             if memory.resize(words):
                 return memory
         except (OSError, ValueError, OverflowError) as error:
             raise MemoryError from error
-        made = self.memory(words, half=half)
+        made = self.allocate(words, half=half)
         made.copy_from(memory)
         return made
 

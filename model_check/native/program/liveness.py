@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from ...backends.codec import Value
 from ...backends.interpret import Interpreter
-from ...explore.fairness import Demand
-from ...explore.system import LongRun, Transition
+from ...explore.fairness import FairnessAssumption
+from ...explore.system import LivenessInstance, Transition
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
 from ...passes.lift_fields import lift_fields
@@ -22,7 +22,7 @@ from ..lower.bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
-from ..machine.interface import ROWS, Node, Tally
+from ..machine.interface import ROWS, GraphCounter, Node
 
 __all__ = ["LivenessProgram"]
 
@@ -38,7 +38,11 @@ class LivenessProgram:
     """The program for the liveness properties with these ``names``. **Errors** Unsupported."""
 
     def __init__(
-        self, system: Interpreter, bounds: Bounds, names: Sequence[str], demands: Sequence[Demand]
+        self,
+        system: Interpreter,
+        bounds: Bounds,
+        names: Sequence[str],
+        demands: Sequence[FairnessAssumption],
     ) -> None:
         spec = lift_fields(system.inlined)
         properties = [p for p in spec.properties if p.name in names]
@@ -87,7 +91,7 @@ class LivenessProgram:
             "MORE_LABELS": -2 - bounds.bound_number("room", "labels"),
             "ROWS": ROWS,
             **{x.name: x.value for x in Node},
-            **{x.name: x.value for x in Tally},
+            **{x.name: x.value for x in GraphCounter},
         }
         head = [f"{name} = {value}" for name, value in constants.items()]
         self.text = "\n".join([*head, out.text(), *lines, kernel_text("cycles")])
@@ -102,7 +106,7 @@ class LivenessProgram:
         kept = {p.name: values[x] for x, p in self._ghost_fields[action.name].items()}
         return Transition(action.name, tuple(kept.get(p.name) for p in action.parameters), ())
 
-    def argument_words(self, claim: LongRun) -> bytes:
+    def argument_words(self, claim: LivenessInstance) -> bytes:
         """Return the state words that pass its arguments to a property."""
         pairs = zip(self._ghost_fields[claim.name], claim.arguments, strict=True)
         return self.layout.pack_columns({ACTION: [0], **{name: [x] for name, x in pairs}})

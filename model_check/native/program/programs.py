@@ -25,7 +25,7 @@ from ....spec.lang.errors import SpecError
 from ...backends.codec import Codec
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
-from ...explore.claims import Claims
+from ...explore.property_checks import PropertyChecker
 from ...passes.insert_bounds_checks import insert_bounds_checks
 from ...passes.lift_fields import lift_fields
 from ...passes.strict_quantifiers import strict_quantifiers
@@ -118,7 +118,7 @@ class ProgramCache:
 
     def program(
         self,
-        claims: Claims,
+        claims: PropertyChecker,
         bounds: Bounds,
         symmetry: SymmetryGroup | None,
         *,
@@ -240,7 +240,7 @@ def abstract_codecs(system: Interpreter) -> dict[str, Codec]:
 
 def build_program(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     bounds: Bounds,
     symmetry: SymmetryGroup | None,
     *,
@@ -274,6 +274,6 @@ def _has_many_initial_states(system: Interpreter) -> bool:
         return False  # the search itself will report the error
 
 
-def selected_properties(claims: Claims) -> Collection[str]:
+def selected_properties(claims: PropertyChecker) -> Collection[str]:
     """Return the names of the safety and reachability properties that are checked."""
     return (*claims.invariants, *claims.step_invariants, *claims.reachables, *claims.refinements)

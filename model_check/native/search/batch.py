@@ -116,11 +116,11 @@ class BatchShard(Shard):
         self._insert_batch = code.function("insert_batch")
         self._add_step_counts = code.function("add_step_counts")
         self._admit_checked = code.function("admit_checked")
-        self._verdicts = code.memory(ROUND_CANDIDATES // 8 + 1)
+        self._verdicts = code.allocate(ROUND_CANDIDATES // 8 + 1)
         self.batch_states = LEAST_BATCH
         self.blocked = False  # whether the next state needs the reference implementation
         self._round_start = 0  # the position at which the last round began
-        self._counts_before = code.memory(2 * program.actions)  # the step counts at that time
+        self._counts_before = code.allocate(2 * program.actions)  # the step counts at that time
         self.meta[Meta.SETTLED] = 0
 
     def _place_level(self) -> None:
@@ -170,7 +170,7 @@ class BatchShard(Shard):
     def find_rows(self, rows: Sequence[bytes]) -> list[int]:
         """Return the number of the state that has the key of each row, or -1. All that is on disk
         is read once. **Errors** OSError; CheckpointError for damage."""
-        source, memory = self.source, self.code.memory
+        source, memory = self.source, self.code.allocate
         records = memory(source.record * len(rows) + 1)
         batch = Batch(records.address, len(rows), 0, 0)
         for i, row in enumerate(rows):
@@ -234,7 +234,7 @@ class BatchShard(Shard):
         if not self._round_start < end < self.meta[Meta.NEXT]:
             return
         rows, parents = self._frontier()
-        counts, first = self.code.memory(2 * self.source.actions), self._round_start
+        counts, first = self.code.allocate(2 * self.source.actions), self._round_start
         memmove(counts.address, self._counts_before.address, 16 * self.source.actions)
         while first < end:
             stop = min(end, first + LEAST_BATCH)

@@ -114,7 +114,7 @@ def _widen_by_random_walks(
         else:
             path = [chance.choice(starts)]
         for state in islice(path, len(path) - 1, WALK_STEPS):  # grows while it is read
-            found = system.triples(state)
+            found = system.successor_tuples(state)
             steps, idle = steps + len(found), idle + 1
             new = [x for x in found if x[2] != state and x[2] not in seen]
             for action, _, target in sorted(new, key=lambda x: taken[x[0]] * chance.random()):

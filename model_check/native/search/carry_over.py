@@ -129,7 +129,7 @@ class KeyWidener:
 
     def __init__(self, program: Code, scratch_words: int, to: DecodedStates) -> None:
         self._to, self._widen = to, program.function("widen_states")
-        memory, source = to.code.memory, to.source
+        memory, source = to.code.allocate, to.source
         self._words = memory(WINDOW * source.words + 1)
         self._scratch = memory(scratch_words), memory(source.scratch)
         self._keys, self._parents = (

@@ -23,7 +23,7 @@ from operator import xor
 from ....spec.lang.errors import CheckpointError, SpecError
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
-from ...explore.claims import Claims
+from ...explore.property_checks import PropertyChecker
 from ...explore.system import State
 from ..lower.bounds import OutOfBounds
 from ..machine.cache import key
@@ -48,7 +48,9 @@ Level = tuple[int, int, int]
 """The states of a level, those of them within the constraint, and the sum of their keys."""
 
 
-def model_digest(system: Interpreter, claims: Claims, symmetry: SymmetryGroup | None) -> str:
+def model_digest(
+    system: Interpreter, claims: PropertyChecker, symmetry: SymmetryGroup | None
+) -> str:
     """A name for a model and what is checked of it, whatever program is made of them."""
     return key(
         [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
@@ -63,7 +65,7 @@ def is_same_search(
     header: Header,
     archive: CheckpointFiles,
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     symmetry: SymmetryGroup | None,
     source: Source,
 ) -> bool:
@@ -104,7 +106,7 @@ def verify_loaded_states(
     header: Header,
     archive: CheckpointFiles,
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     states: DecodedStates,
 ) -> None:
     """Compare the states that another program has stored, and that are loaded, with those that this
@@ -125,13 +127,13 @@ def verify_loaded_states(
         else None
     )
     if compared is None or not _are_sampled_steps_valid(
-        max(1, compared), system, claims.anew(), states
+        max(1, compared), system, claims.fresh_copy(), states
     ):
         raise _other_search_error(header, archive)
 
 
 def _are_sampled_steps_valid(
-    level: int, system: Interpreter, claims: Claims, states: DecodedStates
+    level: int, system: Interpreter, claims: PropertyChecker, states: DecodedStates
 ) -> bool:
     """Whether some of the states from this level on follow from those they were reached from."""
     beyond = states.starts[level:]
@@ -158,8 +160,8 @@ class CheckpointStates:
         self.header = header
         self._archive, self._code, self._source = archive, code, source
         self._size = source.packing.size
-        self._keys = code.memory(WINDOW * self._size // 8 + 2)
-        self._scratch = code.memory(source.scratch)
+        self._keys = code.allocate(WINDOW * self._size // 8 + 2)
+        self._scratch = code.allocate(source.scratch)
 
     def _read(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
         """Read the keys of some states; for each part of them the first one, and how many."""
@@ -200,7 +202,7 @@ class CheckpointStates:
     def step_counts_match(self) -> bool:
         """Whether there are as many steps of each action out of the states that were expanded, and
         as many states with one. So it is said of too many."""
-        source, code, memory = self._source, self._code, self._code.memory
+        source, code, memory = self._source, self._code, self._code.allocate
         header, figures = self.header, 2 * self._source.actions
         ends = [s + x.next for s, x in zip(header.starts[-2], header.shards, strict=True)]
         if sum(ends) > COUNTED:
@@ -247,7 +249,7 @@ def search_first_levels(
 
 def is_valid_step(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     source: State,
     target: State,
     alike: Callable[[State, State], bool],
@@ -256,6 +258,6 @@ def is_valid_step(
     nothing."""
     try:
         steps = [t.target for t in system.successors(source) if alike(t.target, target)]
-        return any(not claims.state(x) and not claims.step(source, x) for x in steps)
+        return any(not claims.check_state(x) and not claims.check_step(source, x) for x in steps)
     except SpecError:
         return False

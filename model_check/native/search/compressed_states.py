@@ -24,7 +24,7 @@ class CompressedStates:
 
     def __init__(self, code: Code, size: int) -> None:
         self._code, self._size = code, size
-        self.memory: Any = code.memory(2)
+        self.memory: Any = code.allocate(2)
         self.count = 0
         self._thawed: tuple[Any, Any] | None = None
 
@@ -40,7 +40,7 @@ class CompressedStates:
             self.memory[1] = FIRST_BLOCK
         needed = self.memory[1] + (end - self.count) // BLOCK * max_block_words(self._size) + 1
         if needed > len(self.memory):
-            self.memory = self._code.grown(self.memory, needed + self.memory[1])
+            self.memory = self._code.grow(self.memory, needed + self.memory[1])
         return True
 
     def compress(self, keys: Any, parents: Any, end: int) -> None:
@@ -56,7 +56,7 @@ class CompressedStates:
 
     def decompress(self, parents: Any, first: int, end: int) -> tuple[Any, Any, int]:
         """Keys and parents from this state on, and of how many; they last until the next call."""
-        memory = self._code.memory
+        memory = self._code.allocate
         if self._thawed is None:
             self._thawed = memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
         end = min(end, self.count, first + AT_ONCE)

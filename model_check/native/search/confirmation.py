@@ -15,7 +15,7 @@ from ...explore.search import (
     Path,
     Search,
     Stopped,
-    Why,
+    StopReason,
     path_of,
 )
 from ...explore.system import State, Transition
@@ -58,12 +58,12 @@ class InterpreterChecks:
                     continue
                 if inside:
                     self._enforce_limits(counted)
-                broken = [] if plain else self.claims.initial(state)
+                broken = [] if plain else self.claims.check_initial_state(state)
                 met[key], counted = 0 if inside else -OUTSIDE, counted + inside
                 if broken:
-                    self._search.found(broken, partial(Path, state))
+                    self._search.record_violations(broken, partial(Path, state))
                 if not len(met) % SOWN:
-                    self._search.beat()
+                    self._search.report_progress()
         finally:
             shard.store_initial_keys(met)
             self._search.result.states = shard.meta[Meta.INSIDE] = counted
@@ -79,7 +79,7 @@ class InterpreterChecks:
                 yield from map(self._encode_in_interpreter, states)
             else:
                 for start in range(0, len(states), SOWN):
-                    self.stored.code.expect(len(states) / (start + 1))
+                    self.stored.code.expect_more_work(len(states) / (start + 1))
                     yield from self._encode_natively(states[start : start + SOWN])
         except OutOfBounds as error:
             raise BoundExceeded(self.source.bounds.bound_number(error.which, error.place)) from None
@@ -98,7 +98,7 @@ class InterpreterChecks:
         data = self.source.layout.pack_columns(
             bound_estimation.values_by_field(self.system, states)
         )
-        words, keys, flags = (code.memory(x // 8 + 2) for x in (len(data), end * size, end))
+        words, keys, flags = (code.allocate(x // 8 + 2) for x in (len(data), end * size, end))
         code.view(words, 0, len(data))[:] = data
         stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
         sow, scratch, first = code.function("pack_initial_states"), self.stored.shards[0].scratch, 0
@@ -117,17 +117,17 @@ class InterpreterChecks:
 
     def _enforce_limits(self, stored: int) -> None:
         if self._search.limits.depth is not None and self._search.limits.depth <= 0:
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
         if self._search.limits.states is not None and stored >= self._search.limits.states:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
 
     def restore_witnesses(self, witnesses: list[State]) -> None:
         """Show the claims what an earlier search has shown them."""
         for state, _, _, plain in self._initial_keys() if self.pending_mask() else ():
             if not plain:
-                self.claims.state(state)
+                self.claims.check_state(state)
         for state in witnesses:
-            self.claims.state(state)
+            self.claims.check_state(state)
             self.seen.append(self.source.layout.pack(self.stored.field_values(state)))
 
     def pending_mask(self) -> int:
@@ -143,7 +143,7 @@ class InterpreterChecks:
             for i in range(meta[Meta.SEEN]):
                 number = shard.base + meta[Meta.WITNESS + i]
                 self.seen.append(shard.state_words(number))
-                self.claims.state(self.stored.state(shard, number))
+                self.claims.check_state(self.stored.state(shard, number))
             meta[Meta.SEEN] = 0
             left &= meta[Meta.PENDING]
         for shard in self.stored.shards:
@@ -158,8 +158,8 @@ class InterpreterChecks:
         source = before[-1]
         self.here = partial(path_of, self.system, before)
         steps = self.system.successors(source)
-        self._search.found(
-            self.claims.stuck(source, len(steps)), lambda: path_of(self.system, before)
+        self._search.record_violations(
+            self.claims.check_deadlock(source, len(steps)), lambda: path_of(self.system, before)
         )
         if meta[Meta.TARGET]:
             target = self.stored.decode_words(shard.saved_state())
@@ -181,7 +181,7 @@ class InterpreterChecks:
         if meta[Meta.TARGET]:
             target = self.stored.decode_words(shard.saved_state())
             self.system.within(target)
-            self.claims.state(target)
+            self.claims.check_state(target)
         if status is Status.FAILED:
             self._find_error_in_orbit(source)
         raise InternalError(
@@ -207,14 +207,16 @@ class InterpreterChecks:
     def _check_step(self, before: list[State], step: Transition) -> None:
         target = step.target
         self.system.within(target)
-        broken = self.claims.state(target)
+        broken = self.claims.check_state(target)
         if self.claims.of_steps:
-            broken += self.claims.step(before[-1], target)
-        self._search.found(broken, lambda: path_of(self.system, before).then(step))
+            broken += self.claims.check_step(before[-1], target)
+        self._search.record_violations(
+            broken, lambda: path_of(self.system, before).extended_by(step)
+        )
 
     def _extend_path(self, before: Sequence[State], step: Transition) -> Path:
         """The behaviour through these states, and one step more."""
-        return path_of(self.system, before).then(step)
+        return path_of(self.system, before).extended_by(step)
 
     def widen_for_last_states(self) -> None:
         """Make room for what follows from the states found last: they tell what is coming."""

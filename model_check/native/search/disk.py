@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from ...explore.resources import Resources
-from ...explore.search import Stopped, Why
+from ...explore.search import Stopped, StopReason
 from ..machine.runtime import Code
 from . import store
 from .checkpoint import CheckpointFiles, Header
@@ -47,7 +47,7 @@ class DiskStore:
             files = self.archive or self._passing
             where = error.filename or (self._beside if files is None else files.folder)
             said = error.strerror or str(error)
-            raise Stopped(Why.DISK, said if where is None else f"{where}: {said}") from error
+            raise Stopped(StopReason.DISK, said if where is None else f"{where}: {said}") from error
 
     def spill_states(self, shards: Sequence[Shard]) -> None:
         """Write all states down; none is left in memory."""

@@ -25,9 +25,9 @@ import msgspec
 
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
-from ...explore.claims import Claims
+from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
-from ...explore.search import Limits, Report, Stopped, Why
+from ...explore.search import Limits, Report, Stopped, StopReason
 from ...explore.system import State
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
@@ -171,7 +171,7 @@ class DistributedSearch(ProgramSearch):
     def __init__(
         self,
         system: Interpreter,
-        claims: Claims,
+        claims: PropertyChecker,
         limits: Limits,
         *,
         report: Report | None,
@@ -210,7 +210,7 @@ class DistributedSearch(ProgramSearch):
         try:
             while left:
                 _, left = ray.wait(left, num_returns=len(left), timeout=0.5)
-                self.beat()
+                self.report_progress()
             return list(ray.get(list(asked)))
         except ray.exceptions.RayError as error:
             raise translate_ray_error(ray, error) from error
@@ -227,7 +227,7 @@ class DistributedSearch(ProgramSearch):
                     f"the cluster is busy: {len(left)} of {len(asked)} workers wait for a "
                     "processor (--workers takes fewer)"
                 )
-            self.beat()
+            self.report_progress()
         self.result.waiting = ""
         self.await_results(asked)
 
@@ -384,7 +384,7 @@ class DistributedSearch(ProgramSearch):
         self.budget.update_peak(0)
         limit = self.limits.states
         if limit is not None and sum(s.inside_count for s in self.shards) >= limit:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         shards = self.remote_shards()

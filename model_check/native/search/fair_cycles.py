@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..kernels import kernel_functions
-from ..machine.interface import ROWS, Node, Tally
+from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code, Compiled
 
 __all__ = ["FairCycleFinder", "compile_cycle_kernel"]
@@ -21,7 +21,7 @@ FIND = "graph_find_fair_component"
 
 def compile_cycle_kernel() -> Code:
     """Return the cycle detection alone, for a graph that another program builds."""
-    constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *Tally)}}
+    constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
     functions = kernel_functions("cycles")
     lines = [f"{name} = {value}" for name, value in constants.items()]
     lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
@@ -37,9 +37,9 @@ class FairCycleFinder:
     """
 
     def __init__(self, code: Code, nodes: int, edges: int, poll: Callable[[], None]) -> None:
-        memory = code.memory
+        memory = code.allocate
         self._code, self._poll = code, poll
-        self.meta = memory(max(Tally) + 1)
+        self.meta = memory(max(GraphCounter) + 1)
         self.nodes = memory(len(Node) * nodes, half=True)
         self.first_edge, self.edges = memory(nodes + 1), memory(2 * edges + 2, half=True)
         self.order, self._stack = memory(nodes, half=True), memory(nodes, half=True)
@@ -66,7 +66,7 @@ class FairCycleFinder:
         if not search(listed):
             return []
         height = search(bisect_left(range(listed), True, key=lambda horizon: search(horizon) > 0))
-        return [self._stack[i] for i in range(self.meta[Tally.AT], height)]
+        return [self._stack[i] for i in range(self.meta[GraphCounter.AT], height)]
 
     def with_ancestors(self, nodes: Iterable[int], roots: int) -> list[int]:
         """Return these nodes and those on a shortest path to each, in ascending order. The first

@@ -117,6 +117,6 @@ def estimate_intermediate_bounds(
         for state in states:
             twin.broken_invariants(state)
             for name in twin.refinements:
-                twin.image(name, state)
+                twin.abstract_state(name, state)
             for step in twin.successors(state)[:1] if twin.within(state) else ():
                 twin.broken_step_invariants(state, step.target)

@@ -14,9 +14,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ...explore.fingerprint import Fingerprint
-from ...explore.interruption import interruptions
+from ...explore.interruption import deferred_interrupts
 from ...explore.resources import Resources
-from ...explore.search import Search, Stopped, Why
+from ...explore.search import Search, Stopped, StopReason
 from ..machine.interface import Meta, Status
 from . import rounds
 from .checkpoint import Header, read_header
@@ -108,7 +108,7 @@ class LevelSearch(Search, Generic[S]):
 
     # --------------------------------------------------------------------------- the search
     def explore(self) -> None:
-        with interruptions(self._interrupt):
+        with deferred_interrupts(self._interrupt):
             try:
                 self._search_and_save()
             except BaseException as stop:
@@ -128,9 +128,9 @@ class LevelSearch(Search, Generic[S]):
             if self.archive is not None and self.claims.liveness:
                 self.checkpointer.note_progress()
                 self._save_checkpoint()
-                self.beat()
+                self.report_progress()
         except (Stopped, KeyboardInterrupt) as stop:
-            disk_full = isinstance(stop, Stopped) and stop.why is Why.DISK
+            disk_full = isinstance(stop, Stopped) and stop.why is StopReason.DISK
             if self.archive is not None and self.checkpointer.progress and not disk_full:
                 self._save_checkpoint()
             raise
@@ -163,7 +163,7 @@ class LevelSearch(Search, Generic[S]):
             if self.archive is not None and not any(s.candidates for s in self.shards):
                 self.checkpointer.note_progress()
             self._update_statistics()
-            self.beat()
+            self.report_progress()
             self._make_room()
             if self.checkpointer.is_due:
                 self._resolve_candidates()
@@ -193,9 +193,9 @@ class LevelSearch(Search, Generic[S]):
             self._count_steps_up_to(shard, shard.meta[Meta.SOURCE])
         self._update_statistics()
         if status is Status.STATES:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
         if status is Status.DEPTH:
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
         self._report_failure(shard, status)
 
     def _count_steps_up_to(self, shard: Shard, position: int) -> None:
@@ -207,10 +207,10 @@ class LevelSearch(Search, Generic[S]):
     def _interrupt(self) -> None:
         self._interrupted = True
 
-    def beat(self) -> None:
+    def report_progress(self) -> None:
         if self._interrupted:
             raise KeyboardInterrupt
-        super().beat()
+        super().report_progress()
 
     def finish(self) -> None:
         result, resources = self.result, self.resources
@@ -240,7 +240,7 @@ class LevelSearch(Search, Generic[S]):
             self._move_to_disk()
             if self._has_room():
                 return
-        raise Stopped(Why.MEMORY)
+        raise Stopped(StopReason.MEMORY)
 
     def _has_room(self) -> bool:
         return rounds.reserve_next_batch(

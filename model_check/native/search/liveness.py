@@ -13,12 +13,17 @@ from typing import Any
 
 from ....spec.lang.errors import InternalError
 from ...backends.interpret import Interpreter
-from ...explore.fairness import Concern, Demand, concerns_of, demands_of
-from ...explore.search import Exploration, Suspects
-from ...explore.system import Form, LongRun, State
+from ...explore.fairness import (
+    Concern,
+    FairnessAssumption,
+    conditions_taken_by,
+    fairness_assumptions,
+)
+from ...explore.search import CycleCandidates, Exploration
+from ...explore.system import LivenessInstance, State, TemporalOperator
 from ...validation.disagreement import Disagreement
 from ..lower.bounds import Bounds
-from ..machine.interface import ROWS, Node, Tally
+from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
 from .bound_estimation import BoundExceeded, values_by_field
@@ -37,7 +42,7 @@ Look = Callable[[], None]
 
 
 class NativeCycleSearch:
-    """An :data:`...explore.search.Sift` for the claims of these names."""
+    """An :data:`...explore.search.NativeLivenessCheck` for the claims of these names."""
 
     def __init__(
         self,
@@ -50,10 +55,10 @@ class NativeCycleSearch:
     ) -> None:
         self._memory_bytes = memory_bytes
         self._system, self._bounds, self._found = system, bounds, found
-        self._names, self._demands, self._code = names, demands_of(system.model), code
+        self._names, self._demands, self._code = names, fairness_assumptions(system.model), code
         self._graph: _StateGraph | None = None
 
-    def __call__(self, claim: LongRun, look: Look) -> Suspects:
+    def __call__(self, claim: LivenessInstance, look: Look) -> CycleCandidates:
         """**Errors** Unsupported, Stopped, MemoryError, and what ``look`` raises."""
         while True:
             try:
@@ -79,7 +84,7 @@ class _StateGraph:
     ) -> None:
         self.system, self.program, self.code, self.look = system, program, code, look
         self.words = program.layout.words
-        self.tmp = code.memory(program.scratch)
+        self.tmp = code.allocate(program.scratch)
 
     def call(self, name: str, *given: Any) -> int:
         result = self.code.function(f"graph_{name}")(*given)
@@ -89,7 +94,7 @@ class _StateGraph:
         return result
 
     def copy_to_native(self, data: bytes) -> Any:
-        made = self.code.memory(len(data) // 8)
+        made = self.code.allocate(len(data) // 8)
         self.code.view(made, 0, len(data))[:] = data
         return made
 
@@ -100,13 +105,17 @@ class _StateGraph:
         """What :meth:`build` asks for, but for labels, which use little of their room."""
         return states * (8 * self.words + 4 * len(Node) + 24) + 8 * steps
 
-    def build(self, states: int, steps: int, demands: Sequence[Demand]) -> None:
+    def build(self, states: int, steps: int, demands: Sequence[FairnessAssumption]) -> None:
         if states >> 31:
             raise MemoryError
         self.finder = finder = FairCycleFinder(self.code, states, steps, self.look)
         self.meta, self.links, self.order = finder.meta, finder.links, finder.order
-        memory, meta, most = self.code.memory, self.meta, self.program.labels
-        meta[Tally.STATES + 1], meta[Tally.EDGES + 1], meta[Tally.LABELS + 1] = states, steps, most
+        memory, meta, most = self.code.allocate, self.meta, self.program.labels
+        (
+            meta[GraphCounter.STATES + 1],
+            meta[GraphCounter.EDGES + 1],
+            meta[GraphCounter.LABELS + 1],
+        ) = states, steps, most
         self.states, labels = memory(states * self.words), memory(most * self.words)
         table, index = memory(2 * states, half=True), memory(2 * most, half=True)
         numbering = self.states, table, labels, index, meta
@@ -115,31 +124,33 @@ class _StateGraph:
             self.program.layout.pack_columns(values_by_field(self.system, initial))
         )
         failed = self.call("add_roots", *numbering, roots, len(initial), self.tmp)
-        self.initial = meta[Tally.STATES]
+        self.initial = meta[GraphCounter.STATES]
         for v in range(0, states, ROUND):
-            self.code.expect(2 * states / (v + 1) - 1)
+            self.code.expect_more_work(2 * states / (v + 1) - 1)
             failed = failed or self.call(
                 "add_edges", *numbering, *self.links, v, v + ROUND, self.tmp
             )
-        if failed or meta[Tally.STATES] != states:
+        if failed or meta[GraphCounter.STATES] != states:
             raise InternalError("engines disagree: the graph is not that of the search")
         self.demands, self.validated = demands, set[int]()
         finder.concerns = self.concerns_by_label(labels, demands)
 
-    def concerns_by_label(self, labels: Any, demands: Sequence[Demand]) -> Any:
+    def concerns_by_label(self, labels: Any, demands: Sequence[FairnessAssumption]) -> Any:
         bits: dict[Concern, int] = {}
         rows = [0] * (ROWS + 1)
         self.met = [frozenset[Concern]()]
-        for label in range(1, self.meta[Tally.LABELS]):
-            met = list(concerns_of(demands, self.program.transition_of(self.row(labels, label))))
+        for label in range(1, self.meta[GraphCounter.LABELS]):
+            met = list(
+                conditions_taken_by(demands, self.program.transition_of(self.row(labels, label)))
+            )
             self.met.append(frozenset(met))
             rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
         rows[0] = sum(bit for (number, _), bit in bits.items() if demands[number].strong)
-        wide = self.meta[Tally.WIDE] = len(bits) // 64 + 1
+        wide = self.meta[GraphCounter.WIDE] = len(bits) // 64 + 1
         return self.copy_to_native(b"".join(x.to_bytes(8 * wide, "little") for x in rows))
 
-    def find_cycle_states(self, claim: LongRun) -> Suspects:
-        states, spoken = self.meta[Tally.STATES], 0
+    def find_cycle_states(self, claim: LivenessInstance) -> CycleCandidates:
+        states, spoken = self.meta[GraphCounter.STATES], 0
         which = (
             self.program.names.index(claim.name),
             self.copy_to_native(self.program.argument_words(claim)),
@@ -157,10 +168,10 @@ class _StateGraph:
                 self.tmp,
             )
             if spoken < 0:  # a mistake, which the interpreter will meet
-                return Suspects(True, self.with_ancestors([self.meta[Tally.AT]]))
+                return CycleCandidates(True, self.with_ancestors([self.meta[GraphCounter.AT]]))
         self.validate(claim)
-        anywhere = claim.form is Form.EVENTUALLY_ALWAYS
-        sources = self.initial if anywhere or claim.form is Form.EVENTUALLY else states
+        anywhere = claim.form is TemporalOperator.EVENTUALLY_ALWAYS
+        sources = self.initial if anywhere or claim.form is TemporalOperator.EVENTUALLY else states
         listed = self.call("list_reachable", *self.links, self.order, sources, int(anywhere))
         stop = self.call("find_stuttering", *self.links, self.order, listed)
         ends = self.finder.find_nearest_component(stop)
@@ -171,16 +182,16 @@ class _StateGraph:
             while v not in ways:
                 ways.add(v)
                 v = self.finder.field(v, Node.BEFORE)
-        return Suspects(bool(spoken), self.with_ancestors(ways))
+        return CycleCandidates(bool(spoken), self.with_ancestors(ways))
 
-    def validate(self, claim: LongRun) -> None:
+    def validate(self, claim: LivenessInstance) -> None:
         """Compare some nodes with the interpreter: the property's values, and for the first
         property their edges with the fairness conditions that these meet. **Errors** InternalError.
         """
-        system, states = self.system, self.meta[Tally.STATES]
+        system, states = self.system, self.meta[GraphCounter.STATES]
         for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
             state = self.state(v)
-            premise, conclusion = system.judge(claim, state)
+            premise, conclusion = system.evaluate_liveness(claim, state)
             if self.finder.field(v, Node.TRUTH) != premise + 2 * conclusion:
                 raise self.disagreement(f"{claim.name} has another value", claim.name, state)
             if v not in self.validated and self.edges(v) != self.expected_edges(state):
@@ -196,7 +207,10 @@ class _StateGraph:
     def expected_edges(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
         within = self.system.within
         return {
-            (t.target if within(t.target) else None, frozenset(concerns_of(self.demands, t)))
+            (
+                t.target if within(t.target) else None,
+                frozenset(conditions_taken_by(self.demands, t)),
+            )
             for t in self.system.successors(state)
             if t.target != state
         }

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 from ...explore.cgroup import read_memory_limit
-from ...explore.search import Exploration, Report, Stopped, Why
+from ...explore.search import Exploration, Report, Stopped, StopReason
 
 __all__ = [
     "MemoryBudget",
@@ -93,7 +93,7 @@ def require_liveness_memory(needed: int, limit: int | None) -> None:
             more = f"a container with {enough:,} MiB"
         else:
             more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
-        raise Stopped(Why.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
+        raise Stopped(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
 
 
 def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> Report:
@@ -105,7 +105,7 @@ def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> R
         now = process_bytes()
         found.memory_bytes = max(found.memory_bytes, now)
         if allowed is not None and now > allowed * (1 - SPARE):
-            raise Stopped(Why.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
+            raise Stopped(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
         if report is not None:
             report(found)
 

@@ -60,7 +60,7 @@ class SearchProbe:
         source, code = self._stored.source, self._stored.code
         if (key := self._stored.key(state)) is None:
             return ()
-        words, scratch = code.memory(source.words), code.memory(source.scratch)
+        words, scratch = code.allocate(source.words), code.memory(source.scratch)
         for i, word in enumerate(source.packing.unpack(key)):
             words[i] = word
         return [a for a in actions if code.function("check_state")(words, a, scratch) == 1]
@@ -81,7 +81,7 @@ class WalkProbe:
         self._system, self._source, self._code = system, source, code
 
     def expand(self, states: Sequence[State]) -> Expansion | None:
-        source, memory, cells = self._source, self._code.memory, self._system.cells
+        source, memory, cells = self._source, self._code.allocate, self._system.cells
         successors, within = map(self._code.function, ("all_successors", "within_constraint"))
         given, out = memory(source.words), memory(source.successors * source.words)
         tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
@@ -132,8 +132,8 @@ class ActionWitnesses:
 
     def _search(self, shard: Shard, wanted: list[int], first: int) -> None:
         stored, code = self._stored, self._stored.code
-        meta, scratch = code.memory(Meta.WITNESS), code.memory(stored.source.scratch)
-        counts, recount = code.memory(5 * stored.source.actions), code.function("recount_steps")
+        meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch)
+        counts, recount = code.allocate(5 * stored.source.actions), code.function("recount_steps")
 
         def enables(action: int, keys: Any, parents: Any, start: int, last: int) -> bool:
             meta[Meta.NEXT], counts[action] = start, 0

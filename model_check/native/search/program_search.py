@@ -12,8 +12,8 @@ from typing import Any
 
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
-from ...explore.claims import Claims
-from ...explore.resources import Resources, processors
+from ...explore.property_checks import PropertyChecker
+from ...explore.resources import Resources, count_processors
 from ...explore.search import (
     Limits,
     Path,
@@ -66,7 +66,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def __init__(
         self,
         system: Interpreter,
-        claims: Claims,
+        claims: PropertyChecker,
         limits: Limits,
         *,
         report: Report | None,
@@ -118,7 +118,9 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def _begin_level(self) -> None:
         result = self.result
         self.stored.extend_sample()
-        self.code.expect(forecast_growth(result.levels, result.states, self.limits.states))
+        self.code.expect_more_work(
+            forecast_growth(result.levels, result.states, self.limits.states)
+        )
         self._partition_among_threads()
         super()._begin_level()
         for shard in self.shards:
@@ -227,7 +229,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._ahead.abandon_ranks_if_violated(self.shards)
         used = rounds.used_bytes(self.shards)
         self.budget.update_peak(used)
-        if used > SHED_BYTES and self.code.shed():
+        if used > SHED_BYTES and self.code.free_compiler_memory():
             self.budget.measure(used)
         if len(self.shards) > 1 and self.resources.memory_bytes is None:
             rounds.balance_round(self.shards, self._round_size, self.budget.remaining_bytes(used))
@@ -242,7 +244,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         is enough to do, which shows how states are best dealt."""
         result = self.result
         enough = is_large_search(result.levels, result.states, self.limits.states, STATES_TO_DIVIDE)
-        threads = self.resources.threads or (processors() if enough else 1)
+        threads = self.resources.threads or (count_processors() if enough else 1)
         if self._divided or self.shards[0].base:
             return
         self._divided = enough or self.resources.threads == 1
@@ -322,7 +324,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             raise BoundExceeded(-2 - code)
         self.judge.confirm_failure(shard, status)
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         return self.judge.here()
 
     def _conclude(self, stop: BaseException | None) -> None:

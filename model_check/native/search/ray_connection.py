@@ -11,8 +11,8 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ....spec.lang.errors import UsageError
-from ...explore.resources import processors
-from ...explore.search import Stopped, Why
+from ...explore.resources import count_processors
+from ...explore.search import Stopped, StopReason
 
 __all__ = ["ClusterOptions", "WorkerLost", "connect_to_ray", "translate_ray_error"]
 
@@ -34,7 +34,7 @@ class ClusterOptions:
         box: int = BOX,
         cache: bool = True,
     ) -> None:
-        self.workers = workers or (processors() if address == "local" else 0)
+        self.workers = workers or (count_processors() if address == "local" else 0)
         self.address, self.every_s = address, every_s
         self.box, self.cache = box, cache
         self.on_round: Callable[[Sequence[Any]], None] = lambda actors: None
@@ -88,7 +88,7 @@ class WorkerLost(Exception):
     """A worker is gone, and with it its states. If that happens again and again, the search ends
     for this reason."""
 
-    def __init__(self, why: Why = Why.WORKERS, by: str = "") -> None:
+    def __init__(self, why: StopReason = StopReason.WORKERS, by: str = "") -> None:
         super().__init__(by)
         self.why, self.by = why, by
 
@@ -106,17 +106,17 @@ def translate_ray_error(ray: Any, error: Exception) -> Exception:
     if isinstance(reason, known.RayTaskError):
         reason = reason.cause
         if isinstance(reason, MemoryError):
-            return Stopped(Why.MEMORY, "a worker needs more")
+            return Stopped(StopReason.MEMORY, "a worker needs more")
         if not isinstance(reason, known.RayError) or type(reason) is known.RayError:
             return error
     match reason:
         case known.OutOfMemoryError() | known.ObjectStoreFullError():
             # Ray kills workers before the machine is full: RAY_memory_usage_threshold.
             return WorkerLost(
-                Why.MEMORY, "Ray has killed workers on a machine that was almost full"
+                StopReason.MEMORY, "Ray has killed workers on a machine that was almost full"
             )
         case known.OutOfDiskError():
-            return Stopped(Why.DISK, "that of a machine of the cluster is full")
+            return Stopped(StopReason.DISK, "that of a machine of the cluster is full")
         case _:
             said = str(reason).strip().splitlines()
-            return WorkerLost(Why.WORKERS, said[-1].strip() if said else "")
+            return WorkerLost(StopReason.WORKERS, said[-1].strip() if said else "")

@@ -87,8 +87,8 @@ class ShardWorker:
         self.shard = Shard(self.code, source, given.number, given.shards, given.box)  # type: ignore[arg-type]  # as much of one as it uses
         self.size = given.size
         self.box = self.shard.box
-        self.inbox = self.code.memory(max(1, self.box * given.record))
-        self.filter = self.code.memory(FILTER * given.record)
+        self.inbox = self.code.allocate(max(1, self.box * given.record))
+        self.filter = self.code.allocate(FILTER * given.record)
         self._unsent = self.code.function("drop_already_sent")
         self._accept = self.code.function("receive_records")
 

@@ -64,7 +64,7 @@ class Repartitioner:
         self._alone = len(old) == len(new) == 1  # then every state keeps its place
         # For each place in the level before and in this one, the new place. Initial states have 0.
         self._was: Any = None
-        self._now: Any = self._code.memory(1, half=True)
+        self._now: Any = self._code.allocate(1, half=True)
         self._level: Edge = ()
         self._begin: list[list[int]] = []
         self._last = False
@@ -79,7 +79,7 @@ class Repartitioner:
             self._begin.append([s.count for s in self._new])
             longest = 0 if self._alone else max(e - s for s, e in zip(level, end, strict=True))
             self._was = self._now
-            self._now = self._code.memory(max(1, longest * len(level)), half=True)
+            self._now = self._code.allocate(max(1, longest * len(level)), half=True)
             if done is not None and i == -1:  # states that are expanded come first
                 middle = [s + d for s, d in zip(level, done, strict=True)]
                 self._move_range(level, middle, expanded=True)

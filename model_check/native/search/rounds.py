@@ -43,7 +43,7 @@ def balance_round(shards: Sequence[Shard], most: int, spare: int) -> None:
         and box * (len(shards) - 1) <= MOST_SENT
         and 8 * words < min(spare, used_bytes(shards)) / 2
     ):
-        boxes = first.code.memory(words)
+        boxes = first.code.allocate(words)
         for shard in shards:
             shard.attach_outboxes(boxes, box)
 

@@ -13,15 +13,15 @@ from functools import partial
 
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
-from ...explore.claims import Claims, Kind
+from ...explore.property_checks import PropertyChecker, PropertyKind
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import (
     NO_LIMITS,
     Exploration,
     Finding,
     Limits,
+    NativeLivenessCheck,
     Report,
-    Sift,
 )
 from ..lower.bounds import BRIEF, Bounds
 from ..lower.int_flow import find_int_flow_groups
@@ -47,7 +47,7 @@ FIGURES = (
 
 def native(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits = NO_LIMITS,
     *,
     keep_going: bool = False,
@@ -105,10 +105,10 @@ def native(
             if keep_going:
                 result.seconds = time.monotonic() - start_s
             return result
-        broken = {f.name for f in found if f.kind is not Kind.DEADLOCK}
+        broken = {f.name for f in found if f.kind is not PropertyKind.DEADLOCK}
         left = [name for name in selected_properties(claims) if name not in broken]
-        deadlock = claims.deadlock and not any(f.kind is Kind.DEADLOCK for f in found)
-        claims = Claims(system, left, deadlock=deadlock)
+        deadlock = claims.deadlock and not any(f.kind is PropertyKind.DEADLOCK for f in found)
+        claims = PropertyChecker(system, left, deadlock=deadlock)
 
 
 def _create_cycle_search(
@@ -118,7 +118,7 @@ def _create_cycle_search(
     memory_bytes: int | None,
     found: Exploration,
     names: Sequence[str],
-) -> Sift:
+) -> NativeLivenessCheck:
     from .liveness import NativeCycleSearch  # noqa: PLC0415  # for the long run
 
     return NativeCycleSearch(system, bounds, found, names, code, memory_bytes)
@@ -126,7 +126,7 @@ def _create_cycle_search(
 
 def search_with_widening(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits,
     report: Report | None,
     code: Callable[[str], Code],
@@ -172,7 +172,9 @@ def search_with_widening(
                 search.widen_for_last_states()
                 for shard in search.shards:
                     shard.release_table()
-                claims = Claims(system, selected_properties(claims), deadlock=claims.deadlock)
+                claims = PropertyChecker(
+                    system, selected_properties(claims), deadlock=claims.deadlock
+                )
             finally:
                 reached, clock = search.reached, search.clock
     finally:
@@ -186,7 +188,10 @@ def search_with_widening(
         return result
     if limits.seconds is not None:
         limits = replace(limits, seconds=max(0.0, limits.seconds - result.seconds))
-    claims, resources = Claims(system, unwatched), replace(resources, checkpoint=None, resume=False)
+    claims, resources = (
+        PropertyChecker(system, unwatched),
+        replace(resources, checkpoint=None, resume=False),
+    )
     more = search_with_widening(
         system, claims, limits, report, code, bounds, symmetry, programs, resources, checked, make
     )

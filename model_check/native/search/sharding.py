@@ -23,8 +23,8 @@ def create_shards(
     """Create ``number`` shards that share their buffers. Each sends up to ``box`` records in a
     round, to all others together. ``home`` masks the bits of a key that select its shard."""
     made = [Shard(code, source, i, number, box // max(1, number - 1), marks) for i in range(number)]
-    boxes = code.memory(number * len(made[0].boxes))
-    sent = code.memory(number * (number + APART))
+    boxes = code.allocate(number * len(made[0].boxes))
+    sent = code.allocate(number * (number + APART))
     width = 64 * source.packing.words
     data = home.to_bytes(2 * width // 8, "little")
     for shard in made:

@@ -65,8 +65,8 @@ class DecodedStates(StoredLevels):
         self._kept: list[State] = []
         self.code = code
         self._canonical = code.function("canonical")
-        self._words = code.memory(source.words)
-        self._scratch = code.memory(source.scratch)
+        self._words = code.allocate(source.words)
+        self._scratch = code.allocate(source.scratch)
 
     def field_values(self, state: State) -> tuple[Any, ...]:
         """The values of all fields of a state of the interpreter."""

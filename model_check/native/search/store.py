@@ -123,7 +123,7 @@ class Shard:
         self._of = 0
         self._window = (0, 0)  # the numbers of the states that were read last
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
-        memory = code.memory
+        memory = code.allocate
         self.keys: Any = memory(self._key_words(self.room))  # or marks, and keys of two levels:
         self.parents: Any = memory(self.room + 1, half=True)
         self.front: Any = None  # those of the level that is expanded
@@ -283,7 +283,7 @@ class Shard:
         """Sort the level, all of which is in memory, by way of the room of the next one."""
         if self.room < self.resident_count + self.size:
             self._enlarge(2 * self.room)
-        bins = self.code.memory(1 << SORTED_BITS, half=True)
+        bins = self.code.allocate(1 << SORTED_BITS, half=True)
         sort = self.code.function("sort_level")
         buckets = 0 if self.past or self._stale else self._buckets
         sort(
@@ -347,8 +347,8 @@ class Shard:
         self.meta[Meta.COUNT] = 0
         self.keys = self.parents = None
         self.freezer = CompressedStates(self.code, self.source.stride)
-        self.keys = self.code.memory(self._key_words(self.room))
-        self.parents = self.code.memory(self.room + 1, half=True)
+        self.keys = self.code.allocate(self._key_words(self.room))
+        self.parents = self.code.allocate(self.room + 1, half=True)
         self._place_level()
         self.rebuild_table()
 
@@ -359,7 +359,7 @@ class Shard:
     def rebuild_table(self) -> None:
         """A table of the present size with all states in it that are in memory."""
         self.table = None
-        self.table = self.code.memory(self._table_words())
+        self.table = self.code.allocate(self._table_words())
         done, self._stale = self.past, False
         for keys, _, first, end in self.read_chunks(
             self.base + done, self.base + self.resident_count
@@ -369,8 +369,8 @@ class Shard:
         self._update_capacity()
 
     def _enlarge(self, states: int) -> None:
-        self.keys = self.code.grown(self.keys, self._key_words(states))
-        self.parents = self.code.grown(self.parents, states + 1, half=True)
+        self.keys = self.code.grow(self.keys, self._key_words(states))
+        self.parents = self.code.grow(self.parents, states + 1, half=True)
         self.room = states
         self._grow_action_labels()
         self._grow_next_level()
@@ -378,11 +378,11 @@ class Shard:
     def _grow_action_labels(self) -> None:
         words = (self.meta[Meta.BEFORE] + self.room) // 8 + 1
         if words > len(self.acts):
-            self.acts = self.code.grown(self.acts, words)
+            self.acts = self.code.grow(self.acts, words)
 
     def _grow_next_level(self) -> None:
         if self.reached is not None and self._next_level_words() > len(self.reached):
-            self.reached = self.code.grown(self.reached, self._next_level_words())
+            self.reached = self.code.grow(self.reached, self._next_level_words())
 
     def _next_level_words(self) -> int:
         """Words for the keys of as many states of the level being reached as there is room for."""
@@ -528,10 +528,10 @@ class Shard:
         code = self.code
         self.front = self.reached
         self.reached = None
-        self.reached = code.memory(self._next_level_words())
+        self.reached = code.allocate(self._next_level_words())
         self.front_parents = None
         if self.inside_count < self.count:  # some are not to be expanded, which their parents say
-            self.front_parents = code.memory(max(1, self.size), half=True)
+            self.front_parents = code.allocate(max(1, self.size), half=True)
             with (
                 code.view(self.parents, 4 * self.first, 4 * self.size) as given,
                 code.view(self.front_parents, 0, 4 * self.size) as view,
@@ -579,8 +579,8 @@ class Shard:
         code, size = self.code, self.source.packing.size
         if self._read[0] is None:
             self._read = (
-                code.memory(self._key_words(self.window)),
-                code.memory(self.window, half=True),
+                code.allocate(self._key_words(self.window)),
+                code.allocate(self.window, half=True),
             )
         self._window = (start, end) if parents else (0, 0)
         files = self._require_files()
@@ -644,7 +644,7 @@ class Shard:
     def mark_candidates(self) -> None:
         """Make the bits that tell at once of most states that they are no candidates."""
         self._of = max(1 << 16, BITS * self.candidates)
-        self._bits = self.code.memory(self._of // 64 + 1)
+        self._bits = self.code.allocate(self._of // 64 + 1)
         self._mark(self.keys, self._bits, self._of, self.meta, self.scratch)
 
     def drop_stored_candidates(self, start: int, end: int) -> int:

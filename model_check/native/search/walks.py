@@ -17,8 +17,8 @@ from dataclasses import replace
 
 from ....spec.lang.errors import InternalError, SpecError
 from ...backends.interpret import Interpreter
-from ...explore.claims import Claims, Kind
-from ...explore.interruption import interruptions
+from ...explore.interruption import deferred_interrupts
+from ...explore.property_checks import PropertyChecker, PropertyKind
 from ...explore.search import (
     NO_LIMITS,
     Exploration,
@@ -28,7 +28,7 @@ from ...explore.search import (
     Report,
     Search,
     Stopped,
-    Why,
+    StopReason,
 )
 from ...explore.system import State, Transition
 from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
@@ -66,7 +66,7 @@ def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> 
 
 def native_walks(
     system: Interpreter,
-    claims: Claims,
+    claims: PropertyChecker,
     plan: WalkPlan,
     limits: Limits = NO_LIMITS,
     *,
@@ -104,7 +104,7 @@ def native_walks(
             bounds.widen(narrow.number)
             with suppress(SpecError):  # the walks themselves will meet the mistake
                 search.widen_for_last_states()
-            claims, again = claims.anew(), False
+            claims, again = claims.fresh_copy(), False
             continue
         found += result.findings
         result.again = again
@@ -112,10 +112,10 @@ def native_walks(
         if not keep_going or not result.halted:
             result.findings = found
             return result
-        broken = {f.name for f in found if f.kind is not Kind.DEADLOCK}
+        broken = {f.name for f in found if f.kind is not PropertyKind.DEADLOCK}
         left = [name for name in selected_properties(claims) if name not in broken]
-        deadlock = claims.deadlock and not any(f.kind is Kind.DEADLOCK for f in found)
-        claims = Claims(system, left, deadlock=deadlock)
+        deadlock = claims.deadlock and not any(f.kind is PropertyKind.DEADLOCK for f in found)
+        claims = PropertyChecker(system, left, deadlock=deadlock)
 
 
 class NativeWalks(Search):
@@ -126,7 +126,7 @@ class NativeWalks(Search):
     def __init__(
         self,
         system: Interpreter,
-        claims: Claims,
+        claims: PropertyChecker,
         plan: WalkPlan,
         limits: Limits,
         report: Report | None,
@@ -145,7 +145,7 @@ class NativeWalks(Search):
         self._interrupted = False
         self._reach = self.source.batch * self.source.successors
         self._room = max(FIRST_KEPT, 2 * self._reach)
-        source, memory = self.source, self.code.memory
+        source, memory = self.source, self.code.allocate
         self.keys = memory(self._key_words())
         self.flags = memory(self._room, half=True)
         self.meta = memory(Meta.WITNESS + 64)
@@ -166,7 +166,7 @@ class NativeWalks(Search):
     def _make_table(self) -> None:
         buckets = 2 * self._room // BUCKET + 1
         meta = self.meta
-        self.table = self.code.memory(8 * buckets)
+        self.table = self.code.allocate(8 * buckets)
         self._rehash(self.keys, self.table, 0, int(meta[Meta.COUNT]), 0, buckets, self.scratch)
         meta[Meta.SIZE], meta[Meta.ROOM] = buckets, self._room
 
@@ -175,8 +175,8 @@ class NativeWalks(Search):
             self.walk[Walk.FULL] = 1
             return
         self._room = min(4 * self._room, max(self.most, 2 * self._reach))
-        self.keys = self.code.grown(self.keys, self._key_words())
-        self.flags = self.code.grown(self.flags, self._room, half=True)
+        self.keys = self.code.grow(self.keys, self._key_words())
+        self.flags = self.code.grow(self.flags, self._room, half=True)
         self._make_table()
 
     # ------------------------------------------------------------------------- the walks
@@ -184,13 +184,13 @@ class NativeWalks(Search):
         initial = self._initial_states()
         self.result.initial = len(initial)
         if not initial:
-            raise Stopped(Why.SAMPLED)
+            raise Stopped(StopReason.SAMPLED)
         self._prepare(len(initial))
         meta, walk = self.meta, self.walk
-        with interruptions(self._interrupt):
+        with deferred_interrupts(self._interrupt):
             while walk[Walk.WALK] < walk[Walk.LAST]:
                 self._update_statistics()
-                self.beat()
+                self.report_progress()
                 walk[Walk.STEPS] = STEPS
                 status = Status(
                     self._walks(
@@ -208,16 +208,16 @@ class NativeWalks(Search):
                     case Status.ENTER:
                         self._check_initial_state(initial[walk[Walk.CHOSEN]])
                     case Status.STATES:
-                        raise Stopped(Why.STATES)
+                        raise Stopped(StopReason.STATES)
                     case _:
                         self._handle_status(status)
-        raise Stopped(Why.SAMPLED)
+        raise Stopped(StopReason.SAMPLED)
 
     def _initial_states(self) -> Sequence[State]:
         """The initial states, and their words where the program finds them."""
         initial = self.system.initial()
         words = self.source.words
-        self.start = self.code.memory(max(1, len(initial) * words))
+        self.start = self.code.allocate(max(1, len(initial) * words))
         for i, state in enumerate(initial):
             whole = self.system.cells.cells_to_fields(cells_of(state))
             try:
@@ -254,10 +254,10 @@ class NativeWalks(Search):
     def _interrupt(self) -> None:
         self._interrupted = True
 
-    def beat(self) -> None:
+    def report_progress(self) -> None:
         if self._interrupted:
             raise KeyboardInterrupt
-        super().beat()
+        super().report_progress()
 
     def _check_initial_state(self, state: State) -> None:
         """The interpreter judges the initial states that are chosen."""
@@ -266,7 +266,7 @@ class NativeWalks(Search):
             self.result.states += 1
         else:
             self.result.outside += 1
-        self.found(self.claims.initial(state), lambda: Path(state))
+        self.record_violations(self.claims.check_initial_state(state), lambda: Path(state))
         self._set_pending()
         self.walk[Walk.JUDGED] = 1
 
@@ -274,7 +274,7 @@ class NativeWalks(Search):
         """Show the interpreter the states in which something pending was seen."""
         meta = self.meta
         for i in range(meta[Meta.SEEN]):
-            self.claims.state(self._state(meta[Meta.WITNESS + i]))
+            self.claims.check_state(self._state(meta[Meta.WITNESS + i]))
         meta[Meta.SEEN] = 0
 
     def _update_statistics(self) -> None:
@@ -316,7 +316,7 @@ class NativeWalks(Search):
         """The walk so far."""
         path = Path(self._state(0))
         for at in range(self.walk[Walk.AT]):
-            path = path.then(self._step_taken(path.last, at))
+            path = path.extended_by(self._step_taken(path.last, at))
         return path
 
     def _handle_status(self, status: Status) -> None:
@@ -326,20 +326,20 @@ class NativeWalks(Search):
         if status is Status.FAILED and code <= -2:
             raise BoundExceeded(-2 - code)
         steps = self.system.successors(path.last)
-        self.found(self.claims.stuck(path.last, len(steps)), lambda: path)
+        self.record_violations(self.claims.check_deadlock(path.last, len(steps)), lambda: path)
         if self.meta[Meta.TARGET]:
             step = self._step_taken(path.last, len(path.steps))
-            further = self._path = path.then(step)
-            broken = self.claims.step(path.last, step.target) if self.claims.of_steps else []
-            self.found(broken, lambda: further)
+            further = self._path = path.extended_by(step)
+            broken = self.claims.check_step(path.last, step.target) if self.claims.of_steps else []
+            self.record_violations(broken, lambda: further)
             self.system.within(step.target)
-            self.found(self.claims.state(step.target), lambda: further)
+            self.record_violations(self.claims.check_state(step.target), lambda: further)
         raise InternalError(
             f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
             f"after {len(path.steps)} steps of a walk, and the interpreter finds no fault"
         )
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         return self._path
 
     def widen_for_last_states(self) -> None:
@@ -363,7 +363,7 @@ class NativeWalks(Search):
                 made.append(self.system.cells.fields_to_cells(layout.unpack(words)))
         self.result.expanded = made
         self.result.probe = WalkProbe(self.system, self.source, self.code)
-        if made and self.result.stopped in (Why.SAMPLED, Why.TIME):
+        if made and self.result.stopped in (StopReason.SAMPLED, StopReason.TIME):
             self.result.deepest = self._deepest()
 
     def _deepest(self) -> list[State]:

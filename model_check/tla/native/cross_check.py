@@ -18,14 +18,14 @@ from typing import NamedTuple
 
 from ....spec.lang.errors import InternalError, Span
 from ..errors import EvaluationError, TlaError
-from ..evaluate.machine import State
+from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
 from ..evaluate.strict import BooleanIntegerClash
 from ..evaluate.symmetry import make_permuter
 from ..evaluate.values import contains, show, values_equal
 from ..evaluate.work_budget import BudgetExceeded, limit_time, limit_work
-from ..model import Claim
-from ..symmetry import doubt
+from ..model import NamedFormula
+from ..symmetry import find_asymmetry
 from ..system import TlaState
 from .fallback import Fallback, Trail
 from .graph import StateGraph
@@ -81,7 +81,7 @@ class CrossCheck:
             with (
                 limit_time(None),
                 limit_work(rations * self._ration) as used,
-                self.machine.explained(),
+                self.machine.translating_errors(),
             ):
                 yield
                 self._spent += used()
@@ -98,7 +98,7 @@ class CrossCheck:
     def _can_follow(self, trail: Trail) -> bool:
         """Whether the evaluator takes every step of a path."""
         successors = self.machine.successors()[0]
-        with suppress(EvaluationError), limit_time(None), self.machine.explained():
+        with suppress(EvaluationError), limit_time(None), self.machine.translating_errors():
             for state, target in pairwise(trail()):
                 REGISTERS["level"] = state.level
                 if not any(values_equal(target.values, x) for _, x in successors(state.values)):
@@ -144,7 +144,7 @@ class CrossCheck:
             raise self.disagreement("only the evaluator finds a deadlock", values, self.next_span)
         return [(a, kernel.encode(x)) for a, x in steps] if native is None else native
 
-    def require_true(self, claims: Sequence[Claim], *states: State) -> None:
+    def require_true(self, claims: Sequence[NamedFormula], *states: State) -> None:
         """Evaluate formulas that native code has taken to be true of a state, or of a step."""
         steps = len(states) > 1
         claims = [c for c in claims if c.name not in self.left_out]
@@ -152,7 +152,7 @@ class CrossCheck:
             return
         try:
             with limit_work(self._ration) as used:
-                true = self.machine.claims(claims, steps=steps)(*states) is True
+                true = self.machine.compile_conjunction(claims, steps=steps)(*states) is True
                 self._spent += used()
         except BudgetExceeded:
             if len(claims) == 1:
@@ -284,7 +284,7 @@ class SearchCrossCheck(CrossCheck):
 
         self.kernel.set_levels(1, 1)
         with suppress(BudgetExceeded):
-            self.machine.starts()(add)
+            self.machine.compile_initial()(add)
         merged = formulas.within or formulas.view or formulas.group
         if merged or len(set(states)) <= stored:  # otherwise one is missing for sure
             states = states[:: -1 - len(states) // max(most, 1)]
@@ -314,7 +314,7 @@ class SearchCrossCheck(CrossCheck):
 
     def _report_missing(self, lookup: _Lookup) -> None:
         model = self.machine.model
-        if self.formulas.group and model.constraints and doubt(self.formulas):
+        if self.formulas.group and model.constraints and find_asymmetry(self.formulas):
             return  # the constraints may exclude the state that stands for this one
         claims = (*model.action_constraints, *model.constraints)
         origin = model.initial[0][0].at if lookup.source is None else self.next_span

@@ -8,13 +8,22 @@ from contextlib import contextmanager, suppress
 from typing import TypeVar
 
 from ....spec.lang.errors import Unsupported
-from ...explore.claims import Claims
+from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
-from ...explore.search import NO_LIMITS, Exploration, Limits, Report, Sift, Stopped, Suspects, Walks
+from ...explore.search import (
+    NO_LIMITS,
+    CycleCandidates,
+    Exploration,
+    Limits,
+    NativeLivenessCheck,
+    Report,
+    SimulationSettings,
+    Stopped,
+)
 from ...explore.temporal import Ltl
 from ...native.search.checkpoint import prepare_directories
 from ...native.search.memory import machine_bytes
-from ..evaluate.machine import Machine
+from ..evaluate.evaluator import Evaluator
 from ..evaluate.work_budget import check_deadline
 from ..system import TlaSystem
 from .heap import NotCompilable
@@ -33,7 +42,7 @@ def memory_budget(resources: Resources) -> int:
 
 
 def confirm_natively(
-    machine: Machine, assumption: Callable[[], object], resources: Resources
+    machine: Evaluator, assumption: Callable[[], object], resources: Resources
 ) -> bool:
     """Whether native code finds an assumption true. **Errors** DeadlineReached."""
     with suppress(NotCompilable, MemoryError):
@@ -45,8 +54,8 @@ def confirm_natively(
 
 def walk_natively(
     system: TlaSystem,
-    claims: Claims,
-    walks: Walks,
+    claims: PropertyChecker,
+    walks: SimulationSettings,
     limits: Limits,
     *,
     keep_going: bool,
@@ -64,7 +73,7 @@ def walk_natively(
 
 def search_natively(
     system: TlaSystem,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits,
     *,
     keep_going: bool,
@@ -91,7 +100,7 @@ def search_natively(
 
 def _create_search(
     system: TlaSystem,
-    claims: Claims,
+    claims: PropertyChecker,
     limits: Limits,
     keep_going: bool,
     report: Report | None,
@@ -134,21 +143,23 @@ def _report_unsupported() -> Iterator[None]:
         raise Unsupported(f"native code cannot take {reason}; the engine interpret can") from None
 
 
-def _create_liveness_check(search: PackingSearch) -> Sift:
+def _create_liveness_check(search: PackingSearch) -> NativeLivenessCheck:
     from .liveness import NativeLiveness  # noqa: PLC0415  # only for liveness
 
     return NativeLiveness(search)
 
 
-def _check_liveness_in_second_search(system: TlaSystem, resources: Resources) -> Sift:
+def _check_liveness_in_second_search(
+    system: TlaSystem, resources: Resources
+) -> NativeLivenessCheck:
     """A search that was resumed or used the disk has no graph, so search again in memory."""
     in_memory = Resources(threads=resources.threads, memory_bytes=resources.memory_bytes)
-    made: list[Sift] = []
+    made: list[NativeLivenessCheck] = []
 
-    def find_cycles(formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
+    def find_cycles(formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
         if not made:
             gc.collect()
-            claims = Claims(system, ())
+            claims = PropertyChecker(system, ())
             with _report_unsupported():
                 search = _create_search(
                     system, claims, NO_LIMITS, False, lambda _: poll(), in_memory, True

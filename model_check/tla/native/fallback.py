@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from typing import NoReturn
 
 from ....spec.lang.errors import InternalError
-from ...explore.claims import Broken, Claims, Kind
+from ...explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ...explore.search import Path
 from ..system import MERGED_STEP, TlaState, TlaSystem, unwrap
 from .heap import NotCompilable
@@ -44,29 +44,33 @@ class Fallback:
     ``calls`` counts the states that the evaluator had to look at."""
 
     def __init__(
-        self, kernel: ModelKernel, claims: Claims, report: Callable[[list[Broken], Trail], None]
+        self,
+        kernel: ModelKernel,
+        claims: PropertyChecker,
+        report: Callable[[list[ViolatedProperty], Trail], None],
     ) -> None:
         self.kernel, self.system, self.claims, self._report = kernel, kernel.system, claims, report
         self.trail: Trail = list  # to the state that is being evaluated
         self.calls = 0
-        self._violated: set[Broken] = set()
+        self._violated: set[ViolatedProperty] = set()
 
     def select_properties(self) -> None:
         """Let the kernel check the selected properties, except those that have been violated."""
         claims, formulas = self.claims, self.system.formulas
 
-        def remaining(kind: Kind, names: Sequence[str]) -> set[str]:
-            return {name for name in names if Broken(kind, name) not in self._violated}
+        def remaining(kind: PropertyKind, names: Sequence[str]) -> set[str]:
+            return {name for name in names if ViolatedProperty(kind, name) not in self._violated}
 
-        invariants = remaining(Kind.INVARIANT, claims.invariants)
-        steps = remaining(Kind.STEP_INVARIANT, claims.step_invariants)
+        invariants = remaining(PropertyKind.INVARIANT, claims.invariants)
+        steps = remaining(PropertyKind.STEP_INVARIANT, claims.step_invariants)
         self.kernel.select_properties(
             [claim for claim in formulas.invariants if claim.name in invariants],
             [claim for claim in formulas.step_claims if claim.name in steps],
-            deadlock=claims.deadlock and not any(b.kind is Kind.DEADLOCK for b in self._violated),
+            deadlock=claims.deadlock
+            and not any(b.kind is PropertyKind.DEADLOCK for b in self._violated),
         )
 
-    def drop_properties(self, broken: Sequence[Broken]) -> None:
+    def drop_properties(self, broken: Sequence[ViolatedProperty]) -> None:
         """Stop checking properties whose violation has been reported."""
         if not self._violated.issuperset(broken):
             self._violated.update(broken)
@@ -84,7 +88,7 @@ class Fallback:
     def check_state(self, state: TlaState, trail: Trail) -> bool:
         """Check the invariants of a state, and return whether it violates one."""
         self.trail = trail
-        if broken := self.claims.state(state):
+        if broken := self.claims.check_state(state):
             self._report(broken, trail)
         return bool(broken)
 
@@ -94,10 +98,10 @@ class Fallback:
         """Return the steps out of a state, and report a deadlock. The kernel may have found it
         ``stuck`` already."""
         self.calls, self.trail = self.calls + 1, trail
-        steps = [(name, unwrap(target)) for name, _, target in self.system.triples(state)]
+        steps = [(name, unwrap(target)) for name, _, target in self.system.successor_tuples(state)]
         if steps and stuck:
             raise disagreement("whether a state has a successor")
-        if broken := self.claims.stuck(state, len(steps)):
+        if broken := self.claims.check_deadlock(state, len(steps)):
             self._report(broken, trail)
         return steps
 
@@ -124,8 +128,8 @@ class Fallback:
     def _allows(self, state: TlaState, target: TlaState, trail: Trail) -> bool:
         """Check one step, and return whether the search takes it."""
         self.trail = extended = extend_trail(trail, target)
-        if broken := self.claims.step(state, target):
-            self._report(self.claims.state(target) + broken, extended)
+        if broken := self.claims.check_step(state, target):
+            self._report(self.claims.check_state(target) + broken, extended)
         if self.system.allows(state, target):
             return True
         self.kernel.words[at.CUT] |= target != state

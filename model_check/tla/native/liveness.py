@@ -17,12 +17,12 @@ from itertools import islice
 from typing import Any
 
 from ....spec.lang.errors import Span
-from ...explore.search import Suspects
-from ...explore.temporal import Ltl, moves
-from ...native.machine.interface import ROWS, Tally
+from ...explore.search import CycleCandidates
+from ...explore.temporal import Ltl, automaton_transitions
+from ...native.machine.interface import ROWS, GraphCounter
 from ...native.machine.runtime import Code
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
-from ..evaluate.machine import State
+from ..evaluate.evaluator import State
 from ..evaluate.values import Value, values_equal
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -45,7 +45,8 @@ FEW_STATES = 1000
 
 
 class NativeLiveness:
-    """A :data:`...explore.search.Sift` for a complete search that has kept its graph."""
+    """A :data:`...explore.search.NativeLivenessCheck` for a complete search that has kept its
+    graph."""
 
     def __init__(self, search: TlaSearch) -> None:
         assert search.graph is not None
@@ -56,7 +57,7 @@ class NativeLiveness:
         self._strong = 0  # the bits of the actions with strong fairness
         self._has_fairness: bool | None = None
 
-    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> Suspects:
+    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
         """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
         there is none for sure; else in a small part of the graph, if one is known, then in all."""
         self.kernel.runner.look = poll
@@ -67,10 +68,10 @@ class NativeLiveness:
             if self._has_fairness:
                 numbers = self._find_fair_behaviour(formulas, poll)
                 if not numbers:
-                    return Suspects(True, ())
+                    return CycleCandidates(True, ())
                 if self.search.result.states > FEW_STATES:
-                    return Suspects(True, [*map(self.stored.state, numbers)], self.states)
-        return Suspects(True, self.states, self.states)
+                    return CycleCandidates(True, [*map(self.stored.state, numbers)], self.states)
+        return CycleCandidates(True, self.states, self.states)
 
     @cached_property
     def _cycle_kernel(self) -> Code:
@@ -93,7 +94,7 @@ class NativeLiveness:
         self._reallocate(at.TAKEN, self.words[at.EDGES_USED])
         anything, bit = self.heap.encode(ANYTHING), 1
         for fair in self.system.fairness[0]:
-            action = kernel.machine.action(fair)
+            action = kernel.machine.compile_fair_action(fair)
             node = kernel.program.compile_action(kernel.term(action))
             enabled = self._call_on_rows("mark_action", node, bit, anything)
             if enabled < 0:
@@ -112,7 +113,7 @@ class NativeLiveness:
         self._reallocate(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
-            holds = kernel.machine.function(formula, steps=of_step)
+            holds = kernel.machine.compile_function(formula, steps=of_step)
             node = kernel.program.boolean_operand(kernel.term(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
             if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
@@ -130,11 +131,11 @@ class NativeLiveness:
         self._mark_atoms(atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
         finder = FairCycleFinder(self._cycle_kernel, nodes, arcs, poll)
-        memory, labels = self._cycle_kernel.memory, max(LEAST_LABELS, 1 << nodes.bit_length())
+        memory, labels = self._cycle_kernel.allocate, max(LEAST_LABELS, 1 << nodes.bit_length())
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
         finder.concerns[0] = self._strong
-        finder.meta[Tally.WIDE], finder.meta[Tally.SELF_LOOPS] = 2, 1
+        finder.meta[GraphCounter.WIDE], finder.meta[GraphCounter.SELF_LOOPS] = 2, 1
         product = {
             at.SHIFT: shift,
             at.MOVES: self.kernel.program.store_words(table),
@@ -208,7 +209,7 @@ def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], l
     states, numbers = [start], {start: 0}
     first, table = [0], list[int]()
     for obliged in states:  # grows while it is read
-        for move in moves(obliged):
+        for move in automaton_transitions(obliged):
             if numbers.setdefault(move.after, len(states)) == len(states):
                 states.append(move.after)
             table += [

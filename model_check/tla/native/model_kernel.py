@@ -11,11 +11,11 @@ from typing import Any
 
 from ...native.program.batch_store import ACTIONS
 from ...native.search.batch import Batch
-from ..evaluate.machine import State
+from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
 from ..evaluate.values import function as function_of
-from ..model import Claim
-from ..symmetry import doubt
+from ..model import NamedFormula
+from ..symmetry import find_asymmetry
 from ..system import TlaSystem
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -62,8 +62,8 @@ class ModelKernel:
         if self.action_count > ACTIONS:
             raise NotCompilable(f"more than {ACTIONS} actions")
         self.program.action_numbers = [*map(self.actions.index, system.actions)] or [0]
-        self.invariants: Sequence[Claim] = ()
-        self.step_claims: Sequence[Claim] = ()
+        self.invariants: Sequence[NamedFormula] = ()
+        self.step_claims: Sequence[NamedFormula] = ()
         self.holds: Callable[..., Any] | None = None
         self.steps_hold: Callable[..., Any] | None = None
         self.key_words = self.row_words = 0
@@ -103,12 +103,16 @@ class ModelKernel:
         self._equip(self.words, self.heap.room)
 
     def select_properties(
-        self, invariants: Sequence[Claim], step_claims: Sequence[Claim], *, deadlock: bool
+        self,
+        invariants: Sequence[NamedFormula],
+        step_claims: Sequence[NamedFormula],
+        *,
+        deadlock: bool,
     ) -> None:
         """Check these properties from now on."""
         self.invariants, self.step_claims = invariants, step_claims
-        self.holds = self.machine.claims(invariants)
-        self.steps_hold = self.machine.claims(step_claims, steps=True)
+        self.holds = self.machine.compile_conjunction(invariants)
+        self.steps_hold = self.machine.compile_conjunction(step_claims, steps=True)
         self.words[at.DEADLOCK] = deadlock
         self._lay_out_terms()
 
@@ -180,7 +184,7 @@ class ModelKernel:
 
     @cached_property
     def _looks_asymmetric(self) -> bool:
-        return bool(doubt(self.formulas))
+        return bool(find_asymmetry(self.formulas))
 
     # -------------------------------------------------------------------- the batch interface
     def count_threads(self, states: int) -> int:
@@ -263,7 +267,7 @@ class ModelKernel:
         """Fill the buffer with the initial states, some perhaps twice. Return whether the kernel
         computed them; otherwise the evaluator did."""
         self.set_levels(1, 1)
-        init, formulas = self.term(self.machine.starts()), self.formulas
+        init, formulas = self.term(self.machine.compile_initial()), self.formulas
         self.words[at.INIT] = self.program.compile_action(init)
         alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
         if not alone and init.cost >= LONG_INIT and self._divide_initial_states():
@@ -271,7 +275,7 @@ class ModelKernel:
         if self.runner.call("generate_steps", self.words[at.INIT], 1):
             return True
         states: list[State] = []
-        self.system.evaluate(self.machine.starts(), 1, states.append)
+        self.system.evaluate(self.machine.compile_initial(), 1, states.append)
         self._buffer([(0, self.encode(values)) for values in states], 0)
         return False
 

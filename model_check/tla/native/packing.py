@@ -11,7 +11,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from ...explore.search import Stopped, Why
+from ...explore.search import Stopped, StopReason
 from ...native.machine.interface import Meta
 from ...native.program.batch_store import Verdict
 from ...native.search import rounds
@@ -129,7 +129,7 @@ class PackingSearch(TlaSearch):
         most = self._inside if at_limit else min(limits.states or MOST_NUMBERS, MOST_NUMBERS)
         frontier = range(self._inside - result.levels[result.depth - 1], self._inside)
         if not packed.expand_level(frontier, most):
-            self._explain_halt(packed, Why.DEPTH if at_limit else Why.STATES)
+            self._explain_halt(packed, StopReason.DEPTH if at_limit else StopReason.STATES)
             return False
         for action, index in packed.find_enabling(frontier, self._never_taken).items():
             self.note_witness(action, packed.number_of(index))
@@ -138,7 +138,7 @@ class PackingSearch(TlaSearch):
         result.depth = len(result.levels)
         return True
 
-    def _explain_halt(self, packed: PackedStore, limit: Why) -> None:
+    def _explain_halt(self, packed: PackedStore, limit: StopReason) -> None:
         """Show the evaluator what has halted the level. That usually ends the search, which saves
         unpacking all states. **Errors** Stopped if nothing but a limit has."""
         halt = packed.describe_halt()

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ....spec.lang.errors import CheckpointError
-from ...explore.claims import Claims
+from ...explore.property_checks import PropertyChecker
 from ...native.machine.cache import key
 from ...native.search.checkpoint import CheckpointFiles, Header, damaged_file_error, read_values
 from ..evaluate.values import ModelValue
@@ -30,7 +30,7 @@ LAYOUT_SOURCES = ("native/keys.py", "native/heap.py", "native/kernel/values.py")
 class SavedTables:
     """The part of a checkpoint that belongs to the kernel. **Errors** CheckpointError."""
 
-    def __init__(self, kernel: ModelKernel, claims: Claims, folder: Path) -> None:
+    def __init__(self, kernel: ModelKernel, claims: PropertyChecker, folder: Path) -> None:
         self._kernel, self._folder = kernel, folder
         self._model = _identify_model(kernel, claims)
         self._layout = key([(TLA_PACKAGE / name).read_text("utf-8") for name in LAYOUT_SOURCES])
@@ -108,7 +108,7 @@ class SavedTables:
         )
 
 
-def _identify_model(kernel: ModelKernel, claims: Claims) -> str:
+def _identify_model(kernel: ModelKernel, claims: PropertyChecker) -> str:
     """Return a hash of the text of all modules, the configuration, and what is checked."""
     model = kernel.machine.model
     configuration = model.configuration

@@ -12,9 +12,9 @@ from functools import partial
 from typing import Any
 
 from ....spec.lang.errors import CheckpointError
-from ...explore.claims import Broken, Claims
+from ...explore.property_checks import PropertyChecker, ViolatedProperty
 from ...explore.resources import Resources
-from ...explore.search import Limits, Path, Report, Stopped, Why
+from ...explore.search import Limits, Path, Report, Stopped, StopReason
 from ...native.lower.fingerprints import Fingerprinter
 from ...native.machine.interface import NEVER, Meta, Status
 from ...native.machine.runtime import Compiled
@@ -61,7 +61,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def __init__(
         self,
         system: TlaSystem,
-        claims: Claims,
+        claims: PropertyChecker,
         limits: Limits,
         *,
         keep_going: bool,
@@ -108,18 +108,18 @@ class TlaSearch(LevelSearch[StoredStates]):
             marks = Fingerprinter(program.key_packing, seed, size)
         code = Compiled(program.text, exported=STORE_FUNCTIONS)
         if resources.memory_bytes is not None:
-            code.shed()
+            code.free_compiler_memory()
         kernel.connect(program.record)
         shard = BatchShard(code, program, marks, kernel, self)
         self._open_store(code, StoredStates(kernel, shard), marks, resources)
         return shard
 
     def _poll(self) -> None:
-        self.beat()
+        self.report_progress()
 
     def explore(self) -> None:
         try:
-            with self.system.machine.explained():
+            with self.system.machine.translating_errors():
                 super().explore()
         finally:
             self.kernel.pool.close()
@@ -128,9 +128,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         try:
             super()._search_levels()
         except DeadlineReached:
-            raise Stopped(Why.TIME) from None
+            raise Stopped(StopReason.TIME) from None
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         return self.fallback.here()
 
     # ------------------------------------------------------------------------------- levels
@@ -155,7 +155,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _insert_initial(self, first: int, count: int) -> None:
         self.shard.has_room_for(count)
         self._update_statistics()
-        self.beat()
+        self.report_progress()
         self._make_room()
         batch = self.kernel.batch_buffered(first, count)
         if batch is None:
@@ -216,8 +216,8 @@ class TlaSearch(LevelSearch[StoredStates]):
     def trail_to(self, number: int) -> Trail:
         return partial(self.stored.path, number)
 
-    def _report_violation(self, broken: list[Broken], trail: Trail) -> None:
-        self.found(broken, lambda: confirmed_path(self.system, trail()))
+    def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
+        self.record_violations(broken, lambda: confirmed_path(self.system, trail()))
         self.fallback.drop_properties(broken)
 
     # ---------------------------------------------------------------------- memory and disk
@@ -228,12 +228,12 @@ class TlaSearch(LevelSearch[StoredStates]):
             return kernel_bytes
         used = self.shard.used_bytes()
         if used > SHED_BYTES:
-            self.code.shed()
+            self.code.free_compiler_memory()
         return max(kernel_bytes, process_bytes() - self.budget.base - used)
 
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
-            raise Stopped(Why.MEMORY, NEEDS_MEMORY)
+            raise Stopped(StopReason.MEMORY, NEEDS_MEMORY)
         if self.graph is not None:
             self.graph.discard()
             self.graph = None
@@ -283,7 +283,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._update_statistics()
         result.cut = bool(kernel.words[at.CUT])
         kernel.note_order_dependence()
-        if stop is None or (isinstance(stop, Stopped) and stop.why not in (Why.MEMORY, Why.DISK)):
+        if stop is None or (
+            isinstance(stop, Stopped) and stop.why not in (StopReason.MEMORY, StopReason.DISK)
+        ):
             with self.disk.stop_on_os_error():
                 self._keep_last_path()
                 if not result.findings:

@@ -140,7 +140,7 @@ class StoredStates(StoredLevels):
     def _matching_successors(self, state: TlaState, number: int) -> Iterator[TlaState]:
         kernel, shard, system = self.kernel, self.shard, self.kernel.system
         assert shard.marks is not None
-        for _, _, target in system.triples(state):
+        for _, _, target in system.successor_tuples(state):
             if not system.allows(state, target):
                 continue
             row = kernel.encode(unwrap(target).values)

@@ -8,7 +8,7 @@ from contextlib import suppress
 from contextvars import copy_context
 from ctypes import PYFUNCTYPE, c_void_p, cast, pythonapi
 
-from ...explore.resources import processors
+from ...explore.resources import count_processors
 from ...native.search.thread_pool import ShardThreads
 from ..large_stack import STACK_BYTES
 from .kernel import layout as at
@@ -39,7 +39,7 @@ class ThreadPool:
         self, runner: KernelRunner, threads: int | None, equip: Callable[[memoryview, int], None]
     ) -> None:
         self._runner, self._equip, self._words = runner, equip, runner.heap.words
-        self.wanted = min(threads or min(processors(), USUAL_THREADS), at.MOST_THREADS)
+        self.wanted = min(threads or min(count_processors(), USUAL_THREADS), at.MOST_THREADS)
         self._words[at.THREADS] = 1
         self._team = ShardThreads(1)
         self._locks: list[int] = []
@@ -51,7 +51,7 @@ class ThreadPool:
             return
         words[at.ACQUIRE] = cast(pythonapi.PyThread_acquire_lock, c_void_p).value or 0
         words[at.UNLOCK] = cast(pythonapi.PyThread_release_lock, c_void_p).value or 0
-        words[at.SPINS] = SPINS if self.wanted <= processors() else 0
+        words[at.SPINS] = SPINS if self.wanted <= count_processors() else 0
         words[at.MAKING], words[at.TURN] = self._new_lock(), self._new_lock()
         with suppress(MemoryError):
             for i in range(1, self.wanted):

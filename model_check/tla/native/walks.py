@@ -16,8 +16,8 @@ from functools import partial
 from random import Random
 from typing import NoReturn
 
-from ...explore.claims import Broken, Claims
-from ...explore.search import Limits, Path, Report, Search, Stopped, Walks, Why
+from ...explore.property_checks import PropertyChecker, ViolatedProperty
+from ...explore.search import Limits, Path, Report, Search, SimulationSettings, Stopped, StopReason
 from ...native.machine.runtime import Compiled
 from ...native.program.batch_store import STORE_FUNCTIONS, Verdict, build_store_program
 from ...native.search.batch import Batch, BatchShard
@@ -54,8 +54,8 @@ class NativeWalks(Search):
     def __init__(
         self,
         system: TlaSystem,
-        claims: Claims,
-        walks: Walks,
+        claims: PropertyChecker,
+        walks: SimulationSettings,
         limits: Limits,
         keep_going: bool,
         report: Report | None,
@@ -64,16 +64,20 @@ class NativeWalks(Search):
         super().__init__(system, claims, limits, keep_going=keep_going, report=report)
         self.walks, self._room = walks, room
         self._counts_states = True
-        self._violation: tuple[int, list[Broken], Path] | None = None  # of the earliest walk
+        self._violation: tuple[int, list[ViolatedProperty], Path] | None = (
+            None  # of the earliest walk
+        )
         self._never_enabled = set(range(len(self.result.actions)))
         self._create_kernel()
 
     def _create_kernel(self) -> None:
-        self.kernel = kernel = ModelKernel(self.system, self._room, 1, self.beat)
+        self.kernel = kernel = ModelKernel(self.system, self._room, 1, self.report_progress)
         self.fallback = Fallback(kernel, self.claims, self._report_violation)
         kernel.lay_out(reduced=False)
         self.fallback.select_properties()
-        self.fallback.drop_properties([Broken(f.kind, f.name) for f in self.result.findings])
+        self.fallback.drop_properties(
+            [ViolatedProperty(f.kind, f.name) for f in self.result.findings]
+        )
         program = build_store_program(kernel.row_words, kernel.key_words)
         kernel.connect(program.record)
         code = Compiled(program.text, exported=STORE_FUNCTIONS)
@@ -84,7 +88,7 @@ class NativeWalks(Search):
         self._sample: list[list[Row]] = []  # paths to the states to cross-check
         self._steps_before = [count.transitions for count in self.result.actions.values()]
 
-    def here(self) -> Path | None:
+    def current_path(self) -> Path | None:
         return self.fallback.here()
 
     def finish(self) -> None:
@@ -92,10 +96,10 @@ class NativeWalks(Search):
 
     def explore(self) -> None:
         try:
-            with self.system.machine.explained():
+            with self.system.machine.translating_errors():
                 self._take_all_walks()
         except DeadlineReached:
-            raise Stopped(Why.TIME) from None
+            raise Stopped(StopReason.TIME) from None
 
     def _take_all_walks(self) -> NoReturn:
         try:
@@ -111,7 +115,7 @@ class NativeWalks(Search):
         finally:
             self._update_statistics()
         self._validate()
-        raise Stopped(Why.SAMPLED)
+        raise Stopped(StopReason.SAMPLED)
 
     def _replace_kernel(self) -> None:
         self._validate()
@@ -126,7 +130,7 @@ class NativeWalks(Search):
         kernel.buffer_initial_states()
         total = kernel.words[at.STEPS_USED]
         for first in range(0, total, BUFFERED):
-            self.beat()
+            self.report_progress()
             batch = kernel.batch_buffered(first, min(BUFFERED, total - first))
             assert batch is not None  # there are no keys
             self.batch.digest_records()
@@ -172,7 +176,7 @@ class NativeWalks(Search):
         count = max(1, min(at.LANES, walks.number - result.walks, fitting))
         batch.start([self._choose_start(walks.first + result.walks + i) for i in range(count)])
         for step in range(walks.steps):
-            self.beat()
+            self.report_progress()
             moved = batch.advance(
                 counts_states=self._counts_states, is_last=step + 1 == walks.steps
             )
@@ -202,7 +206,7 @@ class NativeWalks(Search):
         if not self._counts_states:
             return
         if self.limits.states is not None and self._visited.inside_count > self.limits.states:
-            raise Stopped(Why.STATES)
+            raise Stopped(StopReason.STATES)
         if self._visited.count > MOST_KEPT:
             self._update_statistics()
             self._counts_states, self.result.at_least = False, True
@@ -227,11 +231,11 @@ class NativeWalks(Search):
         return ld(self.kernel.words[at.TOTALS], 3 * action + 1)
 
     # --------------------------------------------------------------------------- violations
-    def _report_violation(self, broken: list[Broken], trail: Trail) -> None:
+    def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
         """A violation ends the run only when the walks before its own have ended."""
         path = confirmed_path(self.system, trail())
         if self.keep_going or not self._initial:
-            self.found(broken, lambda: path)
+            self.record_violations(broken, lambda: path)
             self.fallback.drop_properties(broken)
         else:
             self._violation = self.batch.current, broken, path
@@ -241,7 +245,7 @@ class NativeWalks(Search):
         if self._violation is not None:
             lane, broken, path = self._violation
             self.result.walks += lane
-            self.found(broken, lambda: path)
+            self.record_violations(broken, lambda: path)
 
     # ----------------------------------------------------------------- translation validation
     def _note_witnesses(self, step: int) -> None:

@@ -46,7 +46,7 @@ def random_walks(spec: n.Spec, model: Model, chance: random.Random) -> Iterator[
         states, actions, failure = [chance.choice(system.initial())], list[str](), None
         while len(actions) < STEPS_PER_ACTION * len(spec.actions):
             try:
-                steps = [x for x in system.triples(states[-1]) if x[2] not in states]
+                steps = [x for x in system.successor_tuples(states[-1]) if x[2] not in states]
             except SpecError as error:
                 steps, failure = [], error
             if not steps:

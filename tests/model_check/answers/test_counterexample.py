@@ -9,7 +9,7 @@ from ballotproof.model_check.answers.counterexample import (
 )
 from ballotproof.model_check.answers.explanation import describe_violated_property
 from ballotproof.model_check.answers.paint import Paint
-from ballotproof.model_check.explore.claims import Kind
+from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.spec.lang import Map
 
 from ..behaviours import broken_lock, lock_model
@@ -48,7 +48,7 @@ def broken_exclusion() -> Counterexample:
     model = lock_model()
     behaviour = broken_lock()
     claim = describe_violated_property(
-        model, model.universe(), Kind.INVARIANT, "exclusion", behaviour
+        model, model.universe(), PropertyKind.INVARIANT, "exclusion", behaviour
     )
     return Counterexample(claim, behaviour)
 
@@ -88,7 +88,7 @@ def test_colours_mark_what_came_and_went() -> None:
     assert "\x1b[1;31mexclusion is false after 8 steps\x1b[0m" in text
 
 
-def head(kind: Kind, behaviour: Behaviour | None) -> str:
+def head(kind: PropertyKind, behaviour: Behaviour | None) -> str:
     return Counterexample(ViolatedProperty(kind, "claim"), behaviour).verdict_lines()[0]
 
 
@@ -96,18 +96,21 @@ def test_each_kind_of_claim_says_what_is_wrong() -> None:
     long = broken_lock()
     short = Behaviour(long.initial, ())
     one = Behaviour(long.initial, long.steps[:1])
-    assert head(Kind.INVARIANT, long) == "claim is false after 8 steps"
-    assert head(Kind.INVARIANT, one) == "claim is false after 1 step"
-    assert head(Kind.INVARIANT, short) == "claim is false in the initial state"
-    assert head(Kind.STEP_INVARIANT, long) == "claim is false of step 8"
-    assert head(Kind.REFINEMENT, long) == "step 8 is neither a step nor a stuttering under claim"
-    assert head(Kind.REFINEMENT, short) == "the initial state is mapped to none by claim"
-    assert head(Kind.DEADLOCK, long) == "nothing can happen any more after 8 steps"
-    assert head(Kind.REACHABLE, None) == "claim is never true"
+    assert head(PropertyKind.INVARIANT, long) == "claim is false after 8 steps"
+    assert head(PropertyKind.INVARIANT, one) == "claim is false after 1 step"
+    assert head(PropertyKind.INVARIANT, short) == "claim is false in the initial state"
+    assert head(PropertyKind.STEP_INVARIANT, long) == "claim is false of step 8"
+    assert (
+        head(PropertyKind.REFINEMENT, long)
+        == "step 8 is neither a step nor a stuttering under claim"
+    )
+    assert head(PropertyKind.REFINEMENT, short) == "the initial state is mapped to none by claim"
+    assert head(PropertyKind.DEADLOCK, long) == "nothing can happen any more after 8 steps"
+    assert head(PropertyKind.REACHABLE, None) == "claim is never true"
 
 
 def test_a_refinement_shows_what_the_mapping_makes_of_the_step() -> None:
-    claim = ViolatedProperty(Kind.REFINEMENT, "abstractly")
+    claim = ViolatedProperty(PropertyKind.REFINEMENT, "abstractly")
     before = {"chosen": Map({1: None, 2: None})}
     after = {"chosen": Map({1: None, 2: 3})}
     assert claim.with_images(before, after).because == (

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ballotproof.model_check.answers.counterexample import Behaviour
 from ballotproof.model_check.answers.explanation import describe_violated_property
-from ballotproof.model_check.explore.claims import Kind
+from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.spec.lang import (
     Map,
     Model,
@@ -84,7 +84,7 @@ def because(name: str, low: tuple[int, int], high: tuple[int, int]) -> tuple[str
     state = {"low": Map({n1: low[0], n2: low[1]}), "high": Map({n1: high[0], n2: high[1]})}
     behaviour = Behaviour(state, ())
     return describe_violated_property(
-        MODEL, MODEL.universe(), Kind.INVARIANT, name, behaviour
+        MODEL, MODEL.universe(), PropertyKind.INVARIANT, name, behaviour
     ).because
 
 
@@ -123,7 +123,7 @@ def test_a_step_invariant_is_explained_by_both_states() -> None:
     model = lock_model()
     behaviour = taken(model, "ask(c1)")
     claim = describe_violated_property(
-        model, model.universe(), Kind.STEP_INVARIANT, "one_at_a_time", behaviour
+        model, model.universe(), PropertyKind.STEP_INVARIANT, "one_at_a_time", behaviour
     )
     # It is true of this step, so that there is nothing to find.
     assert claim.doc.startswith("The lock is never taken")
@@ -135,7 +135,7 @@ def test_a_step_invariant_is_explained_by_both_states() -> None:
         steps=(replace(behaviour.steps[0], state={"low": second, "high": first}),),
     )
     explained = describe_violated_property(
-        MODEL, MODEL.universe(), Kind.STEP_INVARIANT, "grows", steps
+        MODEL, MODEL.universe(), PropertyKind.STEP_INVARIANT, "grows", steps
     )
     assert explained.because == ("with a = n2", "`after.low[a] >= self.low[a]` is false")
 
@@ -143,7 +143,7 @@ def test_a_step_invariant_is_explained_by_both_states() -> None:
 def test_a_mistake_while_explaining_is_no_explanation() -> None:
     behaviour = Behaviour({"low": Map({n1: 0}), "high": Map({})}, ())
     claim = describe_violated_property(
-        MODEL, MODEL.universe(), Kind.INVARIANT, "ordered", behaviour
+        MODEL, MODEL.universe(), PropertyKind.INVARIANT, "ordered", behaviour
     )
     assert claim.because == ()
     assert claim.doc == "Low is not above high."
@@ -152,9 +152,13 @@ def test_a_mistake_while_explaining_is_no_explanation() -> None:
 
 
 def test_a_deadlock_says_how_an_end_is_marked() -> None:
-    stuck = describe_violated_property(MODEL, MODEL.universe(), Kind.DEADLOCK, "deadlock", None)
+    stuck = describe_violated_property(
+        MODEL, MODEL.universe(), PropertyKind.DEADLOCK, "deadlock", None
+    )
     assert "@terminal" in stuck.because[0]
     assert "done, say so" in stuck.because[0]
     ending = replace(MODEL, protocol=Terminating)
-    claim = describe_violated_property(ending, ending.universe(), Kind.DEADLOCK, "deadlock", None)
+    claim = describe_violated_property(
+        ending, ending.universe(), PropertyKind.DEADLOCK, "deadlock", None
+    )
     assert "no @terminal property says" in claim.because[0]

@@ -32,8 +32,8 @@ from ballotproof.model_check.answers.verdict import (
     headline,
     worst_exit_code,
 )
-from ballotproof.model_check.explore.claims import Kind
-from ballotproof.model_check.explore.search import Why
+from ballotproof.model_check.explore.property_checks import PropertyKind
+from ballotproof.model_check.explore.search import StopReason
 from ballotproof.model_check.explore.system import RequireCount
 from ballotproof.spec.lang import model as expected
 
@@ -55,17 +55,17 @@ def evidence(
         states=states,
         depth=depth,
         complete=complete,
-        properties=(Property(Kind.INVARIANT, "claim"),),
+        properties=(Property(PropertyKind.INVARIANT, "claim"),),
         dead=(DEAD,) if dead else (),
     )
 
 
-def violation(kind: Kind, name: str = "claim", steps: int = 2) -> Violation:
+def violation(kind: PropertyKind, name: str = "claim", steps: int = 2) -> Violation:
     behaviour = Behaviour({}, tuple(Step("go", {}, {}) for _ in range(steps)))
     return Violation(kind, name, Counterexample(ViolatedProperty(kind, name), behaviour))
 
 
-def violated(*kinds: Kind) -> Violated:
+def violated(*kinds: PropertyKind) -> Violated:
     return Violated(evidence(complete=False), tuple(map(violation, kinds)))
 
 
@@ -75,19 +75,19 @@ def violated(*kinds: Kind) -> Violated:
         (Holds(evidence()), 0),
         (Holds(evidence(dead=True)), 0),
         (AssumptionFalse(evidence(), "law"), 10),
-        (Deadlocked(evidence(), violation(Kind.DEADLOCK)), 11),
-        (violated(Kind.INVARIANT), 12),
-        (violated(Kind.STEP_INVARIANT), 12),
-        (violated(Kind.REACHABLE), 12),
-        (violated(Kind.REFINEMENT), 13),
-        (violated(Kind.REFINEMENT, Kind.DEADLOCK), 13),
-        (violated(Kind.DEADLOCK, Kind.REFINEMENT, Kind.INVARIANT), 12),
-        (Unknown(evidence(), Why.DEPTH), 14),
-        (Unknown(evidence(), Why.SAMPLED), 14),
-        (Unknown(evidence(), Why.STATES), 20),
-        (Unknown(evidence(), Why.TIME), 20),
-        (Unknown(evidence(), Why.MEMORY), 20),
-        (Unknown(evidence(), Why.INTERRUPTED), 130),
+        (Deadlocked(evidence(), violation(PropertyKind.DEADLOCK)), 11),
+        (violated(PropertyKind.INVARIANT), 12),
+        (violated(PropertyKind.STEP_INVARIANT), 12),
+        (violated(PropertyKind.REACHABLE), 12),
+        (violated(PropertyKind.REFINEMENT), 13),
+        (violated(PropertyKind.REFINEMENT, PropertyKind.DEADLOCK), 13),
+        (violated(PropertyKind.DEADLOCK, PropertyKind.REFINEMENT, PropertyKind.INVARIANT), 12),
+        (Unknown(evidence(), StopReason.DEPTH), 14),
+        (Unknown(evidence(), StopReason.SAMPLED), 14),
+        (Unknown(evidence(), StopReason.STATES), 20),
+        (Unknown(evidence(), StopReason.TIME), 20),
+        (Unknown(evidence(), StopReason.MEMORY), 20),
+        (Unknown(evidence(), StopReason.INTERRUPTED), 130),
     ],
 )
 def test_codes(verdict: Verdict, code: int) -> None:
@@ -126,7 +126,7 @@ def judged(
 
 
 def test_without_expectation_the_verdict_has_its_own_code() -> None:
-    assert judged(violated(Kind.INVARIANT), None) == (12, None, ())
+    assert judged(violated(PropertyKind.INVARIANT), None) == (12, None, ())
     assert judged(Holds(evidence()), None) == (0, None, ())
 
 
@@ -134,9 +134,9 @@ def test_what_is_expected_is_a_success() -> None:
     held = Holds(evidence())
     assert judged(held, expected.Holds(states=10, depth=4)) == (0, True, ())
     assert judged(held, expected.Holds()) == (0, True, ())
-    broken = violated(Kind.INVARIANT)
+    broken = violated(PropertyKind.INVARIANT)
     assert judged(broken, expected.Violated("claim", steps=2)) == (0, True, ())
-    stuck = Deadlocked(evidence(), violation(Kind.DEADLOCK))
+    stuck = Deadlocked(evidence(), violation(PropertyKind.DEADLOCK))
     assert judged(stuck, expected.Deadlocks(steps=2)) == (0, True, ())
     law = AssumptionFalse(evidence(), "law")
     assert judged(law, expected.AssumptionFails("law")) == (0, True, ())
@@ -149,7 +149,7 @@ def test_other_figures_are_a_difference() -> None:
         False,
         ("number of states should be 11 and is 10", "depth should be 5 and is 4"),
     )
-    broken = violated(Kind.INVARIANT)
+    broken = violated(PropertyKind.INVARIANT)
     assert judged(broken, expected.Violated("claim", steps=3)) == (
         1,
         False,
@@ -167,7 +167,7 @@ def test_another_verdict_has_its_own_code_or_one_when_it_holds() -> None:
         False,
         ("should be: claim violated in 7 steps",),
     )
-    broken = violated(Kind.INVARIANT)
+    broken = violated(PropertyKind.INVARIANT)
     assert judged(broken, expected.Holds(states=10)) == (
         12,
         False,
@@ -180,7 +180,7 @@ def test_another_verdict_has_its_own_code_or_one_when_it_holds() -> None:
 
 
 def test_an_unknown_verdict_cannot_tell() -> None:
-    assert judged(Unknown(evidence(), Why.TIME), expected.Holds(states=10)) == (20, None, ())
+    assert judged(Unknown(evidence(), StopReason.TIME), expected.Holds(states=10)) == (20, None, ())
 
 
 def test_strict_is_not_soothed_by_expectations() -> None:

@@ -135,7 +135,7 @@ def test_a_mistake_in_a_refinement() -> None:
     system = interpreter(mistakes.model(mistakes.InARefinement))
     (state,) = system.initial()
     with pytest.raises(SpecError, match="BP504"):
-        system.image("counting", state)
+        system.abstract_state("counting", state)
     with pytest.raises(SpecError, match="BP504"):
         system.broken_refinements(state, system.successors(state)[-1].target)
 
@@ -208,7 +208,7 @@ def test_a_refinement_that_holds_and_one_that_does_not() -> None:
     assert bad.broken_initial_refinements(state) == []
     verdicts = {t.action: bad.broken_refinements(state, t.target) for t in bad.successors(state)}
     assert verdicts == {"step": [], "jump": ["counting"], "wait": []}
-    assert dict(bad.image("counting", state)) == {"count": 0}
+    assert dict(bad.abstract_state("counting", state)) == {"count": 0}
 
 
 # -------------------------------------------------------------------------------- the text

@@ -8,8 +8,8 @@ import pytest
 from ballotproof.model_check.backends import successor_cache
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import Limits, MistakeFound
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
 
@@ -26,7 +26,7 @@ def test_of_random_specifications(seed, monkeypatch):
         states = list(system.initial())
         for _, state in zip(range(100), states, strict=False):
             computed = system.successors(state)
-            assert system.triples(state) == computed
+            assert system.successor_tuples(state) == computed
             states += {x.target for x in computed}.difference(states)
 
 
@@ -35,10 +35,10 @@ def test_of_random_specifications(seed, monkeypatch):
 )
 def test_batches(seed, monkeypatch):
     def found(limits):
-        claims = Claims(system, None if seed % 2 else (), deadlock=seed % 3 == 0)
+        claims = PropertyChecker(system, None if seed % 2 else (), deadlock=seed % 3 == 0)
         try:
             result = breadth_first.breadth_first(system, claims, limits, keep_going=seed % 4 == 1)
-        except MistakeFound as error:
+        except RuntimeErrorFound as error:
             return {"stopped": None, "mistake": str(error), "path": error.path}
         return {f.name: getattr(result, f.name) for f in fields(result) if f.name != "seconds"}
 

@@ -5,7 +5,7 @@ from unittest.mock import Mock
 import pytest
 
 from ballotproof.model_check.explore.adaptive_symmetry import COUNTED, search_with_symmetry_if_large
-from ballotproof.model_check.explore.search import Exploration, Limits, Stopped, Why
+from ballotproof.model_check.explore.search import Exploration, Limits, Stopped, StopReason
 
 
 def giving(**figures):
@@ -38,10 +38,10 @@ def test_without_symmetry_the_search_goes_on():
 
 def test_ctrl_c_between_the_two_leaves_what_the_first_has_found():
     first, second = giving(states=COUNTED + 1, depth=9), Mock(side_effect=KeyboardInterrupt)
-    assert explored(first, second, lambda: True) == (COUNTED + 1, Why.INTERRUPTED, [], False)
+    assert explored(first, second, lambda: True) == (COUNTED + 1, StopReason.INTERRUPTED, [], False)
 
 
-@pytest.mark.parametrize("why", [Why.TIME, Why.INTERRUPTED])
+@pytest.mark.parametrize("why", [StopReason.TIME, StopReason.INTERRUPTED])
 def test_a_counterexample_outlives_a_new_start_that_is_cut_short(why):
     first = giving(states=COUNTED + 1, findings=["broken"])
     assert explored(first, giving(stopped=why), lambda: True)[1:] == (why, ["broken"], False)

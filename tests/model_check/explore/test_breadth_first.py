@@ -11,14 +11,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims, Kind
+from ballotproof.model_check.explore.property_checks import PropertyChecker, PropertyKind
 from ballotproof.model_check.explore.search import (
     NO_LIMITS,
     Exploration,
     Limits,
-    MistakeFound,
     Path,
-    Why,
+    RuntimeErrorFound,
+    StopReason,
 )
 from ballotproof.model_check.explore.system import State, System, Transition
 from ballotproof.spec.lang.errors import SpecError
@@ -33,7 +33,9 @@ def search(
     deadlock: bool = False,
     keep_going: bool = False,
 ) -> Exploration:
-    return breadth_first(system, Claims(system, deadlock=deadlock), limits, keep_going=keep_going)
+    return breadth_first(
+        system, PropertyChecker(system, deadlock=deadlock), limits, keep_going=keep_going
+    )
 
 
 def names(result: Exploration) -> list[str]:
@@ -170,9 +172,9 @@ def test_step_invariants_hold_of_self_loops_and_of_steps_to_known_states() -> No
 def test_all_that_one_step_breaks_is_reported_together() -> None:
     result = search(Graph(line(0, 1), bad={"x": {1}, "y": {1}}, bad_steps={"s": {(0, 1)}}))
     assert [(f.kind, f.name) for f in result.findings] == [
-        (Kind.INVARIANT, "x"),
-        (Kind.INVARIANT, "y"),
-        (Kind.STEP_INVARIANT, "s"),
+        (PropertyKind.INVARIANT, "x"),
+        (PropertyKind.INVARIANT, "y"),
+        (PropertyKind.STEP_INVARIANT, "s"),
     ]
     assert len({f.path for f in result.findings}) == 1
 
@@ -193,12 +195,15 @@ def test_refinements_are_judged_of_initial_states_and_of_steps() -> None:
     first = search(Graph(line(0, 1), bad_images={"maps": {0}}))
     assert states_of(first.findings[0].path) == [0]
     step = search(Graph(line(0, 1), bad_images={"maps": {(0, 1)}}))
-    assert (step.findings[0].kind, states_of(step.findings[0].path)) == (Kind.REFINEMENT, [0, 1])
+    assert (step.findings[0].kind, states_of(step.findings[0].path)) == (
+        PropertyKind.REFINEMENT,
+        [0, 1],
+    )
 
 
 def test_only_the_selected_claims_are_judged() -> None:
     graph = Graph(line(0, 1), bad={"x": {1}, "y": {0}}, bad_steps={"s": {(0, 1)}})
-    result = breadth_first(graph, Claims(graph, {"x"}))
+    result = breadth_first(graph, PropertyChecker(graph, {"x"}))
     assert names(result) == ["x"]
 
 
@@ -214,7 +219,9 @@ def test_a_deadlock_is_a_state_without_steps_that_is_not_terminal() -> None:
 def test_what_is_never_reached_is_a_violation_of_a_complete_search_only() -> None:
     graph = Graph(line(0, 1, 2), true_in={"goal": {9}, "start": {0}})
     result = search(graph)
-    assert [(f.kind, f.name, f.path) for f in result.findings] == [(Kind.REACHABLE, "goal", None)]
+    assert [(f.kind, f.name, f.path) for f in result.findings] == [
+        (PropertyKind.REACHABLE, "goal", None)
+    ]
     cut = search(graph, limits=Limits(states=2))
     assert (cut.findings, cut.unreached) == ([], ("goal",))
 
@@ -232,14 +239,14 @@ def test_an_invariant_whose_premise_is_never_true_is_vacuous() -> None:
 def test_the_state_limit_is_exact_and_none_when_there_is_nothing_more() -> None:
     graph = Graph(line(0, 1, 2, 3))
     cut = search(graph, limits=Limits(states=3))
-    assert (cut.states, cut.stopped, cut.complete) == (3, Why.STATES, False)
+    assert (cut.states, cut.stopped, cut.complete) == (3, StopReason.STATES, False)
     assert search(graph, limits=Limits(states=4)).complete
 
 
 def test_the_depth_limit_is_exact_and_none_when_there_is_nothing_deeper() -> None:
     graph = Graph(line(0, 1, 2, 3), bad={"x": {2}})
     cut = search(graph, limits=Limits(depth=2))
-    assert (cut.states, cut.depth, cut.stopped, cut.findings) == (2, 2, Why.DEPTH, [])
+    assert (cut.states, cut.depth, cut.stopped, cut.findings) == (2, 2, StopReason.DEPTH, [])
     assert names(search(graph, limits=Limits(depth=3))) == ["x"]
     assert search(Graph(line(0, 1, 2)), limits=Limits(depth=3)).complete
 
@@ -255,7 +262,7 @@ class Endless(Graph):
 
 def test_the_time_limit_ends_a_search_that_would_never_end() -> None:
     result = search(Endless({0: [("go", 1)]}), limits=Limits(seconds=0.05))
-    assert result.stopped is Why.TIME
+    assert result.stopped is StopReason.TIME
     assert result.states > 1
     assert 0.05 <= result.seconds < 5
 
@@ -266,7 +273,7 @@ def test_an_interrupt_leaves_the_figures_so_far() -> None:
             raise KeyboardInterrupt
 
     result = search(Graph(line(0, 1, 2, 3), on_visit=interrupt))
-    assert (result.stopped, result.states, result.transitions) == (Why.INTERRUPTED, 3, 2)
+    assert (result.stopped, result.states, result.transitions) == (StopReason.INTERRUPTED, 3, 2)
     assert list(result.expanded) == [0, 1]
 
 
@@ -277,16 +284,16 @@ def fail_in_two(state: int) -> None:
 
 
 def test_a_mistake_in_an_action_names_the_state_it_was_made_in() -> None:
-    with pytest.raises(MistakeFound) as caught:
+    with pytest.raises(RuntimeErrorFound) as caught:
         search(Graph(line(0, 1, 2, 3), on_visit=fail_in_two))
     assert states_of(caught.value.path) == [0, 1, 2]
     assert caught.value.error.code == "BP505"
 
 
 def test_a_mistake_in_a_property_names_the_state_that_was_judged() -> None:
-    with pytest.raises(MistakeFound) as caught:
+    with pytest.raises(RuntimeErrorFound) as caught:
         search(Graph(line(0, 1, 2, 3), bad={"x": ()}, on_judge=fail_in_two))
     assert states_of(caught.value.path) == [0, 1, 2]
-    with pytest.raises(MistakeFound) as caught:
+    with pytest.raises(RuntimeErrorFound) as caught:
         search(Graph(line(2, 3), initial=(2,), bad={"x": ()}, on_judge=fail_in_two))
     assert states_of(caught.value.path) == [2]

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.explore import cgroup
-from ballotproof.model_check.explore.resources import processors
+from ballotproof.model_check.explore.resources import count_processors
 from ballotproof.model_check.explore.search import Stopped
 from ballotproof.model_check.native.search import memory
 
@@ -127,7 +127,7 @@ def test_the_processor_count_respects_the_quota(
 ) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(8)), raising=False)
     install("0::/", V2, {"v2/cpu.max": f"{quota} 100000"})
-    assert processors() == expected
+    assert count_processors() == expected
 
 
 @pytest.mark.parametrize(("asked", "granted"), [(None, 200), (900, 200), (150, 150)])

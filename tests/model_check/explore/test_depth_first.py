@@ -6,9 +6,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
 from ballotproof.model_check.explore.depth_first import depth_first
-from ballotproof.model_check.explore.search import Exploration, Limits, Why
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 
 from ..graph import Edges, Graph, line
 
@@ -43,8 +43,8 @@ def test_both_orders_agree(
     steps: frozenset[tuple[int, int]],
 ) -> None:
     graph = graph_of(edges, outside, bad, steps)
-    first = breadth_first(graph, Claims(graph, deadlock=True), keep_going=True)
-    other = depth_first(graph, Claims(graph, deadlock=True), keep_going=True)
+    first = breadth_first(graph, PropertyChecker(graph, deadlock=True), keep_going=True)
+    other = depth_first(graph, PropertyChecker(graph, deadlock=True), keep_going=True)
     assert figures(first) == figures(other)
     assert sorted(map(repr, first.expanded)) == sorted(map(repr, other.expanded))
 
@@ -55,8 +55,8 @@ def test_both_orders_see_the_same_states_within_a_depth(
 ) -> None:
     graph = graph_of(edges, outside, frozenset(), frozenset())
     limits = Limits(depth=depth)
-    first = breadth_first(graph, Claims(graph), limits, keep_going=True)
-    other = depth_first(graph, Claims(graph), limits, keep_going=True)
+    first = breadth_first(graph, PropertyChecker(graph), limits, keep_going=True)
+    other = depth_first(graph, PropertyChecker(graph), limits, keep_going=True)
     assert (first.states, first.stopped) == (other.states, other.stopped)
 
 
@@ -68,35 +68,35 @@ def test_a_counterexample_is_a_behaviour_that_breaks_the_claim(
     steps: frozenset[tuple[int, int]],
 ) -> None:
     graph = graph_of(edges, outside, bad, steps)
-    for finding in depth_first(graph, Claims(graph)).findings:
+    for finding in depth_first(graph, PropertyChecker(graph)).findings:
         path = finding.path
         if path is None:
             continue
         states = path.states()
         for source, step in zip(states, path.steps, strict=False):
             assert step in graph.successors(source)
-        broken = Claims(graph).state(path.last)
+        broken = PropertyChecker(graph).check_state(path.last)
         if len(states) > 1:
-            broken += Claims(graph).step(states[-2], states[-1])
+            broken += PropertyChecker(graph).check_step(states[-2], states[-1])
         assert finding.name in [b.name for b in broken]
 
 
 def test_the_path_is_the_one_that_was_walked() -> None:
     graph = Graph({0: [("go", 1), ("jump", 3)], 1: [("go", 2)], 2: [("go", 3)]}, bad={"x": {3}})
-    path = depth_first(graph, Claims(graph)).findings[0].path
+    path = depth_first(graph, PropertyChecker(graph)).findings[0].path
     assert path is not None
     assert path.states() == [0, 1, 2, 3]
 
 
 def test_limits_end_it() -> None:
     graph = Graph(line(0, 1, 2, 3))
-    assert depth_first(graph, Claims(graph), Limits(states=2)).stopped is Why.STATES
-    cut = depth_first(graph, Claims(graph), Limits(depth=3))
-    assert (cut.stopped, cut.states) == (Why.DEPTH, 3)
-    assert depth_first(graph, Claims(graph), Limits(depth=4)).complete
-    assert depth_first(graph, Claims(graph)).depth == 0
+    assert depth_first(graph, PropertyChecker(graph), Limits(states=2)).stopped is StopReason.STATES
+    cut = depth_first(graph, PropertyChecker(graph), Limits(depth=3))
+    assert (cut.stopped, cut.states) == (StopReason.DEPTH, 3)
+    assert depth_first(graph, PropertyChecker(graph), Limits(depth=4)).complete
+    assert depth_first(graph, PropertyChecker(graph)).depth == 0
 
 
 def test_a_long_behaviour_needs_no_recursion() -> None:
     graph = Graph(line(*range(20_000)))
-    assert depth_first(graph, Claims(graph)).states == 20_000
+    assert depth_first(graph, PropertyChecker(graph)).states == 20_000

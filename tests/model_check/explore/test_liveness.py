@@ -16,16 +16,27 @@ import pytest
 
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims, Kind
-from ballotproof.model_check.explore.fairness import Demand, fairness_of_lasso
+from ballotproof.model_check.explore.fairness import FairnessAssumption, fairness_of_lasso
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import (
     PredicateProperties,
     index_of_violating_state,
     lasso_violates,
 )
-from ballotproof.model_check.explore.search import NO_LIMITS, Exploration, Finding, Limits, Why
-from ballotproof.model_check.explore.system import Form, LongRun, State, Transition
+from ballotproof.model_check.explore.property_checks import PropertyChecker, PropertyKind
+from ballotproof.model_check.explore.search import (
+    NO_LIMITS,
+    Exploration,
+    Finding,
+    Limits,
+    StopReason,
+)
+from ballotproof.model_check.explore.system import (
+    LivenessInstance,
+    State,
+    TemporalOperator,
+    Transition,
+)
 
 from ..graph import Edges, Graph
 
@@ -43,18 +54,18 @@ class Labelled(Graph):
         return made
 
 
-def weak(*actions: str, each: bool = False) -> Demand:
-    return Demand(strong=False, places=dict.fromkeys(actions, (0,) if each else ()))
+def weak(*actions: str, each: bool = False) -> FairnessAssumption:
+    return FairnessAssumption(strong=False, places=dict.fromkeys(actions, (0,) if each else ()))
 
 
-def strong(*actions: str, each: bool = False) -> Demand:
-    return Demand(strong=True, places=dict.fromkeys(actions, (0,) if each else ()))
+def strong(*actions: str, each: bool = False) -> FairnessAssumption:
+    return FairnessAssumption(strong=True, places=dict.fromkeys(actions, (0,) if each else ()))
 
 
-def judged(graph: Graph, *demands: Demand, limits: Limits = NO_LIMITS) -> Exploration:
+def judged(graph: Graph, *demands: FairnessAssumption, limits: Limits = NO_LIMITS) -> Exploration:
     """The graph explored, and its claim judged."""
     graph.actions = tuple(sorted({name.partition(":")[0] for name in graph.actions}))
-    claims = Claims(graph)
+    claims = PropertyChecker(graph)
     found = breadth_first(graph, claims, limits)
     check_liveness(PredicateProperties(graph, demands), claims.liveness, found, limits)
     return found
@@ -62,14 +73,14 @@ def judged(graph: Graph, *demands: Demand, limits: Limits = NO_LIMITS) -> Explor
 
 def drawn(
     edges: Edges,
-    form: Form,
+    form: TemporalOperator,
     true_in: Collection[int],
     premise: Collection[int] = (),
     *,
     initial: Sequence[int] = (0,),
     outside: Collection[int] = (),
 ) -> Labelled:
-    if form is not Form.LEADS_TO:
+    if form is not TemporalOperator.LEADS_TO:
         premise = range(100)
     return Labelled(
         edges, initial=initial, outside=outside, long_run={CLAIM: (form, premise, true_in)}
@@ -88,18 +99,18 @@ def lasso(found: Exploration) -> tuple[list[State], int] | None:
 
 # ------------------------------------------------------------------------------- drawn by hand
 def test_a_behaviour_may_stop_where_nothing_is_assumed() -> None:
-    graph = drawn({0: [("go", 1)]}, Form.EVENTUALLY, {1})
+    graph = drawn({0: [("go", 1)]}, TemporalOperator.EVENTUALLY, {1})
     assert lasso(judged(graph)) == ([0], 0)
     assert lasso(judged(graph, weak("go"))) is None
 
 
 def test_a_behaviour_ends_where_nothing_can_happen() -> None:
-    graph = drawn({0: [("go", 1)]}, Form.EVENTUALLY, {2})
+    graph = drawn({0: [("go", 1)]}, TemporalOperator.EVENTUALLY, {2})
     assert lasso(judged(graph, weak("go"))) == ([0, 1], 1)
 
 
 def test_a_step_that_changes_nothing_is_no_step() -> None:
-    graph = drawn({0: [("stay", 0), ("go", 1)]}, Form.EVENTUALLY, {1})
+    graph = drawn({0: [("stay", 0), ("go", 1)]}, TemporalOperator.EVENTUALLY, {1})
     assert lasso(judged(graph, weak("stay"))) == ([0], 0)
     assert lasso(judged(graph, weak("go"))) is None
     # ... as part of a larger action, it neither enables it nor meets its fairness
@@ -108,14 +119,14 @@ def test_a_step_that_changes_nothing_is_no_step() -> None:
 
 def test_weak_fairness_asks_for_what_stays_enabled() -> None:
     round_ = {0: [("turn", 1), ("leave", 2)], 1: [("turn", 0), ("leave", 2)]}
-    graph = drawn(round_, Form.EVENTUALLY, {2})
+    graph = drawn(round_, TemporalOperator.EVENTUALLY, {2})
     assert lasso(judged(graph, weak("turn"))) == ([0, 1, 0], 0)
     assert lasso(judged(graph, weak("leave"))) is None
 
 
 def test_strong_fairness_asks_for_what_is_enabled_again_and_again() -> None:
     round_ = {0: [("turn", 1), ("leave", 2)], 1: [("turn", 0)]}
-    graph = drawn(round_, Form.EVENTUALLY, {2})
+    graph = drawn(round_, TemporalOperator.EVENTUALLY, {2})
     assert lasso(judged(graph, weak("turn"), weak("leave"))) == ([0, 1, 0], 0)
     assert lasso(judged(graph, weak("turn"), strong("leave"))) is None
 
@@ -123,14 +134,14 @@ def test_strong_fairness_asks_for_what_is_enabled_again_and_again() -> None:
 def test_strong_fairness_leaves_what_never_enables_the_action() -> None:
     """The cycle through 0 is unfair; inside the same component, that of 1 and 2 is fair."""
     edges = {0: [("turn", 1), ("leave", 3)], 1: [("turn", 2)], 2: [("turn", 1), ("back", 0)]}
-    graph = drawn(edges, Form.EVENTUALLY, {3})
+    graph = drawn(edges, TemporalOperator.EVENTUALLY, {3})
     assert lasso(judged(graph, weak("turn"), strong("leave"))) == ([0, 1, 2, 1], 1)
     assert lasso(judged(graph, weak("turn"), strong("leave"), strong("back"))) is None
 
 
 def test_fairness_for_each_argument_is_more_than_fairness_of_the_whole() -> None:
     edges = {0: [("serve:1", 1), ("serve:2", 2)], 1: [("rest:1", 0)]}
-    graph = drawn(edges, Form.EVENTUALLY, {2})
+    graph = drawn(edges, TemporalOperator.EVENTUALLY, {2})
     rest = weak("rest")
     assert lasso(judged(graph, rest, strong("serve"))) == ([0, 1, 0], 0)
     assert lasso(judged(graph, rest, weak("serve", each=True))) == ([0, 1, 0], 0)
@@ -139,56 +150,58 @@ def test_fairness_for_each_argument_is_more_than_fairness_of_the_whole() -> None
 
 def test_a_pair_of_states_is_a_step_of_all_actions_that_lead_from_the_one_to_the_other() -> None:
     edges = {0: [("a", 1), ("b", 1)], 1: [("c", 0)]}
-    graph = drawn(edges, Form.EVENTUALLY, {2})
+    graph = drawn(edges, TemporalOperator.EVENTUALLY, {2})
     assert lasso(judged(graph, strong("a"), strong("b"), weak("c"))) == ([0, 1, 0], 0)
 
 
 def test_leads_to_speaks_of_what_comes_after_the_premise() -> None:
     edges = {0: [("go", 1)], 1: [("go", 2)], 2: [("go", 3)]}
-    graph = drawn(edges, Form.LEADS_TO, {1}, premise={0})
+    graph = drawn(edges, TemporalOperator.LEADS_TO, {1}, premise={0})
     assert lasso(judged(graph, weak("go"))) is None
-    graph = drawn(edges, Form.LEADS_TO, {1}, premise={2})
+    graph = drawn(edges, TemporalOperator.LEADS_TO, {1}, premise={2})
     assert lasso(judged(graph, weak("go"))) == ([0, 1, 2, 3], 3)
 
 
 def test_a_premise_that_is_never_true_says_nothing() -> None:
-    graph = drawn({0: [("go", 1)]}, Form.LEADS_TO, {1}, premise={7})
+    graph = drawn({0: [("go", 1)]}, TemporalOperator.LEADS_TO, {1}, premise={7})
     found = judged(graph, weak("go"))
     assert (lasso(found), found.vacuous) == (None, (CLAIM,))
 
 
 def test_again_and_again_and_from_some_time_on() -> None:
     edges = {0: [("go", 1)], 1: [("go", 0), ("leave", 2)], 2: [("on", 3)]}
-    again = drawn(edges, Form.ALWAYS_EVENTUALLY, {0})
+    again = drawn(edges, TemporalOperator.ALWAYS_EVENTUALLY, {0})
     assert lasso(judged(again, weak("go"))) == ([0, 1, 2], 2)
-    for_good = drawn(edges, Form.EVENTUALLY_ALWAYS, {2, 3})
+    for_good = drawn(edges, TemporalOperator.EVENTUALLY_ALWAYS, {2, 3})
     assert lasso(judged(for_good, weak("go"), weak("leave"))) == ([0, 1, 0], 0)
     assert lasso(judged(for_good, weak("go"), strong("leave"))) is None
 
 
 def test_beyond_a_constraint_a_behaviour_is_one_and_that_there_is_none_says_nothing() -> None:
     edges = {0: [("turn", 1), ("leave", 2)], 1: [("turn", 0)], 2: [("turn", 0)]}
-    graph = drawn(edges, Form.EVENTUALLY, {1}, outside={2})
+    graph = drawn(edges, TemporalOperator.EVENTUALLY, {1}, outside={2})
     found = judged(graph, weak("turn"), weak("leave"))
-    assert (lasso(found), found.stopped) == (None, Why.CONSTRAINT)
+    assert (lasso(found), found.stopped) == (None, StopReason.CONSTRAINT)
     # leave is enabled in 0 although where it leads lies outside
-    assert lasso(judged(drawn(edges, Form.EVENTUALLY, {5}, outside={2}), weak("turn"))) == (
+    assert lasso(
+        judged(drawn(edges, TemporalOperator.EVENTUALLY, {5}, outside={2}), weak("turn"))
+    ) == (
         [0, 1, 0],
         0,
     )
     # nothing is cut off by a constraint that all states satisfy
-    found = judged(drawn(edges, Form.EVENTUALLY, {1}), weak("turn"), strong("leave"))
+    found = judged(drawn(edges, TemporalOperator.EVENTUALLY, {1}), weak("turn"), strong("leave"))
     assert lasso(found) == ([0, 2, 0], 0)
 
 
 def test_a_time_limit_leaves_it_open() -> None:
-    graph = drawn({0: [("go", 1)]}, Form.EVENTUALLY, {1})
-    claims = Claims(graph)
+    graph = drawn({0: [("go", 1)]}, TemporalOperator.EVENTUALLY, {1})
+    claims = PropertyChecker(graph)
     found = breadth_first(graph, claims)
     check_liveness(
         PredicateProperties(graph, [weak("go")]), claims.liveness, found, Limits(seconds=0.0)
     )
-    assert (found.findings, found.stopped, found.long_run) == ([], Why.TIME, False)
+    assert (found.findings, found.stopped, found.long_run) == ([], StopReason.TIME, False)
 
 
 # --------------------------------------------------------------------------- against the oracle
@@ -208,9 +221,9 @@ def random_edges(chance: random.Random) -> dict[int, list[tuple[str, int]]]:
     }
 
 
-def random_demands(chance: random.Random) -> list[Demand]:
+def random_demands(chance: random.Random) -> list[FairnessAssumption]:
     return [
-        Demand(
+        FairnessAssumption(
             chance.random() < 0.5,
             dict.fromkeys(chance.choice((["a"], ["b"], ["a", "b"])), chance.choice(((), (0,)))),
         )
@@ -223,9 +236,9 @@ def random_states(chance: random.Random) -> set[int]:
 
 
 @pytest.mark.parametrize("by_product", [False, True])
-@pytest.mark.parametrize("form", Form)
+@pytest.mark.parametrize("form", TemporalOperator)
 def test_every_claim_agrees_with_all_sets_of_states(
-    form: Form, by_product: bool, monkeypatch: pytest.MonkeyPatch
+    form: TemporalOperator, by_product: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if by_product:
         monkeypatch.setattr(liveness, "_match_common_shape", lambda _: None)
@@ -246,11 +259,11 @@ def test_every_claim_agrees_with_all_sets_of_states(
 
 
 def check_behaviour(
-    graph: Graph, initial: list[int], demands: Sequence[Demand], finding: Finding
+    graph: Graph, initial: list[int], demands: Sequence[FairnessAssumption], finding: Finding
 ) -> None:
     """What is shown is a behaviour, is fair, and breaks the claim."""
     path, loop = finding.path, finding.loop
-    assert finding.kind is Kind.LIVENESS
+    assert finding.kind is PropertyKind.LIVENESS
     assert path is not None
     assert loop is not None
     states = path.states()
@@ -259,17 +272,22 @@ def check_behaviour(
         assert step in graph.successors(state)
     assert states[-1] == states[loop]
     assert all(account.is_fair for account in fairness_of_lasso(graph, demands, path, loop))
-    assert isinstance(finding.claim, LongRun)
+    assert isinstance(finding.claim, LivenessInstance)
     assert lasso_violates(graph, finding.claim, path, loop)
     told = index_of_violating_state(graph, finding.claim, path, loop)
-    of_one_state = finding.claim.form in (Form.LEADS_TO, Form.EVENTUALLY_ALWAYS)
+    of_one_state = finding.claim.form in (
+        TemporalOperator.LEADS_TO,
+        TemporalOperator.EVENTUALLY_ALWAYS,
+    )
     assert (told is not None) == of_one_state
 
 
 class Oracle:
     """All sets of states, one after the other."""
 
-    def __init__(self, graph: Graph, initial: Sequence[int], demands: Sequence[Demand]) -> None:
+    def __init__(
+        self, graph: Graph, initial: Sequence[int], demands: Sequence[FairnessAssumption]
+    ) -> None:
         self.pairs: dict[tuple[int, int], set[tuple[int, tuple[str, ...]]]] = {}
         for s in range(SIZE):
             for step in graph.successors(s):
@@ -315,26 +333,26 @@ class Oracle:
                 if self.connected(among) and self.fair(among):
                     yield among
 
-    def broken(self, form: Form, premise: set[int], true_in: set[int]) -> bool:
+    def broken(self, form: TemporalOperator, premise: set[int], true_in: set[int]) -> bool:
         everything = set(range(SIZE))
         false = everything - true_in
         reachable = self.closure(everything, self.initial)
         match form:
-            case Form.EVENTUALLY:
+            case TemporalOperator.EVENTUALLY:
                 return any(self.for_ever(false, self.initial))
-            case Form.LEADS_TO:
+            case TemporalOperator.LEADS_TO:
                 return any(self.for_ever(false, reachable & premise))
-            case Form.ALWAYS_EVENTUALLY:
+            case TemporalOperator.ALWAYS_EVENTUALLY:
                 return any(self.for_ever(false, reachable))
-            case Form.EVENTUALLY_ALWAYS:
+            case TemporalOperator.EVENTUALLY_ALWAYS:
                 return any(among & false for among in self.for_ever(everything, self.initial))
 
 
-@pytest.mark.parametrize("form", Form)
-def test_the_oracle_can_say_both(form: Form) -> None:
+@pytest.mark.parametrize("form", TemporalOperator)
+def test_the_oracle_can_say_both(form: TemporalOperator) -> None:
     edges = {0: [("a:1", 1)], 1: [("b:1", 0)]}
     graph = drawn(edges, form, {1}, {0})
     demands = [weak("a"), weak("b")]
     assert Oracle(graph, [0], []).broken(form, {0}, {1})
-    wanted = form is Form.EVENTUALLY_ALWAYS
+    wanted = form is TemporalOperator.EVENTUALLY_ALWAYS
     assert Oracle(graph, [0], demands).broken(form, {0}, {1}) is wanted

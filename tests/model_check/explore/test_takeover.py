@@ -11,8 +11,8 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore import takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import ActionCount, Exploration, Limits, Why
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import ActionCount, Exploration, Limits, StopReason
 from ballotproof.model_check.explore.takeover import (
     TakeoverResult,
     estimate_steps_left,
@@ -97,7 +97,7 @@ def begin(
         return Exploration(states=42, seconds=1.0)
 
     return search_with_takeover(
-        system, Claims(system), other, limits, expected_states=expected, to_the_end=True
+        system, PropertyChecker(system), other, limits, expected_states=expected, to_the_end=True
     )
 
 
@@ -126,7 +126,11 @@ def test_a_large_model_is_known_by_how_its_levels_grow() -> None:
     system = system_of(model, Engine.INTERPRET)
     seen: list[Exploration] = []
     outcome = search_with_takeover(
-        system, Claims(system), lambda _: Exploration(), to_the_end=True, report=seen.append
+        system,
+        PropertyChecker(system),
+        lambda _: Exploration(),
+        to_the_end=True,
+        report=seen.append,
     )
     assert outcome.taken_over
     assert seen[0].states < 6_000
@@ -136,7 +140,7 @@ def test_what_a_limit_cuts_off_is_not_expected() -> None:
     taken: list[Limits] = []
     outcome = begin(TWO_PHASE, Limits(states=5_000), taken, 1_000_000)
     assert not outcome.taken_over
-    assert outcome.result.stopped is Why.STATES
+    assert outcome.result.stopped is StopReason.STATES
 
 
 def test_time_that_was_used_is_not_given_again() -> None:
@@ -165,7 +169,7 @@ def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) ->
         asked.append(rest)
         raise Unsupported("too wide")
 
-    outcome = search_with_takeover(system, Claims(system), other)
+    outcome = search_with_takeover(system, PropertyChecker(system), other)
     assert (outcome.taken_over, outcome.refused, len(asked)) == (False, "too wide", 1)
     assert (outcome.result.states, outcome.result.depth) == (8_832, 17)
     assert outcome.result.complete
@@ -179,11 +183,13 @@ def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
     def other(rest: Limits) -> Exploration:
         assert rest.seconds is not None
         time.sleep(rest.seconds)
-        return Exploration(states=1, stopped=Why.TIME)
+        return Exploration(states=1, stopped=StopReason.TIME)
 
-    found = search_with_takeover(system, Claims(system), other, limits, expected_states=1_000_000)
+    found = search_with_takeover(
+        system, PropertyChecker(system), other, limits, expected_states=1_000_000
+    )
     assert not found.taken_over
-    assert found.result.stopped is Why.TIME
+    assert found.result.stopped is StopReason.TIME
     assert found.result.states > 1
 
 
@@ -218,7 +224,9 @@ def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
     monkeypatch.setattr(takeover, "WORTH_STEPS", 500)
     model = Model(name="m", protocol=Counters, sizes={Node: 1}, constants={"most": 5_000})
     system = system_of(model, Engine.INTERPRET)
-    assert search_with_takeover(system, Claims(system, ()), other, to_the_end=True).taken_over
+    assert search_with_takeover(
+        system, PropertyChecker(system, ()), other, to_the_end=True
+    ).taken_over
 
 
 # ----------------------------------------------------------------------- with the real engine
@@ -247,7 +255,7 @@ def test_limits_hold_for_both_together(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(takeover, "WORTH_STEPS", 1_000)
     verdict = check(TWO_PHASE, limits=Limits(states=7_000), cache=False)
     assert isinstance(verdict, Unknown)
-    assert verdict.why is Why.STATES
+    assert verdict.why is StopReason.STATES
     assert verdict.evidence.states == 7_000
     assert verdict.evidence.engine == "interpret, then native"
 
@@ -267,4 +275,4 @@ def test_a_small_model_says_interpret() -> None:
     verdict = check(counters(2, Long))
     assert (verdict.evidence.engine, verdict.evidence.engine_note) == ("interpret", "")
     system = system_of(counters(2), Engine.AUTO)
-    assert breadth_first(system, Claims(system, ())).states == 27
+    assert breadth_first(system, PropertyChecker(system, ())).states == 27

@@ -10,7 +10,7 @@ import pytest
 from ballotproof.model_check.backends.codec import State
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.growing_sets import growing_set_fields
@@ -35,7 +35,7 @@ def lengths(conditions: VerificationConditions, model: Model) -> dict[State, int
     """The shortest way to each state that can be reached, by the state as the codec has it."""
     instance = replace(model, lengths=None, integers=None)
     system = Interpreter(read(conditions.proof.protocol, instance), instance)
-    found = breadth_first(system, Claims(system, ()))
+    found = breadth_first(system, PropertyChecker(system, ()))
     levels = [d for d, many in enumerate(found.levels) for _ in range(many)]
     states = [system.codec.encode_state(system.decode(s)) for s in found.expanded]
     return dict(zip(states, levels, strict=True))

@@ -16,7 +16,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import BOOL
 from ballotproof.model_check.native.lower import lane_limits, layout
@@ -74,7 +74,7 @@ def test_a_bound_is_tested(
 ) -> None:
     code = Compiled(CODE, checked=True, cache=False)
     run = code.function(function)
-    memory = code.memory(4)
+    memory = code.allocate(4)
     run(memory, good)
     with pytest.raises(BoundsViolation) as caught:
         run(memory, bad)
@@ -88,7 +88,7 @@ def test_a_bound_is_tested(
 def test_cpython_tests_them_as_well(function: str) -> None:
     code = Interpreted(CODE)
     with pytest.raises((IndexError, OverflowError, ValueError)):
-        code.function(function)(code.memory(4), -1)
+        code.function(function)(code.allocate(4), -1)
 
 
 MODEL = Model(name="2", protocol=TwoPhase, sizes={ResourceManager: 2})
@@ -96,7 +96,7 @@ MODEL = Model(name="2", protocol=TwoPhase, sizes={ResourceManager: 2})
 
 def search(code: Callable[[str], Compiled]) -> None:
     system = Interpreter(read(MODEL.protocol, MODEL), MODEL)
-    native(system, Claims(system), code=code, checked=True)
+    native(system, PropertyChecker(system), code=code, checked=True)
 
 
 CHECKED = partial(Compiled, checked=True, cache=False)
@@ -131,12 +131,12 @@ def test_the_largest_number_may_be_less_than_the_bits_hold() -> None:
 
 
 def test_a_scratch_memory_that_is_too_small_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
-    memory = Compiled.memory
+    memory = Compiled.allocate
 
     def smaller(self: Compiled, words: int, *, half: bool = False) -> object:
         return memory(self, words - 1 if 2 < words < 60 and not half else words, half=half)
 
-    monkeypatch.setattr(Compiled, "memory", smaller)
+    monkeypatch.setattr(Compiled, "allocate", smaller)
     with pytest.raises(BoundsViolation) as caught:
         search(CHECKED)
     assert caught.value.breach is BoundsCheckKind.INDEX

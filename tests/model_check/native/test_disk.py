@@ -23,7 +23,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
 from ballotproof.model_check.native.search import checkpoint, program_search, store
@@ -135,9 +135,9 @@ def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_limits_are_exact(threads: int) -> None:
     for most in (1_000, 2_345, 8_831):
         found = explored(FIVE, Resources(threads=threads), Limits(states=most))
-        assert (found.states, sum(found.levels), found.stopped) == (most, most, Why.STATES)
+        assert (found.states, sum(found.levels), found.stopped) == (most, most, StopReason.STATES)
     found = explored(FIVE, Resources(threads=threads), Limits(depth=9))
-    assert (found.stopped, found.depth, found.states) == (Why.DEPTH, 9, sum(found.levels))
+    assert (found.stopped, found.depth, found.states) == (StopReason.DEPTH, 9, sum(found.levels))
     assert found.levels[:8] == [1, 11, 55, 170, 375, 652, 962, 1250]
 
 
@@ -191,7 +191,7 @@ def test_a_full_disk_ends_the_search(
     with monkeypatch.context() as patch:
         patch.setattr(checkpoint, "_write_all", full)
         found = explored(FIVE, resources)
-    assert found.stopped is Why.DISK
+    assert found.stopped is StopReason.DISK
     assert 300 < found.states < 8_832
     if keeping:
         assert figures(explored(FIVE, replace(resources, resume=True))) == whole

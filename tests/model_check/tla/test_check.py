@@ -18,7 +18,7 @@ from ballotproof.model_check.answers.verdict import (
     Violated,
     code_of,
 )
-from ballotproof.model_check.explore.claims import Kind
+from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import SpecError
@@ -54,8 +54,8 @@ def test_ferry() -> None:
     assert isinstance(found, Holds)
     assert (found.evidence.states, found.evidence.depth) == (99, 11)
     assert {(p.kind, p.name) for p in found.evidence.properties} >= {
-        (Kind.STEP_INVARIANT, "AsSeenFromAfar"),
-        (Kind.LIVENESS, "EveryoneCrosses"),
+        (PropertyKind.STEP_INVARIANT, "AsSeenFromAfar"),
+        (PropertyKind.LIVENESS, "EveryoneCrosses"),
     }
 
 
@@ -212,7 +212,7 @@ def test_enabled_is_asked_of_the_abstract_module_by_itself(tmp_path: Path) -> No
     """
     found = written(tmp_path, two, "SPECIFICATION Spec PROPERTY Counts CHECK_DEADLOCK FALSE")
     assert isinstance(found, Holds)
-    assert Kind.LIVENESS in {p.kind for p in found.evidence.properties}
+    assert PropertyKind.LIVENESS in {p.kind for p in found.evidence.properties}
 
 
 def test_what_must_hold_from_some_time_on_is_one_time_for_all(tmp_path: Path) -> None:

@@ -12,7 +12,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import Mistake, check
+from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.convert.from_tla import comparison, library
 from ballotproof.model_check.convert.from_tla.layout import wrap_line
 from ballotproof.model_check.convert.from_tla.module import import_as_text
@@ -247,7 +247,7 @@ def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
     try:
         with patch.multiple(comparison, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
             said = with_large_stack(lambda: with_omissions(model)).warnings
-    except (TlaError, Mistake) as error:
+    except (TlaError, RuntimeErrorReport) as error:
         said = [str(error)]
     assert not [x for x in said if "whose translation" in x]
 

@@ -12,10 +12,10 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.document import violations_of
-from ballotproof.model_check.check import Mistake
+from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.breadth_first import BreadthFirst
 from ballotproof.model_check.explore.liveness import _LivenessChecker
-from ballotproof.model_check.explore.search import Limits, Stopped, Why
+from ballotproof.model_check.explore.search import Limits, Stopped, StopReason
 from ballotproof.model_check.languages.tla import LoadedModule
 from ballotproof.model_check.tla.native import library, liveness, model_kernel, runner, specialise
 from ballotproof.model_check.tla.native.packing import PackingSearch
@@ -50,12 +50,12 @@ def outcome(path, engine, *, states=True, **settings):
         """How much of the last level is expanded before the limit is met depends on the order."""
         if bfs.result.depth == bfs.limits.depth:
             bfs._expanded = len(bfs._store)
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
         expand(bfs, number)
 
     def expand_levels_above_the_last(native, expand_level=PackingSearch._expand_level):
         if native.result.depth == native.limits.depth:
-            raise Stopped(Why.DEPTH)
+            raise Stopped(StopReason.DEPTH)
         return expand_level(native)
 
     try:
@@ -65,7 +65,7 @@ def outcome(path, engine, *, states=True, **settings):
             patch.object(BreadthFirst, "_expand", expand_above_the_last_level),
         ):
             verdict, _ = checked(path, engine, keep_going=True, **settings)
-    except Mistake:
+    except RuntimeErrorReport:
         return None
     evidence = verdict.evidence
     broken = {
@@ -269,9 +269,9 @@ def test_what_holds(engine, claim, tmp_path):
 def test_implications_give_values(engine, tmp_path):
     step = r"(x > 1 => x' = 0) /\ (x {} 1 => x' = x + 1) /\ x' # x"
     assert checked(counter(tmp_path, step.format("<=")), engine)[0].evidence.states == 3
-    with pytest.raises(Mistake, match="x' is used before"):
+    with pytest.raises(RuntimeErrorReport, match="x' is used before"):
         checked(counter(tmp_path, step.format("<")), engine)
-    with pytest.raises(Mistake, match="used before"):
+    with pytest.raises(RuntimeErrorReport, match="used before"):
         checked(counter(tmp_path, r"Zero' /\ x' = 0", "Zero == x = 0"), engine)
 
 
@@ -328,7 +328,7 @@ def test_a_large_constant_is_left_to_machine_code(tmp_path):
     'x + "a"', "CASE x = 0 -> 1", 'Assert(x = 0, "no")', "x.field",
 ])  # fmt: skip
 def test_a_mistake_comes_with_its_line_and_behaviour(engine, wrong, tmp_path):
-    with pytest.raises(Mistake) as raised:
+    with pytest.raises(RuntimeErrorReport) as raised:
         checked(counter(tmp_path, f"x' = IF x < 3 THEN x + 1 ELSE {wrong}"), engine)
     assert raised.value.span.line == 6
     assert [state["x"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
@@ -415,10 +415,10 @@ def test_what_machine_code_cannot_take(step, why, tmp_path):
 
 
 @pytest.mark.parametrize(("step", "settings", "why"), [
-    ("<<x[1] + 1>>", {"limits": Limits(states=50)}, Why.STATES),
-    ("<<x[1] + 1>>", {"limits": Limits(seconds=0)}, Why.TIME),
-    ("<<x[1] + 1>>", {"memory": 1 << 18}, Why.MEMORY),
-    ("Append(x, 1)", {"memory": 1 << 18}, Why.MEMORY),
+    ("<<x[1] + 1>>", {"limits": Limits(states=50)}, StopReason.STATES),
+    ("<<x[1] + 1>>", {"limits": Limits(seconds=0)}, StopReason.TIME),
+    ("<<x[1] + 1>>", {"memory": 1 << 18}, StopReason.MEMORY),
+    ("Append(x, 1)", {"memory": 1 << 18}, StopReason.MEMORY),
 ])  # fmt: skip
 def test_limits(step, settings, why, tmp_path):
     _, search = checked(counter(tmp_path, f"x' = {step}", start="x = <<0>>"), "native", **settings)

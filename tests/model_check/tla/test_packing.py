@@ -13,8 +13,8 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.check import Mistake
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
 from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.packed import PackedStore
@@ -138,21 +138,23 @@ def test_stamps_are_used_again(width, tmp_path):
 
 
 @pytest.mark.parametrize(("limits", "why"), [
-    (Limits(states=5000), Why.STATES), (Limits(seconds=0.05), Why.TIME),
+    (Limits(states=5000), StopReason.STATES), (Limits(seconds=0.05), StopReason.TIME),
 ])  # fmt: skip
 def test_limits(limits, why, tmp_path):
     path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
     with packing_at_once():
         found = checked(path, "native", threads=2, limits=limits)[1].result
     assert found.stopped is why
-    assert why is not Why.STATES or found.states == 5000
+    assert why is not StopReason.STATES or found.states == 5000
 
 
 def without_room_to_unpack():
     return patch.object(packing.PackingSearch, "_copy_to_shard", side_effect=MemoryError)
 
 
-@pytest.mark.parametrize(("most", "why"), [(500, Why.STATES), (999, Why.STATES), (1000, None)])
+@pytest.mark.parametrize(
+    ("most", "why"), [(500, StopReason.STATES), (999, StopReason.STATES), (1000, None)]
+)
 def test_the_state_limit_needs_no_room_to_unpack(most, why, tmp_path):
     path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
     with packing_at_once(batch=7), without_room_to_unpack():
@@ -167,7 +169,11 @@ Init == x \in 1..100
 Next == x' = x + 100
 Fine == 0 \div (x - 277) = 0
 Risky == Fine /\ Next"""
-    with packing_at_once(batch=2), without_room_to_unpack(), pytest.raises(Mistake) as error:
+    with (
+        packing_at_once(batch=2),
+        without_room_to_unpack(),
+        pytest.raises(RuntimeErrorReport) as error,
+    ):
         checked(put(tmp_path, module, f"INIT Init {given}"), "native", threads=2)
     assert [state["x"] for state in error.value.behaviour.states()] == [77, 177, 277]
 
@@ -200,7 +206,7 @@ Inv == x # <<9, 10, 19>>"""
     assert found == outcome(path, "interpret")
 
 
-@pytest.mark.parametrize(("depth", "why"), [(27, Why.DEPTH), (28, None)])
+@pytest.mark.parametrize(("depth", "why"), [(27, StopReason.DEPTH), (28, None)])
 def test_the_depth_limit_stops_only_if_there_is_a_deeper_state(depth, why, tmp_path):
     path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
     with packing_at_once(), without_room_to_unpack():
@@ -210,7 +216,7 @@ def test_the_depth_limit_stops_only_if_there_is_a_deeper_state(depth, why, tmp_p
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x' = x + 100 + 0 \div (x - 277)"
-    with packing_at_once(), pytest.raises(Mistake) as raised:
+    with packing_at_once(), pytest.raises(RuntimeErrorReport) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..100"), "native", threads=2)
     assert [state["x"] for state in raised.value.behaviour.states()] == [77, 177, 277]
 

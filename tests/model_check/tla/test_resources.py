@@ -16,11 +16,11 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import Mistake, check
+from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.interruption import defer_interrupt
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.tla.native import operators
 from ballotproof.model_check.tla.native.search import TlaSearch
@@ -100,7 +100,7 @@ def in_several_runs(model, folder, **resources):
     for runs in range(1, 99):
         limits = Limits(states=150 * runs)
         verdict = natively(model, limits, checkpoint=folder, resume=runs > 1, **resources)
-        if getattr(verdict, "why", None) is not Why.STATES:
+        if getattr(verdict, "why", None) is not StopReason.STATES:
             return verdict, runs
     raise AssertionError
 
@@ -137,7 +137,7 @@ Inv == x # 7 \/ y # 5"""
 @pytest.mark.parametrize("resources", [{"fingerprint": 1}, {}])
 def test_an_error_comes_with_its_behaviour(resources, tmp_path):
     model = model_with(tmp_path, "INVARIANT Risky")
-    with little_memory() if not resources else eager(), pytest.raises(Mistake) as raised:
+    with little_memory() if not resources else eager(), pytest.raises(RuntimeErrorReport) as raised:
         natively(model, **resources)
     assert [state["count"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
 
@@ -150,7 +150,7 @@ def test_liveness_is_checked_after_a_resume_and_after_the_disk(name, tmp_path):
     assert (answer(verdict), runs > 2) == (expected, True)
     with little_memory():
         verdict = natively(model)
-    assert (verdict.why, verdict.evidence.unjudged) == (Why.MEMORY, (name,))
+    assert (verdict.why, verdict.evidence.unjudged) == (StopReason.MEMORY, (name,))
 
 
 def test_a_doubt_about_symmetry_survives_a_checkpoint(tmp_path):
@@ -174,7 +174,7 @@ def test_translation_validation_still_runs(resources, tmp_path):
 
 
 def stopped_early(model, folder):
-    assert natively(model, Limits(states=100), checkpoint=folder).why is Why.STATES
+    assert natively(model, Limits(states=100), checkpoint=folder).why is StopReason.STATES
 
 
 @pytest.mark.parametrize(("file", "old", "new"), [
@@ -218,7 +218,7 @@ def test_ctrl_c_waits_for_a_checkpoint(tmp_path):
             assert defer_interrupt(threading.current_thread())
 
     with patch.object(TlaSearch, "_begin_level", interrupted):
-        assert natively(model, checkpoint=tmp_path / "run").why is Why.INTERRUPTED
+        assert natively(model, checkpoint=tmp_path / "run").why is StopReason.INTERRUPTED
     resumed = natively(model, checkpoint=tmp_path / "run", resume=True)
     assert answer(resumed) == answer(natively(model))
 

@@ -9,9 +9,9 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import Unknown, code_of, violations_of
-from ballotproof.model_check.check import Order, Walks, simulate
+from ballotproof.model_check.check import Order, SimulationSettings, simulate
 from ballotproof.model_check.explore import liveness
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
 from ballotproof.spec.lang.errors import Unsupported
 
@@ -97,7 +97,7 @@ def test_depth_first_search_refuses_what_depends_on_the_order(more, what, tmp_pa
 
 def test_a_walk_keeps_to_an_action_constraint(tmp_path):
     model = TlaModel(tank(tmp_path, "ACTION_CONSTRAINT Rises"))
-    evidence = simulate(model, Walks(seed=1, number=20, steps=50)).evidence
+    evidence = simulate(model, SimulationSettings(seed=1, number=20, steps=50)).evidence
     fill = evidence.actions[0]
     assert (evidence.states, fill.name, fill.transitions) == (4, "Fill", 3 * 20)
 
@@ -123,7 +123,10 @@ Inv == TLCGet("level") > 0
 Settles == <>[](x = 0)"""
     given = "SPECIFICATION Spec PROPERTY Settles INVARIANT Inv"
     assert list(traces_of(check_module(put(tmp_path, module, given)))) == ["Settles"]
-    assert check_module(put(tmp_path, module, f"{given} CONSTRAINT Shallow")).why is Why.CONSTRAINT
+    assert (
+        check_module(put(tmp_path, module, f"{given} CONSTRAINT Shallow")).why
+        is StopReason.CONSTRAINT
+    )
 
 
 @pytest.mark.skipif(not hasattr(signal, "pthread_kill"), reason="needs POSIX signals")
@@ -144,7 +147,7 @@ def test_ctrl_c_ends_the_search_with_its_counts(tmp_path):
     finally:
         signal.signal(signal.SIGINT, before)
     assert isinstance(verdict, Unknown)
-    assert (verdict.why, verdict.evidence.states >= sent[0]) == (Why.INTERRUPTED, True)
+    assert (verdict.why, verdict.evidence.states >= sent[0]) == (StopReason.INTERRUPTED, True)
 
 
 def summary_of(path, **options):
@@ -171,4 +174,7 @@ VARIABLE x
 Init == x = 0
 Next == (\A s \in SUBSET (1..40) : x \notin s) /\ x' = x"""
     model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next"))
-    assert simulate(model, Walks(seed=1), limits=Limits(seconds=0.05)).why is Why.TIME
+    assert (
+        simulate(model, SimulationSettings(seed=1), limits=Limits(seconds=0.05)).why
+        is StopReason.TIME
+    )

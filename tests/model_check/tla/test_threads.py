@@ -13,8 +13,8 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.check import Mistake
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.native.search import batch
 from ballotproof.model_check.tla.native import library, model_kernel, packed, thread_pool
 
@@ -128,21 +128,21 @@ def test_threads_make_each_value_once_while_tables_grow(tmp_path):
 
 
 @pytest.mark.parametrize(("settings", "why"), [
-    ({"limits": Limits(states=5000)}, Why.STATES),
-    ({"limits": Limits(seconds=0.03)}, Why.TIME),
-    ({"memory": 1 << 20}, Why.MEMORY),
+    ({"limits": Limits(states=5000)}, StopReason.STATES),
+    ({"limits": Limits(seconds=0.03)}, StopReason.TIME),
+    ({"memory": 1 << 20}, StopReason.MEMORY),
 ])  # fmt: skip
 def test_limits(settings, why, tmp_path):
     path = counter(tmp_path, GROWING.format(40), start="x = {}")
     with eager(16):
         found = checked(path, "native", threads=2, **settings)[1].result
     assert found.stopped is why
-    assert why is not Why.STATES or found.states == 5000
+    assert why is not StopReason.STATES or found.states == 5000
 
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x < 2000 /\ x' = x + 1000 + 0 \div (x - 1777)"
-    with eager(50), pytest.raises(Mistake) as raised:
+    with eager(50), pytest.raises(RuntimeErrorReport) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..1000"), "native", threads=2)
     assert [state["x"] for state in raised.value.behaviour.states()] == [777, 1777]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode, code_of
-from ballotproof.model_check.check import Mistake
+from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.native.search.memory import process_bytes
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import Unsupported
@@ -25,7 +25,7 @@ def written(case, folder):
 def code(path, engine="auto"):
     try:
         return code_of(check_module(path, engine, process_bytes() + (1 << 28)))
-    except Mistake as error:
+    except RuntimeErrorReport as error:
         if error.behaviour is None:
             raise error.__cause__.error from None
         return ExitCode.SPEC

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3 import unroll
 from ballotproof.model_check.bound import check_bounded
-from ballotproof.model_check.check import Order, Walks, check, simulate
+from ballotproof.model_check.check import Order, SimulationSettings, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
@@ -150,13 +150,13 @@ class Wide(Protocol):
 def test_an_action_with_very_many_choices_is_sampled():
     model = Model(name="wide", protocol=Wide, sizes={Node: 10})
     assert check(model).evidence.cross_checked == 11
-    triples = Interpreter.triples
+    triples = Interpreter.successor_tuples
 
     def stuttering(self, state):
         return [(name, arguments, state) for name, arguments, _ in triples(self, state)]
 
     with (
-        patch.object(Interpreter, "triples", stuttering),
+        patch.object(Interpreter, "successor_tuples", stuttering),
         patch.object(Interpreter, "successors", stuttering),
         pytest.raises(Disagreement, match="after pick"),
     ):
@@ -183,7 +183,7 @@ def test_native_code_that_loses_an_action():
     with lost(), pytest.raises(Disagreement, match="up has 1 steps in plain Python, but 0"):
         natively(grid(9))
     with lost(), pytest.raises(Disagreement, match="up has 1 steps"):
-        simulate(grid(9), Walks(seed=1, number=5), engine=Engine.NATIVE, cache=False)
+        simulate(grid(9), SimulationSettings(seed=1, number=5), engine=Engine.NATIVE, cache=False)
 
 
 def test_native_code_that_drops_successors():

@@ -12,7 +12,7 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.prover import ProverSettings
@@ -194,7 +194,7 @@ def test_what_is_unsafe_is_not_proved(text: str, tmp_path: Path) -> None:
     broken = []
     for model in (small, large):
         system = Interpreter(read(model.protocol, model), model)
-        broken.append(bool(breadth_first(system, Claims(system)).findings))
+        broken.append(bool(breadth_first(system, PropertyChecker(system)).findings))
     assert broken == [False, True]
     assert prove(found.proof, ProverSettings(resources=1_000_000), cache=False).code != 0
 

@@ -24,7 +24,7 @@ def test_with_buckets_that_overflow_past_the_end_and_tags_that_agree(mask, compi
     code = Compiled(SOURCE, checked=True, exported=names) if compiled else Interpreted(SOURCE)
     find, enter, rehash = map(code.function, names)
     chance, numbers = random.Random(mask), {}
-    keys, table, again = code.memory(83), code.memory(8 * 7), code.memory(8 * 7)
+    keys, table, again = code.allocate(83), code.allocate(8 * 7), code.allocate(8 * 7)
     while len(numbers) < 83:
         key = ~(chance.randrange(-(2**63), 2**63) & mask)
         assert find(keys, 0, 0, table, 7, 0, key, key) == numbers.get(key, -1)
@@ -32,6 +32,6 @@ def test_with_buckets_that_overflow_past_the_end_and_tags_that_agree(mask, compi
             keys[numbers.setdefault(key, len(numbers))] = key
             enter(table, 7, key, numbers[key])
     for first, end in ((0, 2), (2, 2), (2, 83)):
-        rehash(keys, again, first, end, 0, 7, code.memory(4))
+        rehash(keys, again, first, end, 0, 7, code.allocate(4))
     for one in (table, again):
         assert {key: find(keys, 0, 0, one, 7, 0, key, key) for key in numbers} == numbers

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
@@ -93,7 +93,7 @@ def test_a_promise_reports_votes_of_lower_ballots_only(monkeypatch: pytest.Monke
     monkeypatch.setattr(Packing, "from_layout", noted)
     model = paxos(4)
     system = Interpreter(read(model.protocol, model), model)
-    native(system, Claims(system), Limits(states=10))
+    native(system, PropertyChecker(system), Limits(states=10))
     assert sizes == [165 - 60]
 
 

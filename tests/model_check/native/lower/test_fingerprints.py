@@ -22,9 +22,9 @@ from click.testing import CliRunner
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Exploration, Limits, Why
+from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import fingerprints
@@ -77,7 +77,7 @@ def explored(
     system = system_of(model)
     return native(
         system,
-        Claims(system, deadlock=model.deadlock),
+        PropertyChecker(system, deadlock=model.deadlock),
         limits or Limits(),
         code=code,
         symmetry=system.symmetry() if symmetric else None,
@@ -111,12 +111,12 @@ def test_the_program_and_python_make_the_same_marks(
             made = Compiled(
                 text, cache=False, checked=True, exported=("hash_record", "hash_stored")
             )
-        factors = made.memory(len(drawn.factors))
+        factors = made.allocate(len(drawn.factors))
         for i, factor in enumerate(drawn.signed_factors()):
             factors[i] = factor
         for _ in range(20):
             key = packing.pack([chance.getrandbits(w) for w in widths])
-            record = made.memory(size + 4)
+            record = made.allocate(size + 4)
             with made.view(record, 0, packing.size) as view:
                 view[:] = key
             hashed = made.function("hash_record")(record, 0, factors)
@@ -124,7 +124,7 @@ def test_the_program_and_python_make_the_same_marks(
                 mark = bytes(view)
             assert mark == drawn.fingerprint(key)
             assert int.from_bytes(mark, "little") < 1 << bits
-            stored = made.memory(4)
+            stored = made.allocate(4)
             with made.view(stored, 16, 16) as view:
                 view[:] = mark
             assert made.function("hash_stored")(stored, 1, factors) == hashed
@@ -231,17 +231,17 @@ def test_a_counterexample_is_as_short(identity: str, symmetric: bool) -> None:
 def test_limits_are_exact(threads: int) -> None:
     for most in (1_000, 2_345, 8_831):
         found = explored(FIVE, threads, limits=Limits(states=most))
-        assert (found.states, sum(found.levels), found.stopped) == (most, most, Why.STATES)
+        assert (found.states, sum(found.levels), found.stopped) == (most, most, StopReason.STATES)
         if threads == 1:
             whole = explored(FIVE, seed=None, limits=Limits(states=most))
             assert figures(found) == figures(whole)
     found = explored(FIVE, threads, limits=Limits(depth=9))
-    assert (found.stopped, found.depth, found.states) == (Why.DEPTH, 9, sum(found.levels))
+    assert (found.stopped, found.depth, found.states) == (StopReason.DEPTH, 9, sum(found.levels))
 
 
 @pytest.mark.usefixtures("always")
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(program_search, "processors", lambda: 2)
+    monkeypatch.setattr(program_search, "count_processors", lambda: 2)
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 2_000)
     assert figures(explored(FIVE, None)) == figures(explored(FIVE, seed=None))
 
@@ -252,7 +252,7 @@ def test_memory_that_is_full_ends_the_search(monkeypatch: pytest.MonkeyPatch) ->
     monkeypatch.setattr(program_search, "BUDGET", 100)
     monkeypatch.setattr(store, "MOST_HELD", 300)
     found = explored(FIVE)
-    assert (found.stopped, found.disk_bytes) == (Why.MEMORY, 0)
+    assert (found.stopped, found.disk_bytes) == (StopReason.MEMORY, 0)
     assert 300 < found.states < 8_832
 
 
@@ -261,7 +261,7 @@ def test_states_that_are_no_longer_are_kept() -> None:
     found = explored(PAXOS)
     assert found.fingerprint is not None
     assert found.fingerprint.bits is None
-    assert found.fingerprint.omission == 0
+    assert found.fingerprint.omission_probability == 0
     assert figures(found) == figures(explored(PAXOS, seed=None))
 
 
@@ -277,7 +277,7 @@ def test_with_few_bits_states_are_omitted(bits: int, monkeypatch: pytest.MonkeyP
         assert found.states < 8_832
         assert found.states <= 1 << bits
         assert found.fingerprint is not None
-        assert (found.fingerprint.bits, found.fingerprint.omission) == (bits, 1.0)
+        assert (found.fingerprint.bits, found.fingerprint.omission_probability) == (bits, 1.0)
 
 
 @pytest.mark.usefixtures("always")
@@ -295,7 +295,9 @@ def test_no_more_searches_omit_a_state_than_the_formula_says(
     omitted = sum(f.states < 288 for f in found)
     below = 288 * 289 / 2 / (1 << 18)
     assert 0 < omitted < below * searches + 3 * (below * searches) ** 0.5
-    assert {f.fingerprint.omission for f in found if f.fingerprint and f.states == 288} == {below}
+    assert {
+        f.fingerprint.omission_probability for f in found if f.fingerprint and f.states == 288
+    } == {below}
 
 
 @pytest.mark.usefixtures("always")
@@ -308,7 +310,7 @@ def test_what_is_found_is_real_though_states_are_taken_for_others(
     monkeypatch.setattr(fingerprints, "BITS", bits)
     (one,) = [f for f in shipped_models() if f.identity == identity]
     system = Interpreter(read(one.model.protocol, one.model), one.model)
-    least = shortest(breadth_first(system, Claims(system, deadlock=one.model.deadlock)))
+    least = shortest(breadth_first(system, PropertyChecker(system, deadlock=one.model.deadlock)))
     assert least is not None
     for seed in range(3):
         found = explored(one.model, 1 + seed % 2, seed=seed, symmetric=seed % 3 == 0)
@@ -322,8 +324,8 @@ def test_what_is_found_is_real_though_states_are_taken_for_others(
             assert states[0] in set(system.initial())
             for before, after in pairwise(states):
                 assert after in {t.target for t in system.successors(before)}
-            broken = Claims(system, deadlock=False)
-            failing = broken.state(states[-1]) + broken.step(states[-2], states[-1])
+            broken = PropertyChecker(system, deadlock=False)
+            failing = broken.check_state(states[-1]) + broken.check_step(states[-2], states[-1])
             assert finding.name in {b.name for b in failing}
 
 

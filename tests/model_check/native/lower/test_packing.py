@@ -63,7 +63,7 @@ def test_a_bit_that_is_not_kept_is_noticed() -> None:
         ),
     ):
         ask = code.function("check_dropped_bits" if isinstance(code, Interpreted) else "run")
-        given_words = code.memory(2)
+        given_words = code.allocate(2)
         for words, number in (([0b1101, 3], None), ([0b10, 0], 3), ([0, 0b100], 5), ([2, 4], 3)):
             given_words[0], given_words[1] = words
             assert packing.violated_bound(words) == number
@@ -83,9 +83,9 @@ def test_machine_code_packs_as_python_does() -> None:
         widths = packing.masks
         source = program(packing)
         for code in (Interpreted(source), Compiled(source, checked=True, cache=False)):
-            given_words, back = code.memory(len(widths)), code.memory(len(widths))
-            key = code.memory(packing.words)
-            stored = code.memory(3 * packing.size // 8 + 2)
+            given_words, back = code.allocate(len(widths)), code.allocate(len(widths))
+            key = code.allocate(packing.words)
+            stored = code.allocate(3 * packing.size // 8 + 2)
             states = [[chance.getrandbits(63) & m for m in packing.masks] for _ in range(3)]
             for at, words in enumerate(states):
                 for i, word in enumerate(words):

@@ -59,8 +59,8 @@ def test_the_same_result_as_cpython(checked: bool) -> None:
     compiled, interpreted = Compiled(SOURCE, checked=checked, cache=False), Interpreted(SOURCE)
     chance = random.Random(1)
     run, same = compiled.function("run"), interpreted.function("run")
-    words, halves = compiled.memory(8), compiled.memory(8, half=True)
-    their_words, their_halves = interpreted.memory(8), interpreted.memory(8, half=True)
+    words, halves = compiled.allocate(8), compiled.allocate(8, half=True)
+    their_words, their_halves = interpreted.allocate(8), interpreted.allocate(8, half=True)
     for _ in range(2_000):
         x, y = chance.randrange(-5, 30), chance.randrange(-9, 20)
         assert run(words, halves, x, y) == same(their_words, their_halves, x, y), (x, y)
@@ -75,20 +75,20 @@ def test_a_local_is_zero_until_it_is_assigned() -> None:
 
 def test_a_checked_program_says_that_it_left_its_memory() -> None:
     code = Compiled(SOURCE, checked=True, cache=False)
-    memory = code.memory(4)
+    memory = code.allocate(4)
     store = code.function("rehash")
     assert store(memory, 3, 42) == 42
     for outside in (4, -1, 1 << 40):
         with pytest.raises(InternalError, match=r"index .* into \d+ elements"):
-            store(code.memory(4), outside, 42)
+            store(code.allocate(4), outside, 42)
 
 
 def test_memory_is_zero_and_keeps_its_content_when_it_grows() -> None:
     code = Compiled(SOURCE, cache=False)
     for half in (False, True):
-        memory = code.memory(3, half=half)
+        memory = code.allocate(3, half=half)
         memory[1] = -7
-        larger = code.grown(memory, 5, half=half)
+        larger = code.grow(memory, 5, half=half)
         assert [larger[i] for i in range(5)] == [0, -7, 0, 0, 0]
 
 
@@ -108,7 +108,7 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
 
     def result() -> int:
         code = Compiled(SOURCE)
-        return code.function("rehash")(code.memory(4), 2, 9)
+        return code.function("rehash")(code.allocate(4), 2, 9)
 
     assert [result(), result()] == [9, 9]
     assert len(made) == 1
@@ -175,7 +175,7 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
     monkeypatch.setattr(runtime, "FOR_BEST", 8)
     for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
         code = Compiled(text, cache=False)
-        code.expect(ahead)
+        code.expect_more_work(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
         assert [seen.count((x is object_code.Tier.BEST, x)) for x in object_code.Tier] == calls
 
@@ -249,7 +249,7 @@ def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
     )
     for name in names * 20:
         x, y = chance.randrange(-3, 9), chance.randrange(-3, 9)
-        mine, theirs = (code.function(name)(code.memory(2), x, y) for code in codes)
+        mine, theirs = (code.function(name)(code.allocate(2), x, y) for code in codes)
         assert mine == theirs, (name, x, y)
 
 
@@ -259,7 +259,7 @@ def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
     text += f"def rehash(p, q):\n    return transfer(p, 1, q, 2, {words})\n"
     for code in (Interpreted(text), Compiled(text), Compiled(text, quick=False)):
         for at in range(words + 2):
-            p, q, inside = code.memory(words + 2), code.memory(words + 3), 1 <= at <= words
+            p, q, inside = code.allocate(words + 2), code.allocate(words + 3), 1 <= at <= words
             p[at] = -(1 << 63) >> at
             assert code.function("run")(p, q) == (not inside)
             code.function("rehash")(p, q)
@@ -270,6 +270,6 @@ def test_the_compiler_works_after_it_has_given_back_its_pages() -> None:
     code = Compiled(
         "def run(x):\n    return x\ndef repartition(x):\n    return x + 1\n", cache=False
     )
-    assert (code.shed(), code.shed()) == (True, False)
+    assert (code.free_compiler_memory(), code.free_compiler_memory()) == (True, False)
     assert code.function("repartition")(1) == 2
-    assert code.shed()
+    assert code.free_compiler_memory()

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
@@ -114,7 +114,7 @@ def count(monkeypatch: pytest.MonkeyPatch) -> Count:
 def searched(model: Model, kept: Path | None, **options: Any) -> Exploration:
     system = system_of(model)
     symmetry = system.symmetry() if options.pop("symmetry", False) else None
-    claims = Claims(system, options.pop("selected", None))
+    claims = PropertyChecker(system, options.pop("selected", None))
     cache = Cache(kept, kind=PROGRAM)
     return native(system, claims, kept=cache, code=Interpreted, symmetry=symmetry, **options)
 
@@ -155,7 +155,7 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                     estimate_bounds(system, bounds)
                     bounds.equalise_related_ints()
                     kept.save_sampled_bounds(bounds)
-                sources.append(kept.program(Claims(system), bounds, symmetry))
+                sources.append(kept.program(PropertyChecker(system), bounds, symmetry))
             made, found = sources
             for name in ("text", "packing", "words", "actions", "batch", "successors", "record",
                          "scratch", "saved", "pending", "factors", "stride"):  # fmt: skip

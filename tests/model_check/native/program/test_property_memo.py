@@ -41,7 +41,7 @@ def test_of_any_states_and_steps(model, monkeypatch):
         assert ("k0 = ~" in source.text) == bool(share)
         code = Compiled(source.text, exported=("check_invariants", "check_step"))
         check, steps = code.function("check_invariants"), code.function("check_step")
-        words, scratch = code.memory(2), code.memory(source.scratch)
+        words, scratch = code.allocate(2), code.allocate(source.scratch)
         chance, found = random.Random(0), []
         for _ in range(4_000):
             words[1] = words[0] ^ 1 << chance.randrange(source.packing.bits)

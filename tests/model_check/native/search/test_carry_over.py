@@ -2,9 +2,9 @@
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
@@ -52,7 +52,9 @@ def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
 
     def searched(most=None, **more):
         options = {"symmetry": symmetry, "resources": Resources(threads=threads, **more)}
-        return native(system, Claims(system), Limits(states=most), code=Interpreted, **options)
+        return native(
+            system, PropertyChecker(system), Limits(states=most), code=Interpreted, **options
+        )
 
     whole = searched()
     rewritten = request.getfixturevalue("rewritten")
@@ -70,7 +72,11 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
     def searched(most=None, **more):
         resources = Resources(threads=threads, **more)
         return native(
-            system, Claims(system), Limits(states=most), code=Interpreted, resources=resources
+            system,
+            PropertyChecker(system),
+            Limits(states=most),
+            code=Interpreted,
+            resources=resources,
         )
 
     whole = figures(searched())
@@ -109,7 +115,7 @@ def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
 
     monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", long_ago)
     system = interpreter(counting(2, nodes=1))
-    assert native(system, Claims(system), code=Interpreted).seconds > 1_000
+    assert native(system, PropertyChecker(system), code=Interpreted).seconds > 1_000
     assert rewritten
 
 
@@ -122,8 +128,8 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(program_search.ProgramSearch, "widen_for_last_states", took_long)
     system = interpreter(counting(2, nodes=1))
-    found = native(system, Claims(system), Limits(seconds=500), code=Interpreted)
-    assert (found.stopped, found.seconds > 1_000) == (Why.TIME, True)
+    found = native(system, PropertyChecker(system), Limits(seconds=500), code=Interpreted)
+    assert (found.stopped, found.seconds > 1_000) == (StopReason.TIME, True)
 
 
 @pytest.mark.slow

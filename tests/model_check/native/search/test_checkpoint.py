@@ -24,9 +24,9 @@ from typing import Any
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Exploration, Limits, Why
+from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 from ballotproof.model_check.native.machine.runtime import Compiled
 from ballotproof.model_check.native.search import checkpoint, program_search, store
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -47,7 +47,7 @@ def explored(
     model: Model, resources: Resources | None = None, limits: Limits | None = None
 ) -> Exploration:
     system = system_of(model)
-    claims = Claims(system, deadlock=model.deadlock)
+    claims = PropertyChecker(system, deadlock=model.deadlock)
     return native(
         system,
         claims,
@@ -92,7 +92,7 @@ def test_a_search_in_pieces_ends_as_one_in_one_piece(
     found = explored(model, resources, Limits(states=500))
     pieces = 1
     while found.stopped is not None:
-        assert (found.stopped, found.checkpoint) == (Why.STATES, str(tmp_path))
+        assert (found.stopped, found.checkpoint) == (StopReason.STATES, str(tmp_path))
         assert found.states == sum(found.levels)
         resources = replace(resources, resume=True, threads=threads[pieces % 2])
         found = explored(model, resources, Limits(states=found.states + 2_500))
@@ -106,10 +106,10 @@ def test_a_search_in_pieces_ends_as_one_in_one_piece(
 def test_other_limits_put_it_down_too(tmp_path: Path) -> None:
     whole = figures(explored(FIVE))
     found = explored(FIVE, Resources(threads=1, checkpoint=tmp_path), Limits(seconds=0.001))
-    assert found.stopped is Why.TIME
+    assert found.stopped is StopReason.TIME
     again = Resources(threads=2, checkpoint=tmp_path, resume=True)
     found = explored(FIVE, again, Limits(depth=9))
-    assert found.stopped is Why.DEPTH
+    assert found.stopped is StopReason.DEPTH
     assert figures(explored(FIVE, again)) == whole
 
 
@@ -175,7 +175,7 @@ def test_a_full_disk_ends_the_search_and_costs_nothing(
     with monkeypatch.context() as patch:
         patch.setattr(checkpoint, "_write_all", full)
         found = explored(FIVE, replace(resources, resume=True))
-    assert found.stopped is Why.DISK
+    assert found.stopped is StopReason.DISK
     assert 2_000 < found.states < 8_832
     whole = figures(explored(FIVE))
     assert figures(explored(FIVE, replace(resources, resume=True))) == whole

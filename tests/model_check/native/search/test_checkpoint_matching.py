@@ -19,7 +19,7 @@ import msgspec
 import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits
 from ballotproof.model_check.frontend.read import read
@@ -122,7 +122,7 @@ def explored(
     system = Interpreter(read(model.protocol, model), model)
     return native(
         system,
-        Claims(system, deadlock=model.deadlock),
+        PropertyChecker(system, deadlock=model.deadlock),
         Limits(states=states),
         code=Compiled,
         symmetry=system.symmetry() if symmetric else None,

@@ -6,9 +6,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, Why
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
@@ -46,7 +46,7 @@ def filled(size, keys, parents, *, compiled=True):
     code = (
         Compiled(text, checked=True, cache=False, exported=names) if compiled else Interpreted(text)
     )
-    memories = code.memory(len(keys) // 8 + 2), code.memory(len(parents) // 4 + 1, half=True)
+    memories = code.allocate(len(keys) // 8 + 2), code.allocate(len(parents) // 4 + 1, half=True)
     for memory, data in zip(memories, (keys, parents), strict=True):
         code.view(memory, 0, len(data))[:] = data
     made = CompressedStates(code, size)
@@ -73,7 +73,7 @@ def test_any_keys_come_back_and_no_others_are_known(size, compiled, monkeypatch)
         its_keys, its_parents, states = made.decompress(memories[1], first, 420)
         assert bytes(code.view(its_keys, 0, states * size)) == b"".join(keys[first:][:states])
         assert [its_parents[i] for i in range(states)] == list(parents[first:][:states])
-    record = code.memory(4)
+    record = code.allocate(4)
     for number, key in enumerate(keys):
         other = (int.from_bytes(key) ^ 1 << number % (8 * size)).to_bytes(size)
         for asked in (key, other):
@@ -109,11 +109,13 @@ def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
 def test_they_go_to_disk_and_into_checkpoints_as_they_were(held, tmp_path, monkeypatch, at_once):
     def searched(most=None, **resources):
         system = system_of(FIVE)
-        return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
+        return native(
+            system, PropertyChecker(system), Limits(states=most), resources=Resources(**resources)
+        )
 
     whole = searched()
     assert not at_once[-1].count
     monkeypatch.setattr(store, "MOST_HELD", held)
-    assert searched(6_000, threads=1, checkpoint=tmp_path).stopped is Why.STATES
+    assert searched(6_000, threads=1, checkpoint=tmp_path).stopped is StopReason.STATES
     assert any(x.count for x in at_once)
     assert figures(searched(threads=2, checkpoint=tmp_path, resume=True)) == figures(whole)

@@ -23,8 +23,8 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.progress import format_progress
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore import search
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.search import Exploration, Limits, Report, Why
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Exploration, Limits, Report, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.search import distributed, ray_worker
 from ballotproof.model_check.native.search.distributed import ClusterOptions, DistributedSearch
@@ -61,7 +61,7 @@ def searched(
     selected = None if model.properties is None else set(model.properties)
     return native(
         system,
-        Claims(system, selected, deadlock=model.deadlock),
+        PropertyChecker(system, selected, deadlock=model.deadlock),
         limits or Limits(),
         symmetry=system.symmetry() if symmetric else None,
         report=report,
@@ -148,22 +148,26 @@ def test_workers_that_are_lost_for_ever(fake: FakeRay) -> None:
     spread = ClusterOptions(2)
     spread.on_round = lambda actors: fake.kill(actors[0])
     found = searched(SOUND[0], spread)
-    assert found.stopped is Why.WORKERS
+    assert found.stopped is StopReason.WORKERS
     assert len(fake.actors) == 2 * 4
 
 
 @pytest.mark.parametrize(
     ("died_of", "why", "by"),
     [
-        (fake_ray.OutOfMemoryError("Task was killed"), Why.MEMORY, "Ray has killed workers"),
-        (fake_ray.ObjectStoreFullError(), Why.MEMORY, "Ray has killed workers"),
-        (fake_ray.NodeDiedError("The node has died"), Why.WORKERS, "The node has died"),
-        (fake_ray.ActorUnschedulableError("It is not there"), Why.WORKERS, "It is not there"),
-        (fake_ray.RayActorError("One line.\n\tAnd a reason."), Why.WORKERS, "And a reason."),
-        (fake_ray.RayTaskError(fake_ray.NodeDiedError("Lost")), Why.WORKERS, "Lost"),
+        (fake_ray.OutOfMemoryError("Task was killed"), StopReason.MEMORY, "Ray has killed workers"),
+        (fake_ray.ObjectStoreFullError(), StopReason.MEMORY, "Ray has killed workers"),
+        (fake_ray.NodeDiedError("The node has died"), StopReason.WORKERS, "The node has died"),
+        (
+            fake_ray.ActorUnschedulableError("It is not there"),
+            StopReason.WORKERS,
+            "It is not there",
+        ),
+        (fake_ray.RayActorError("One line.\n\tAnd a reason."), StopReason.WORKERS, "And a reason."),
+        (fake_ray.RayTaskError(fake_ray.NodeDiedError("Lost")), StopReason.WORKERS, "Lost"),
     ],
 )
-def test_why_workers_are_lost(fake: FakeRay, died_of: Exception, why: Why, by: str) -> None:
+def test_why_workers_are_lost(fake: FakeRay, died_of: Exception, why: StopReason, by: str) -> None:
     """Once, they are replaced; again and again, it is told what happens to them."""
     spread, left = ClusterOptions(2, box=64), 1
 
@@ -184,9 +188,9 @@ def test_why_workers_are_lost(fake: FakeRay, died_of: Exception, why: Why, by: s
 def test_what_no_other_worker_can_mend(fake: FakeRay) -> None:
     spread = ClusterOptions(2)
     spread.on_round = lambda actors: fake.kill(actors[0], fake_ray.OutOfDiskError())
-    assert searched(SOUND[0], spread).stopped is Why.DISK
+    assert searched(SOUND[0], spread).stopped is StopReason.DISK
     spread.on_round = lambda actors: fake.kill(actors[0], fake_ray.RayTaskError(MemoryError()))
-    assert searched(SOUND[0], spread).stopped is Why.MEMORY
+    assert searched(SOUND[0], spread).stopped is StopReason.MEMORY
     mistake = fake_ray.RayTaskError(KeyError("ours"))
     spread.on_round = lambda actors: fake.kill(actors[0], mistake)
     with pytest.raises(fake_ray.RayTaskError, match="ours"):
@@ -221,13 +225,13 @@ def test_what_was_sent_is_not_sent_again(fake: FakeRay, monkeypatch: pytest.Monk
 
 def test_limits_and_interruption(fake: FakeRay) -> None:
     found = searched(SOUND[0], ClusterOptions(2, box=64), Limits(states=500))
-    assert found.stopped is Why.STATES
+    assert found.stopped is StopReason.STATES
     assert 500 <= found.states <= 3_921
     found = searched(SOUND[0], ClusterOptions(2), Limits(depth=7))
-    assert (found.stopped, found.depth) == (Why.DEPTH, 7)
+    assert (found.stopped, found.depth) == (StopReason.DEPTH, 7)
     spread = ClusterOptions(2)
     spread.on_round = lambda actors: signal.raise_signal(signal.SIGINT)
-    assert searched(SOUND[0], spread).stopped is Why.INTERRUPTED
+    assert searched(SOUND[0], spread).stopped is StopReason.INTERRUPTED
     assert not any(actor.is_alive for actor in fake.actors)
 
 

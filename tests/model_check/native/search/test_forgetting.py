@@ -2,7 +2,7 @@
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.machine.runtime import Interpreted
@@ -44,7 +44,7 @@ class Field(Protocol):
 
 def searched(claim, most=None, **resources):
     system = interpreter(Model(name="m", protocol=Field))
-    claims, given = Claims(system, (claim,)), Resources(**resources)
+    claims, given = PropertyChecker(system, (claim,)), Resources(**resources)
     return native(system, claims, Limits(states=most), code=Interpreted, resources=given)
 
 

@@ -5,7 +5,7 @@ from array import array
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.kernels import kernel_text
@@ -124,13 +124,13 @@ def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size)
         exported=("sort_level", "rehash", "found"),
     )
     states = [bytes([x]) + chance.randbytes(size - 1) for x in chance.sample(range(256), 100)]
-    keys, parents = code.memory(25 * size), code.memory(200, half=True)
+    keys, parents = code.allocate(25 * size), code.allocate(200, half=True)
     code.view(keys, 0, 100 * size)[:] = b"".join(states)
     code.view(parents, 0, 400)[:] = array("i", range(100)).tobytes()
-    table, scratch = code.memory(8 * 9), code.memory(8)
+    table, scratch = code.allocate(8 * 9), code.allocate(8)
     code.function("rehash")(keys, table, 0, 100, 0, 9, scratch)
     code.function("sort_level")(
-        keys, parents, 9, 100, code.memory(32, half=True), table, 9, scratch
+        keys, parents, 9, 100, code.allocate(32, half=True), table, 9, scratch
     )
     assert [code.function("found")(keys, table, i, scratch) for i in range(100)] == [*range(100)]
     level = sorted(range(9, 100), key=lambda i: int.from_bytes(states[i], "little") & bits)
@@ -144,7 +144,7 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
     for group, crowd in ((1, 1), (64, 1), (64, 1_000)):
         monkeypatch.setattr(scratch_layout, "GROUP", group)
         monkeypatch.setattr(scratch_layout, "GROUP_STEPS", crowd)
-        result = native(system, Claims(system, claims), code=Interpreted)
+        result = native(system, PropertyChecker(system, claims), code=Interpreted)
         found.append((figures(result), result.findings))
     assert found[0] == found[1] == found[2]
 
@@ -158,7 +158,13 @@ def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
     system, resources = interpreter(counting(2, protocol=Broken)), Resources(threads=threads)
     for claims, most in (((), 150), (("no_second_message",), None)):
         one, other = (
-            native(system, Claims(system, claims), Limits(states=most), code=x, resources=resources)
+            native(
+                system,
+                PropertyChecker(system, claims),
+                Limits(states=most),
+                code=x,
+                resources=resources,
+            )
             for x in (Interpreted, plain)
         )
         assert (figures(one), one.findings) == (figures(other), other.findings)

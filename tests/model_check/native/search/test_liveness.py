@@ -9,11 +9,11 @@ from ballotproof.model_check import check as checking
 from ballotproof.model_check.answers.bounds import liveness_property_names
 from ballotproof.model_check.explore import takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
-from ballotproof.model_check.explore.fairness import demands_of
+from ballotproof.model_check.explore.fairness import fairness_assumptions
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import PredicateProperties
-from ballotproof.model_check.explore.search import Limits, MistakeFound
+from ballotproof.model_check.explore.property_checks import PropertyChecker
+from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower.bounds import Bounds
@@ -48,11 +48,11 @@ from .test_search import interpreter
 
 def agree(model, code=Interpreted, most=150):
     """What both find; None if the states cannot be listed."""
-    system, bounds, demands = interpreter(model), Bounds(), demands_of(model)
-    claims = Claims(system, system.liveness)
+    system, bounds, demands = interpreter(model), Bounds(), fairness_assumptions(model)
+    claims = PropertyChecker(system, system.liveness)
     try:
         found = breadth_first(system, claims, Limits(states=most))
-    except MistakeFound:
+    except RuntimeErrorFound:
         return None
     if not found.complete or not found.states:
         return None
@@ -69,7 +69,7 @@ def agree(model, code=Interpreted, most=150):
                 keep_going=True,
                 sift=sift,
             )
-        except MistakeFound:
+        except RuntimeErrorFound:
             return "a mistake"
         return tuple(f.name for f in mine.findings), mine.vacuous, mine.stopped
 

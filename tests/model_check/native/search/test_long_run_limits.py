@@ -11,7 +11,7 @@ from ballotproof.model_check import check as checking
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Search, Why
+from ballotproof.model_check.explore.search import Search, StopReason
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.machine import runtime
 from ballotproof.model_check.native.search import liveness as long_run
@@ -75,7 +75,7 @@ def test_the_peak_counts_the_long_run(monkeypatch, worth):
     resources = Resources(memory_bytes=1 << 30) if worth else Resources(memory_bytes=1 << 41)
     verdict = checking.check(fair_lock.MODELS[2], resources=resources)
     assert verdict.evidence.memory_bytes == 1 << 40
-    assert verdict.why is Why.MEMORY if worth else verdict
+    assert verdict.why is StopReason.MEMORY if worth else verdict
 
 
 @pytest.mark.parametrize("option", ["--threads 1", "--disk d", "--hash-only 64"])

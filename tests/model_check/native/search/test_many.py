@@ -9,9 +9,9 @@ import pytest
 from ballotproof.model_check import check as checking
 from ballotproof.model_check.explore import adaptive_symmetry, takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, MistakeFound, Stopped, Why
+from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound, Stopped, StopReason
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower import canonical, fingerprints
 from ballotproof.model_check.native.machine import interface
@@ -136,7 +136,7 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     )
     system = interpreter(model(Pointers, {Node: 5}))
     options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
-    (finding,) = native(system, Claims(system), code=Interpreted, **options).findings
+    (finding,) = native(system, PropertyChecker(system), code=Interpreted, **options).findings
     assert len(finding.path.steps) == 4
     assert fingerprint or len(starts) == 1
 
@@ -147,7 +147,9 @@ def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
     def compare(model, most):
         system, chance = interpreter(model), random.Random(0)
         symmetry = system.symmetry()
-        states = breadth_first(system, Claims(system, ()), Limits(states=most)).expanded[-24:]
+        states = breadth_first(system, PropertyChecker(system, ()), Limits(states=most)).expanded[
+            -24:
+        ]
         for a in chance.sample(states, min(3, len(states))):
             orbit = [a, *symmetry.orbit(a)]
             assert all(symmetry.in_same_orbit(a, b) == (b in orbit) for b in [*states, *orbit[-3:]])
@@ -155,13 +157,13 @@ def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
     compare(model(Pointers, {Node: 4}), None)
     for seed in range(seeds):
         print("seed", seed)
-        with loaded(from_seed(seed).text) as (drawn,), suppress(MistakeFound):
+        with loaded(from_seed(seed).text) as (drawn,), suppress(RuntimeErrorFound):
             compare(drawn, 40)
 
 
 def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(monkeypatch):
     def stop(_):
-        raise Stopped(Why.TIME)
+        raise Stopped(StopReason.TIME)
 
     monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
     monkeypatch.setattr(
@@ -170,8 +172,8 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
         lambda _: monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", stop),
     )
     system = interpreter(model(Pointers, {Node: 3}))
-    found = native(system, Claims(system), code=Interpreted)
-    assert (found.stopped, found.states) == (Why.TIME, 9)
+    found = native(system, PropertyChecker(system), code=Interpreted)
+    assert (found.stopped, found.states) == (StopReason.TIME, 9)
 
 
 def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
@@ -193,7 +195,9 @@ def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
     system = interpreter(model(Flags, {Node: 4}))
     symmetry = system.symmetry()
     monkeypatch.setattr(symmetry, "in_same_orbit", lambda *_: False)
-    (finding,) = native(system, Claims(system), code=Interpreted, symmetry=symmetry).findings
+    (finding,) = native(
+        system, PropertyChecker(system), code=Interpreted, symmetry=symmetry
+    ).findings
     assert len(finding.path.steps) == 4
 
 

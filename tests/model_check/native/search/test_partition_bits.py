@@ -5,7 +5,7 @@ from collections import Counter
 
 import pytest
 
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
@@ -21,13 +21,15 @@ from .test_checkpoint import FIVE, figures
 @pytest.fixture(autouse=True)
 def early(monkeypatch):
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 500)
-    monkeypatch.setattr(program_search, "processors", lambda: 2)
+    monkeypatch.setattr(program_search, "count_processors", lambda: 2)
     monkeypatch.setattr(partition_bits, "UNEVEN", 0.1)
 
 
 def searched(most=None, **resources):
     system = system_of(FIVE)
-    return native(system, Claims(system), Limits(states=most), resources=Resources(**resources))
+    return native(
+        system, PropertyChecker(system), Limits(states=most), resources=Resources(**resources)
+    )
 
 
 @pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1), (2, 3)])

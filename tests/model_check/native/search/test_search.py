@@ -8,8 +8,13 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.claims import Claims, Kind
-from ballotproof.model_check.explore.search import Exploration, Limits, MistakeFound, Why
+from ballotproof.model_check.explore.property_checks import PropertyChecker, PropertyKind
+from ballotproof.model_check.explore.search import (
+    Exploration,
+    Limits,
+    RuntimeErrorFound,
+    StopReason,
+)
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.lower.bounds import Bounds
@@ -106,7 +111,7 @@ def interpreter(model: Model) -> Interpreter:
 
 def run(model: Model, limits: Limits | None = None, *, keep_going: bool = False) -> Exploration:
     system = interpreter(model)
-    claims = Claims(system, deadlock=model.deadlock)
+    claims = PropertyChecker(system, deadlock=model.deadlock)
     return native(system, claims, limits or Limits(), keep_going=keep_going, code=Interpreted)
 
 
@@ -129,7 +134,7 @@ def test_bounds_grow_until_everything_has_a_place(monkeypatch: pytest.MonkeyPatc
     model = counting(3)
     found = run(model)
     system = interpreter(model)
-    expected = breadth_first(system, Claims(system))
+    expected = breadth_first(system, PropertyChecker(system))
     assert (found.states, found.transitions) == (expected.states, expected.transitions)
     assert found.levels == expected.levels
     assert {which for which, _ in widened} == {"low", "high", "room"}
@@ -154,11 +159,11 @@ def test_states_survive_packing() -> None:
 def test_limits_of_states_and_depth_are_exact() -> None:
     model = Model(name="3", protocol=TwoPhase, sizes={ResourceManager: 3})
     found = run(model, Limits(states=100))
-    assert (found.states, found.stopped) == (100, Why.STATES)
+    assert (found.states, found.stopped) == (100, StopReason.STATES)
     found = run(model, Limits(depth=4))
-    assert (found.depth, found.stopped, found.levels) == (4, Why.DEPTH, [1, 7, 21, 38])
+    assert (found.depth, found.stopped, found.levels) == (4, StopReason.DEPTH, [1, 7, 21, 38])
     assert run(model, Limits(depth=11, states=288)).complete
-    assert run(model, Limits(seconds=0)).stopped is Why.TIME
+    assert run(model, Limits(seconds=0)).stopped is StopReason.TIME
 
 
 def test_steps_up_to_a_limit_are_counted_like_those_of_the_interpreter() -> None:
@@ -167,7 +172,7 @@ def test_steps_up_to_a_limit_are_counted_like_those_of_the_interpreter() -> None
     system = interpreter(model)
     for depth in (3, 6):
         found = run(model, Limits(depth=depth))
-        theirs = breadth_first(system, Claims(system), Limits(depth=depth))
+        theirs = breadth_first(system, PropertyChecker(system), Limits(depth=depth))
         assert found.levels == theirs.levels
         assert found.frontier <= found.levels[-1] + found.levels[-2]
 
@@ -195,7 +200,7 @@ def test_a_deadlock_is_found_at_its_depth() -> None:
     model = Model(name="m", protocol=Stuck, sizes={Node: 2}, constants={"most": 2}, deadlock=True)
     found = run(model)
     (finding,) = found.findings
-    assert finding.kind is Kind.DEADLOCK
+    assert finding.kind is PropertyKind.DEADLOCK
     assert finding.path is not None
     assert len(finding.path.steps) == 2
 
@@ -220,7 +225,7 @@ def test_every_broken_claim_is_found_with_a_shortest_behaviour() -> None:
     model = counting(2, protocol=Broken)
     found = run(model, keep_going=True)
     system = interpreter(model)
-    expected = breadth_first(system, Claims(system), keep_going=True)
+    expected = breadth_first(system, PropertyChecker(system), keep_going=True)
     lengths = {f.name: len(f.path.steps) for f in found.findings if f.path is not None}
     assert lengths == {"above_minus_two": 2, "no_second_message": 4}
     assert lengths == {f.name: len(f.path.steps) for f in expected.findings if f.path is not None}
@@ -243,7 +248,7 @@ class Mistaken(Counting):
 
 
 def test_a_mistake_is_reported_with_the_behaviour_that_leads_to_it() -> None:
-    with pytest.raises(MistakeFound) as caught:
+    with pytest.raises(RuntimeErrorFound) as caught:
         run(counting(1, nodes=1, protocol=Mistaken))
     assert caught.value.error.code == "BP504"
     assert caught.value.path is not None

@@ -18,18 +18,18 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import Unknown, Violated
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.check import Walks, simulate
+from ballotproof.model_check.check import SimulationSettings, simulate
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.explore.claims import Claims
+from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.random_walk import RandomWalks
 from ballotproof.model_check.explore.search import (
     Exploration,
     Limits,
-    MistakeFound,
     Path,
+    RuntimeErrorFound,
     Stopped,
-    Why,
+    StopReason,
 )
 from ballotproof.model_check.explore.system import State, Transition
 from ballotproof.model_check.frontend.discover import find_models, shipped_models
@@ -84,11 +84,11 @@ class Order:
         self.bounds = Bounds(find_int_flow_groups(inline(system.spec)))
         estimate_bounds(system, self.bounds)
         self.bounds.equalise_related_ints()
-        self.source = build_program(system, Claims(system), self.bounds, None, walks=True)
+        self.source = build_program(system, PropertyChecker(system), self.bounds, None, walks=True)
         self.code = Interpreted(self.source.text)
 
     def steps(self, state: State) -> list[Transition]:
-        source, memory, layout = self.source, self.code.memory, self.source.layout
+        source, memory, layout = self.source, self.code.allocate, self.source.layout
         whole = self.system.cells.cells_to_fields
         out = memory(source.successors * source.words)
         tags = memory(source.successors, half=True)
@@ -114,7 +114,9 @@ class Order:
 class Reference(RandomWalks):
     """The interpreter's walks, with the order and the numbers of the native engine."""
 
-    def __init__(self, system: Interpreter, claims: Claims, plan: WalkPlan, order: Order) -> None:
+    def __init__(
+        self, system: Interpreter, claims: PropertyChecker, plan: WalkPlan, order: Order
+    ) -> None:
         super().__init__(system, claims, Limits(), keep_going=False, report=None)
         self.plan, self.order = plan, order
         self.length = plan.steps
@@ -129,25 +131,25 @@ class Reference(RandomWalks):
         initial = self.system.initial()
         self.result.initial = len(initial)
         if not initial:
-            raise Stopped(Why.SAMPLED)
+            raise Stopped(StopReason.SAMPLED)
         for number in range(self.plan.first, self.plan.first + self.plan.walks):
             self.generator = Generator(self.plan.seed, number)
             self._one(initial[self.generator.below(len(initial))])
             self.result.walks += 1
-        raise Stopped(Why.SAMPLED)
+        raise Stopped(StopReason.SAMPLED)
 
     def _one(self, state: State) -> None:
         self._start, self._taken = state, []
         if state not in self._seen:
             self._record_state(state)
-            self._report_violations(self.claims.initial(state))
+            self._report_violations(self.claims.check_initial_state(state))
         for _ in range(self.length if self._seen[state] else 0):
             steps = self.order.steps(state)
             if state not in self._expanded:
                 self._expanded[state] = None
                 for action in {step.action for step in steps}:
                     self.result.actions[action].enabled_in += 1
-                self._report_violations(self.claims.stuck(state, len(steps)))
+                self._report_violations(self.claims.check_deadlock(state, len(steps)))
             target = self._picked(state, steps)
             if target is None:
                 return
@@ -199,22 +201,22 @@ def figures(found: Exploration) -> dict[str, Any]:
 def compare(model: Model, plan: WalkPlan, **settings: Any) -> Exploration | None:
     """**Errors** AssertionError where the walks differ; Unsupported."""
     system = system_of(model)
-    claims = Claims(system, deadlock=model.deadlock)
+    claims = PropertyChecker(system, deadlock=model.deadlock)
     mine: Exploration | None
     code = ""
     try:
         mine = native_walks(system, claims, plan, **settings)
-    except MistakeFound as mistake:
+    except RuntimeErrorFound as mistake:
         code = mistake.error.code
         mine = None
     if mine is None:
-        with pytest.raises(MistakeFound) as caught:
-            Reference(system, claims.anew(), plan, Order(system)).run()
+        with pytest.raises(RuntimeErrorFound) as caught:
+            Reference(system, claims.fresh_copy(), plan, Order(system)).run()
         assert caught.value.error.code == code
         return None
     if mine.again:  # else there is more room than the walker here has
         order = Order(system)
-        again = Claims(system, deadlock=model.deadlock)
+        again = PropertyChecker(system, deadlock=model.deadlock)
         assert figures(mine) == figures(Reference(system, again, plan, order).run())
     return mine
 
@@ -248,7 +250,7 @@ def test_machine_code_takes_the_same_walks() -> None:
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=30, steps=40)
     made = [
-        figures(native_walks(system, Claims(system), plan, code=code, checked=checked))
+        figures(native_walks(system, PropertyChecker(system), plan, code=code, checked=checked))
         for code, checked in (
             (by_cpython, True),
             (lambda text: compile_walks(text, checked=True, cache=False), True),
@@ -273,10 +275,10 @@ def test_random_specifications() -> None:
 def test_a_walk_can_be_taken_alone() -> None:
     model = find_models("broken.paxos_own_value")[0].model
     system = system_of(model)
-    found = native_walks(system, Claims(system), WalkPlan(seed=1, walks=1_000, steps=100))
+    found = native_walks(system, PropertyChecker(system), WalkPlan(seed=1, walks=1_000, steps=100))
     assert found.halted
     plan = WalkPlan(seed=1, walks=1, steps=100, first=found.walks)
-    alone = native_walks(system, Claims(system), plan)
+    alone = native_walks(system, PropertyChecker(system), plan)
     assert [f.path for f in alone.findings] == [f.path for f in found.findings]
 
 
@@ -286,10 +288,10 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=2_000, steps=60)
-    everything = native_walks(system, Claims(system), plan)
+    everything = native_walks(system, PropertyChecker(system), plan)
     assert not everything.at_least
     monkeypatch.setattr(native, "FIRST_KEPT", 1)  # still room for some batches
-    few = native_walks(system, Claims(system), plan, most_kept=1)
+    few = native_walks(system, PropertyChecker(system), plan, most_kept=1)
     assert few.at_least
     assert few.states < everything.states
     assert few.transitions == everything.transitions == 120_000
@@ -299,8 +301,8 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     broken = find_models("broken.paxos_own_value")[0].model
     system = system_of(broken)
     plan = WalkPlan(seed=3, walks=500, steps=100)
-    named = {f.name for f in native_walks(system, Claims(system), plan).findings}
-    again = native_walks(system, Claims(system), plan, most_kept=1).findings
+    named = {f.name for f in native_walks(system, PropertyChecker(system), plan).findings}
+    again = native_walks(system, PropertyChecker(system), plan, most_kept=1).findings
     assert named
     assert {f.name for f in again} == named
 
@@ -309,23 +311,23 @@ def test_limits() -> None:
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=10, steps=100)
-    found = native_walks(system, Claims(system), plan, Limits(states=50))
-    assert (found.stopped, found.states) == (Why.STATES, 51)
-    endless = WalkPlan(seed=1, walks=Walks.MANY, steps=100)
-    found = native_walks(system, Claims(system), endless, Limits(seconds=0.2))
-    assert found.stopped is Why.TIME
+    found = native_walks(system, PropertyChecker(system), plan, Limits(states=50))
+    assert (found.stopped, found.states) == (StopReason.STATES, 51)
+    endless = WalkPlan(seed=1, walks=SimulationSettings.MANY, steps=100)
+    found = native_walks(system, PropertyChecker(system), endless, Limits(seconds=0.2))
+    assert found.stopped is StopReason.TIME
 
 
 def test_many_steps_are_taken_natively_and_each_broken_claim_is_found() -> None:
     model = find_models("broken.paxos_own_value")[0].model
-    few = simulate(model, Walks(seed=1, number=2, steps=5))
+    few = simulate(model, SimulationSettings(seed=1, number=2, steps=5))
     assert few.evidence.engine == "interpret"
     sound = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
-    many = simulate(sound, Walks(seed=1, number=5_000, steps=100))
+    many = simulate(sound, SimulationSettings(seed=1, number=5_000, steps=100))
     assert isinstance(many, Unknown)
     assert many.evidence.engine == "native"
     model = replace(model, properties=None, expect=None)
-    plan = Walks(seed=1, number=2_000, steps=60)
+    plan = SimulationSettings(seed=1, number=2_000, steps=60)
     mine = simulate(model, plan, engine=Engine.NATIVE, keep_going=True)
     assert isinstance(mine, Violated)
     assert {"agreement", "proposals_safe", "choice_binds"} <= {v.name for v in mine.violations}

@@ -21,10 +21,10 @@ from .system import (
     TerminalStates,
 )
 
-__all__ = ["Broken", "Claims", "Kind"]
+__all__ = ["PropertyChecker", "PropertyKind", "ViolatedProperty"]
 
 
-class Kind(Enum):
+class PropertyKind(Enum):
     """The kind of a property."""
 
     INVARIANT = "invariant"
@@ -36,14 +36,14 @@ class Kind(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Broken:
+class ViolatedProperty:
     """A property that a state or a step violates."""
 
-    kind: Kind
+    kind: PropertyKind
     name: str
 
 
-class Claims:
+class PropertyChecker:
     """The selected properties of a system. ``selected=None`` selects all of them.
 
     With ``skip_violated``, an invariant or step invariant is not evaluated again after a search has
@@ -86,11 +86,11 @@ class Claims:
         with_premise = self._premises.premises() if self._premises else ()
         self._vacuous = [n for n in with_premise if n in self.invariants]
         self._skip_violated = skip_violated
-        self._skipped: set[Broken] = set()
+        self._skipped: set[ViolatedProperty] = set()
 
-    def anew(self) -> Claims:
+    def fresh_copy(self) -> PropertyChecker:
         """Return the same safety properties, for a search that starts again."""
-        return Claims(
+        return PropertyChecker(
             self._system,
             (*self.invariants, *self.step_invariants, *self.reachables, *self.refinements),
             deadlock=self.deadlock,
@@ -107,47 +107,49 @@ class Claims:
         """The invariants whose premise no state has satisfied yet."""
         return tuple(self._vacuous)
 
-    def note_violations(self, broken: Iterable[Broken]) -> None:
+    def note_violations(self, broken: Iterable[ViolatedProperty]) -> None:
         """Record that the search has reported these violations."""
         if self._skip_violated:
             self._skipped.update(broken)
 
-    def _not_skipped(self, kind: Kind, names: tuple[str, ...]) -> tuple[str, ...]:
-        return tuple(name for name in names if Broken(kind, name) not in self._skipped)
+    def _not_skipped(self, kind: PropertyKind, names: tuple[str, ...]) -> tuple[str, ...]:
+        return tuple(name for name in names if ViolatedProperty(kind, name) not in self._skipped)
 
-    def initial(self, state: State) -> list[Broken]:
+    def check_initial_state(self, state: State) -> list[ViolatedProperty]:
         """Return the properties that a new initial state violates."""
-        broken = self.state(state)
+        broken = self.check_state(state)
         if self._mappings and self.refinements:
             found = self._mappings.broken_initial_refinements(state)
-            broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
+            broken += [
+                ViolatedProperty(PropertyKind.REFINEMENT, n) for n in found if n in self.refinements
+            ]
         return broken
 
-    def state(self, state: State) -> list[Broken]:
+    def check_state(self, state: State) -> list[ViolatedProperty]:
         """Return the properties that a new state violates.
 
         Call it once for each state, including those outside the constraint.
         """
-        broken: list[Broken] = []
+        broken: list[ViolatedProperty] = []
         if names := self.invariants:
             if self._skipped:
-                names = self._not_skipped(Kind.INVARIANT, names)
+                names = self._not_skipped(PropertyKind.INVARIANT, names)
             if found := self._system.broken_invariants(state, names):
-                broken = [Broken(Kind.INVARIANT, n) for n in found]
+                broken = [ViolatedProperty(PropertyKind.INVARIANT, n) for n in found]
         if self._unreached or self._vacuous:
             self._record_witnesses(state)
         return broken
 
     def _record_witnesses(self, state: State) -> None:
         if self._reachability and self._unreached:
-            for name in self._reachability.reached(state, tuple(self._unreached)):
+            for name in self._reachability.satisfied_reachables(state, tuple(self._unreached)):
                 self._unreached.remove(name)
                 self.reachable_states.append(state)
         if self._premises and self._vacuous:
             for name in self._premises.premise_true(state, tuple(self._vacuous)):
                 self._vacuous.remove(name)
 
-    def unremarkable(self, states: Collection[State]) -> bool:
+    def confirm_batch(self, states: Collection[State]) -> bool:
         """Whether the system can confirm in one call that all these new states satisfy the
         constraint and the invariants. If so, they count as checked."""
         if self._batches is None or not self._batches.all_hold(states, self.invariants):
@@ -158,17 +160,21 @@ class Claims:
             self._record_witnesses(state)
         return True
 
-    def step(self, source: State, target: State) -> list[Broken]:
+    def check_step(self, source: State, target: State) -> list[ViolatedProperty]:
         """Return the properties that a step violates. A self loop is checked like any step."""
-        broken: list[Broken] = []
+        broken: list[ViolatedProperty] = []
         if names := self.step_invariants:
             if self._skipped:
-                names = self._not_skipped(Kind.STEP_INVARIANT, names)
+                names = self._not_skipped(PropertyKind.STEP_INVARIANT, names)
             if found := self._system.broken_step_invariants(source, target, names):
-                broken = [Broken(Kind.STEP_INVARIANT, n) for n in found]
+                broken = [ViolatedProperty(PropertyKind.STEP_INVARIANT, n) for n in found]
         if self._mappings and self.refinements:
             if found := self._mappings.broken_refinements(source, target):
-                broken += [Broken(Kind.REFINEMENT, n) for n in found if n in self.refinements]
+                broken += [
+                    ViolatedProperty(PropertyKind.REFINEMENT, n)
+                    for n in found
+                    if n in self.refinements
+                ]
         return broken
 
     def evaluate_around(self, state: State) -> None:
@@ -180,16 +186,16 @@ class Claims:
         """
         system = self._system
         steps = system.successors(state)
-        self.stuck(state, len(steps))
+        self.check_deadlock(state, len(steps))
         targets = dict.fromkeys(step.target for step in steps)
         for target in targets:
-            self.step(state, target)
+            self.check_step(state, target)
         for each in (state, *targets):
             system.within(each)
-            self.state(each)
+            self.check_state(each)
 
-    def stuck(self, state: State, steps: int) -> list[Broken]:
+    def check_deadlock(self, state: State, steps: int) -> list[ViolatedProperty]:
         """Return a deadlock violation if a state with this number of steps is a deadlock."""
         if not self.deadlock or steps or (self._terminal and self._terminal.is_terminal(state)):
             return []
-        return [Broken(Kind.DEADLOCK, "deadlock")]
+        return [ViolatedProperty(PropertyKind.DEADLOCK, "deadlock")]

@@ -9,7 +9,7 @@ from typing import Any
 from ....spec.lang.errors import BallotproofError, Span
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
-from ..model import Claim, Fairness, Formula, Model
+from ..model import Fairness, Formula, Model, NamedFormula
 from ..names import Meaning, Scope, Substitution
 from .actions import ActionCompiler, ActionLabel
 from .ast_builder import FILENAME, span_from_traceback
@@ -19,14 +19,14 @@ from .order_dependence import OrderDependence
 from .symmetry import Exchange, generate_group
 from .values import Value, show
 
-__all__ = ["Machine", "State", "Step"]
+__all__ = ["Evaluator", "State", "Step"]
 
 State = tuple[Value, ...]
 Step = tuple[int, tuple[Value, ...], State]
 """The index of a step's action, its arguments, and its target state."""
 
 
-class Machine:
+class Evaluator:
     """The evaluator of one TLA+ model. It compiles each formula to Python on first use."""
 
     def __init__(self, model: Model) -> None:
@@ -39,11 +39,11 @@ class Machine:
         self._detailed: Callable[[State], list[Step]] | None = None
         self._starts: str | None = None
         self._successors: tuple[str, list[ActionLabel]] | None = None
-        self._claims: dict[tuple[bool, tuple[Claim, ...]], Any] = {}
+        self._claims: dict[tuple[bool, tuple[NamedFormula, ...]], Any] = {}
         self.labels: list[ActionLabel] = []
 
     # --------------------------------------------------------------------------- behaviours
-    def starts(self) -> Callable[[Callable[[State], object]], None]:
+    def compile_initial(self) -> Callable[[Callable[[State], object]], None]:
         """Return a function that calls its argument with each initial state."""
         if not self.model.initial:
             raise EvaluationError("nothing says how it starts", "name INIT or SPECIFICATION")
@@ -69,23 +69,23 @@ class Machine:
         name, labels = self._successors
         return self.x.globals[name], labels
 
-    def detailed(self, state: State) -> list[Step]:
+    def steps_with_arguments(self, state: State) -> list[Step]:
         """Return the steps out of a state with their arguments, which costs more."""
         detailed = self._detailed
         if detailed is None:
             assert self.model.next is not None
             name, self.labels = self.steps_of.compile_successors(*self.model.next, detailed=True)
             detailed = self._detailed = self.x.globals[name]
-        with self.explained():
+        with self.translating_errors():
             return detailed(state)
 
     # -------------------------------------------------------------------------- expressions
-    def predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
+    def compile_predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
         """Compile a conjunction to a function of a state, or of a state and the next."""
         e, scope = self.conjunction(formulas)
-        return self.function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
+        return self.compile_function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
 
-    def function(self, formula: Formula, *, steps: bool = False) -> Any:
+    def compile_function(self, formula: Formula, *, steps: bool = False) -> Any:
         """Compile a formula to a function of a state, or with ``steps`` of a state and the next."""
         code = self.x.code
         now, then = code.fresh_state_name("now"), code.fresh_state_name("then")
@@ -99,26 +99,28 @@ class Machine:
         )
         return self.x.globals[name]
 
-    def alias(self) -> Any:
+    def compile_alias(self) -> Any:
         """Compile ALIAS to a function of a state and the next; None if there is none."""
         alias = self.model.alias
-        return alias and self.function((alias.formula, alias.scope), steps=True)
+        return alias and self.compile_function((alias.formula, alias.scope), steps=True)
 
-    def claims(self, claims: Sequence[Claim], *, steps: bool = False) -> Any:
+    def compile_conjunction(self, claims: Sequence[NamedFormula], *, steps: bool = False) -> Any:
         """Compile the conjunction of named formulas to one function; None if there are none."""
         if not claims:
             return None
         key = steps, tuple(claims)
         if key not in self._claims:
-            self._claims[key] = self.predicate([(c.formula, c.scope) for c in claims], steps=steps)
+            self._claims[key] = self.compile_predicate(
+                [(c.formula, c.scope) for c in claims], steps=steps
+            )
         return self._claims[key]
 
-    def value(self, e: s.Expr, scope: Scope) -> Value:
+    def evaluate_constant(self, e: s.Expr, scope: Scope) -> Value:
         """Evaluate a constant expression. **Errors** EvaluationError with its place."""
-        with self.explained():
+        with self.translating_errors():
             return self.x.evaluate_constant(e, scope)
 
-    def assumption(self, e: s.Expr, scope: Scope) -> Callable[[], Value]:
+    def compile_assumption(self, e: s.Expr, scope: Scope) -> Callable[[], Value]:
         """Compile a constant expression to a function."""
         code, name = self.x.code, self.x.code.fresh_name("assumed")
         self.x.define_function(
@@ -128,23 +130,23 @@ class Machine:
         )
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
-    def action(self, fairness: Fairness) -> Callable[[State], list[State]]:
+    def compile_fair_action(self, fairness: Fairness) -> Callable[[State], list[State]]:
         """Compile a fair action to a function that lists the successors with another subscript."""
         step = s.SubscriptedAction(fairness.action, fairness.subscript, True, at=fairness.action.at)
         name, _ = self.steps_of.compile_successors(step, fairness.scope, partial=True)
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     # ----------------------------------------------------------------------------- symmetry
-    def exchanges(self) -> list[Exchange]:
+    def symmetry_permutations(self) -> list[Exchange]:
         """Return the permutations that SYMMETRY generates, except the identity."""
         found: list[Value] = []
         for claim in self.model.symmetry:
-            found += self.value(claim.formula, claim.scope)
+            found += self.evaluate_constant(claim.formula, claim.scope)
         return generate_group(found)
 
     # ------------------------------------------------------------------------------- errors
     @contextmanager
-    def explained(self) -> Iterator[None]:
+    def translating_errors(self) -> Iterator[None]:
         """Translate the Python errors of generated code to errors in the TLA+ text."""
         try:
             yield
@@ -158,9 +160,9 @@ class Machine:
             place = span_from_traceback(error.__traceback__, self.x.code.files)
             if place is None or not in_code(error):
                 raise
-            raise self.explanation(error, place) from error
+            raise self.translate_error(error, place) from error
 
-    def explanation(self, error: Exception, place: Span) -> EvaluationError:
+    def translate_error(self, error: Exception, place: Span) -> EvaluationError:
         """Return the TLA+ error that a Python error stands for."""
         match error:
             case RecursionError():
