@@ -13,6 +13,7 @@ from . import (
     cycles,
     histories,
     others,
+    playground,
     programs,
     proof_rows,
     reduction,
@@ -340,5 +341,6 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "histories": programs.histories,
     "porcupine": histories.beside_porcupine,
     "simulator": programs.simulated,
+    "playground": playground.measure_playground,
 }
 """By name, in the order of the table."""

@@ -25,12 +25,14 @@ extensions = [
     "command_help",
     "runs",
     "live_cluster",
+    "playground",
     "navigation",
     "plain_markdown",
     "chinese",
 ]
 source_suffix = {".md": "markdown"}
-exclude_patterns = ["_build", "decisions", "locale"]  # contributors read them in the repository
+# Contributors read the decisions in the repository.
+exclude_patterns = ["_build", "_playground", "decisions", "locale"]
 nitpicky = True
 
 # `make site` builds the Chinese pages below the English ones; what is not translated is English.

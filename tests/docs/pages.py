@@ -56,7 +56,7 @@ class Session:
 def pages() -> list[Path]:
     """Every page that is written by hand."""
     found = DOCS.rglob("*.md")
-    made = (*GENERATED, DOCS / "_build")
+    made = (*GENERATED, DOCS / "_build", DOCS / "_playground")
     return sorted(p for p in found if not any(p.is_relative_to(folder) for folder in made))
 
 

@@ -3,13 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import subprocess
-import sys
-from contextlib import contextmanager
-from functools import partial
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
-from pathlib import Path
-from threading import Thread
 
 import pytest
 from playwright.sync_api import expect
@@ -21,59 +14,19 @@ from ballotproof.model_check.answers.player import HERE, Explorer, player_script
 from ballotproof.model_check.commands.explore import create_server, render_page
 from ballotproof.model_check.frontend.discover import find_models
 
+from .browser import (
+    MODULES,
+    build_site,
+    press,
+    serious,
+    serving,
+    shows,
+    static,
+    too_wide,
+    with_modules,
+)
 from .command import run_here
 from .pages import DOCS
-
-MODULES = Path(__file__).with_name("node_modules")
-with_modules = pytest.mark.skipif(not MODULES.exists(), reason="`make player` installs them")
-
-
-@contextmanager
-def serving(server):
-    with server:
-        Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        try:
-            yield f"http://127.0.0.1:{server.server_port}"
-        finally:
-            server.shutdown()
-
-
-def static(folder):
-    handler = partial(SimpleHTTPRequestHandler, directory=folder)
-    return serving(ThreadingHTTPServer(("127.0.0.1", 0), handler))
-
-
-def press(where, *names):
-    for name in names:
-        where.get_by_role("button", name=name, exact=True).click()
-
-
-def shows(where, step):
-    expect(where.locator(".now b")).to_have_text(step)
-
-
-def too_wide(tab):
-    found = []
-    for width in (360, 768, 1100, 1920):
-        tab.set_viewport_size({"width": width, "height": 800})
-        if tab.evaluate("document.documentElement.scrollWidth") > width:
-            found.append(width)
-    return found
-
-
-def serious(tab):
-    """What axe finds, in light and in dark."""
-    tab.add_script_tag(path=MODULES / "axe-core" / "axe.min.js")
-    found = []
-    for scheme, rules in (("light", {}), ("dark", {"runOnly": ["color-contrast"]})):
-        tab.emulate_media(color_scheme=scheme)
-        ask = "async (x) => (await axe.run({...x, resultTypes: ['violations']})).violations"
-        found += [
-            (scheme, v["id"], [node["html"][:120] for node in v["nodes"][:3]])
-            for v in tab.evaluate(ask, rules)
-            if v["impact"] in ("serious", "critical")
-        ]
-    return found
 
 
 def explorer_of(name):
@@ -162,21 +115,14 @@ def test_the_explorer_asks_its_server_and_says_when_that_fails(tab):
 
 # --------------------------------------------------------------------------------------- site
 LESSON = "tutorial/1_consensus"
-BUILD = """
-import sys
-from sphinx.cmd.build import main
-docs, out, pages = sys.argv[1:]
-options = ["-Q", "-t", "site", "-D", f"include_patterns={pages}", docs]
-sys.exit(main([*options, out]) or main([*options, f"{out}/zh_CN", "-D", "language=zh_CN"]))
-"""
 
 
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
-    """A few pages, built as `make site` builds them all."""
+    """A few pages in both languages, built without Pyodide."""
     folder = tmp_path_factory.mktemp("site")
     pages = f"index.md,glossary.md,{LESSON}.md,themes/consistency.md"
-    subprocess.run([sys.executable, "-c", BUILD, DOCS, folder, pages], check=True)
+    build_site(folder, pages, chinese=True, playground=False)
     with static(folder) as address:
         yield address
 

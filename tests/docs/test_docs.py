@@ -83,7 +83,7 @@ def imported(file: Path) -> ModuleType:
 
 def test_python_is_typed(written: Path) -> None:
     """The Python of all pages and the Sphinx extensions pass mypy --strict."""
-    folders = [written, DOCS / "_ext"]
+    folders = [written, DOCS / "_ext", DOCS / "_playground", DOCS / "_playground" / "python"]
     files = [file for folder in folders for file in sorted(folder.glob("*.py"))]
     # With the project's settings, it finds the package in the cache that `make types` has left.
     command = [sys.executable, "-m", "mypy", *map(str, files)]

@@ -21,6 +21,7 @@ from .pages import DOCS, ROOT, pages
 
 sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
+from editable_source import build_source, split_names
 from recorded import counterexample
 
 QUOTE = re.compile(
@@ -29,6 +30,7 @@ QUOTE = re.compile(
 )
 RUN = re.compile(r"(?m)^(```\{(run|explore)\} (\S+)\n(?::property: (\w+)\n|:.*\n)*)(?s:.*?)^```$")
 INITIAL = "0. initial state\n"
+EDIT = re.compile(r"(?m)^(```\{edit\} (\S+)\n(?::rule: (.+)\n|:.*\n)*)(?s:.*?)^```$")
 
 
 def definition(text, name):
@@ -63,11 +65,19 @@ def listed(found):
     return head + "".join(step + notes.get(step, "") for step in steps) + "```"
 
 
+def editable(found):
+    head, target, rules = found.groups()
+    if ":blank:" in head:
+        return found[0]
+    return f"{head}{build_source(*find_models(target), split_names(rules))['text']}\n```"
+
+
 @pytest.mark.parametrize("page", pages(), ids=lambda page: str(page.relative_to(DOCS)))
 def test_quotes_are_current(page):
     text = page.read_text(encoding="utf-8")
     assert len(QUOTE.findall(text)) == len(re.findall("(?m)^<!-- from", text))
     current = RUN.sub(listed, QUOTE.sub(quoted, text))
+    current = EDIT.sub(editable, current)
     if UPDATE and current != text:
         page.write_text(current, encoding="utf-8")
     else:

@@ -1,0 +1,127 @@
+"""Turn a shipped model into a file that stands alone, with a part of it for the reader to edit."""
+
+from __future__ import annotations
+
+import ast
+import importlib.util
+import inspect
+import re
+import sys
+import textwrap
+from collections.abc import Sequence
+from pathlib import Path
+from types import ModuleType
+from typing import TypedDict
+
+from ballotproof.model_check.frontend.discover import FoundModel, find_models
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "_playground" / "python"))
+
+from page_checker import label_models
+
+INDENT = 4
+
+
+class Source(TypedDict):
+    """A file: ``before``, then ``text`` indented by ``indent`` columns, then ``after``.
+
+    ``model`` is the one of its ``models`` to check.
+    """
+
+    file: str
+    before: str
+    text: str
+    after: str
+    indent: int
+    model: str
+    models: list[str]
+
+
+def build_source(found: FoundModel, rules: Sequence[str] = ()) -> Source:
+    """Copy the module of a model. The methods ``rules`` are editable; without any, all of it is.
+
+    **Errors** ValueError for a rule that cannot be edited there.
+    """
+    name = found.module.partition("::")[0]
+    module = sys.modules[f"ballotproof.{name if name.startswith('examples.') else f'spec.{name}'}"]
+    models = label_models(module.MODELS if hasattr(module, "MODELS") else [found.model])
+    source: Source = {
+        "file": f"{name.rpartition('.')[2]}.py",
+        "before": "",
+        "text": _read_with_absolute_imports(module).rstrip("\n"),
+        "after": "\n",
+        "indent": 0,
+        "model": next((label for label, model in models.items() if model is found.model), ""),
+        "models": list(models),
+    }
+    if rules:
+        if found.model.protocol.__module__ != module.__name__:
+            raise ValueError(f"{name} does not define the protocol of {found.identity}")
+        source["before"], source["text"], source["after"] = _split_at_rules(
+            module, found.model.protocol, rules
+        )
+        source["indent"] = INDENT
+    return source
+
+
+def build_example(module: str) -> Source:
+    """Copy a shipped module, with its first quick model selected."""
+    source = build_source(find_models(module)[0])
+    source["model"] = source["models"][0]
+    return source
+
+
+def split_names(option: str | None) -> list[str]:
+    """Split the value of a directive's option, such as ``grants, adopt``."""
+    return (option or "").replace(",", " ").split()
+
+
+def _read_with_absolute_imports(module: ModuleType) -> str:
+    def make_absolute(found: re.Match[str]) -> str:
+        return f"from {importlib.util.resolve_name(found[1], module.__package__)} import"
+
+    return re.sub(r"(?m)^from (\.[\w.]*) import", make_absolute, inspect.getsource(module))
+
+
+def _split_at_rules(
+    module: ModuleType, protocol: type, rules: Sequence[str]
+) -> tuple[str, str, str]:
+    """Return the text before the rules, the rules, and the text after them.
+
+    The rules are gathered where the class defines the first of them. An inherited rule is copied
+    into the class as an override, and the names of its own module are imported for it.
+    """
+    lines = _read_with_absolute_imports(module).splitlines(keepends=True)
+    tree = ast.parse("".join(lines))
+    (cls,) = (x for x in tree.body if isinstance(x, ast.ClassDef) and x.name == protocol.__name__)
+    own = {x.name: x for x in cls.body if isinstance(x, ast.FunctionDef) and x.name in rules}
+    texts, imports = [], {}
+    for rule in rules:
+        home = next((base for base in protocol.__mro__ if rule in vars(base)), None)
+        if home is None:
+            raise ValueError(f"{protocol.__name__} has no method {rule}")
+        texts.append(textwrap.dedent(inspect.getsource(vars(home)[rule])).rstrip())
+        if home is not protocol:
+            if "super()" in texts[-1]:
+                raise ValueError(f"{rule} calls super(); name a model of {home.__name__}")
+            imports[home.__module__] = _import_missing_names(home.__module__, module, texts)
+
+    for method in own.values():
+        first = min(x.lineno for x in (method, *method.decorator_list))
+        lines[first - 1 : method.end_lineno] = [""] * ((method.end_lineno or 0) - first + 1)
+    last_import = [x for x in tree.body if isinstance(x, ast.Import | ast.ImportFrom)][-1]
+    lines[(last_import.end_lineno or 0) - 1] += "".join(imports.values())
+    at = min((method.end_lineno or 0 for method in own.values()), default=cls.end_lineno)
+    before = "".join(lines[:at]).rstrip("\n") + "\n\n"
+    return before, "\n\n".join(texts), "\n" + "".join(lines[at:])
+
+
+def _import_missing_names(home: str, module: ModuleType, texts: Sequence[str]) -> str:
+    """Import what the rules take from the module ``home``, and the types that an edit may need."""
+    theirs, ours = vars(sys.modules[home]), vars(module)
+    used = {x.id for text in texts for x in ast.walk(ast.parse(text)) if isinstance(x, ast.Name)}
+    if clashes := [x for x in used if x in theirs and ours.get(x, theirs[x]) is not theirs[x]]:
+        raise ValueError(f"{clashes[0]} has different meanings in {home} and {module.__name__}")
+    defined = {x for x, value in theirs.items() if getattr(value, "__module__", None) == home}
+    missing = sorted((used | defined | {"require"}) & theirs.keys() - ours.keys())
+    return f"from {home} import {', '.join(missing)}\n" if missing else ""

@@ -1,0 +1,146 @@
+"""Code that the reader edits and checks in the page.
+
+``{edit} raft.election/3-servers-1-term`` is a model to change, and ``{playground} examples.seat``
+is the editor with all shipped examples. In a build without Pyodide, and for a reader without
+scripts, both are plain code blocks. ``config.playground`` says whether this build has Pyodide.
+"""
+
+from __future__ import annotations
+
+import json
+from html import escape
+from itertools import groupby
+from pathlib import Path
+from typing import Any
+
+from docutils import nodes  # type: ignore[import-untyped]  # it has no types
+from docutils.parsers.rst import directives  # type: ignore[import-untyped]  # it has no types
+from editable_source import Source, build_example, build_source, split_names
+from page_checker import parse_goal
+from playground_runtime import copy_runtime, is_installed
+from runs import unindexed
+from sphinx.application import Sphinx
+from sphinx.util.docutils import SphinxDirective
+
+from ballotproof.model_check.check import property_names
+from ballotproof.model_check.frontend.discover import example_modules, find_models, shipped_models
+from ballotproof.spec.lang.source import class_ast
+
+NEEDS_SCRIPTS = (
+    '<p class="needs-scripts"><strong>The editor is not running.</strong> It needs JavaScript, and '
+    "a web server instead of a <code>file:</code> address: "
+    "<code>python -m http.server --bind 127.0.0.1 --directory docs/_build/html</code></p>"
+)
+NEEDS_PYODIDE = (
+    "<p><strong>This copy of the manual was built without the editor.</strong> "
+    "<code>make playground docs</code> builds it with one.</p>"
+)
+
+
+class Edit(SphinxDirective):
+    """Its argument is a model as the command line names it; its content is the editable text.
+
+    ``:rule:`` names the methods to edit; without it, the whole file is edited.
+    ``:property:`` names the properties to check.
+    ``:goal:`` makes it an exercise: ``holds`` or ``violates``, then optionally names of properties.
+    tests/docs/test_quotes.py keeps the content equal to the source, unless ``:blank:`` says that
+    the page gives another text to start from.
+    """
+
+    required_arguments = 1
+    has_content = True
+    option_spec = {  # noqa: RUF012  # as docutils has it
+        "rule": directives.unchanged_required,
+        "property": directives.unchanged_required,
+        "goal": directives.unchanged_required,
+        "blank": directives.flag,
+    }
+
+    def run(self) -> list[nodes.Node]:
+        (found,) = find_models(self.arguments[0])
+        for cls in found.model.protocol.__mro__[:-2]:
+            self.env.note_dependency(class_ast(cls)[0])
+        properties, goal = split_names(self.options.get("property")), self.options.get("goal", "")
+        try:
+            source = build_source(found, split_names(self.options.get("rule")))
+            named = [*properties, *(parse_goal(goal)[1] if goal else [])]
+        except ValueError as error:
+            raise self.error(str(error)) from None
+        if "blank" in self.options:
+            source["text"] = "\n".join(self.content).strip("\n")
+        elif unknown := set(named) - set(property_names(found.model)):
+            raise self.error(f"{found.identity} has no property {unknown.pop()}")
+        if not self.config.playground:
+            return [code_block(source)]
+        return wrap_code("ballotproof-edit", source, properties=properties, goal=goal)
+
+
+class Playground(SphinxDirective):
+    """Its argument is the example that it shows first."""
+
+    required_arguments = 1
+    has_content = True
+
+    def run(self) -> list[nodes.Node]:
+        source = build_example(self.arguments[0])
+        if not self.config.playground:
+            return [unindexed(NEEDS_PYODIDE), code_block(source)]
+        self.env.note_reread()  # the examples follow the specifications
+        menu = write_examples(Path(self.config.playground_output), self.arguments[0])
+        return wrap_code("ballotproof-playground", source, NEEDS_SCRIPTS + menu)
+
+
+def write_examples(folder: Path, selected: str) -> str:
+    """Write a file for each shipped module that has models, and return the menu of them."""
+    (folder / "examples").mkdir(parents=True, exist_ok=True)
+    shipped = dict.fromkeys(found.module for found in shipped_models())
+    names = [*example_modules(), *sorted(shipped, key=lambda name: name.startswith("broken."))]
+    parts = []
+    for group, members in groupby(names, key=lambda name: name.rpartition(".")[0]):
+        parts.append(f'<optgroup label="{group or "abstract"}">')
+        for name in members:
+            source = build_example(name)
+            if "\nMODELS = " in source["text"] and "\nPROOFS = " not in source["text"]:
+                (folder / "examples" / f"{name}.json").write_text(json.dumps(source), "utf-8")
+                parts.append(f"<option{' selected' * (name == selected)}>{escape(name)}</option>")
+        parts.append("</optgroup>")
+    return f'<select autocomplete="off" hidden>{"".join(parts)}</select>'
+
+
+def wrap_code(
+    tag: str, source: Source, html: str = "", properties: list[str] | None = None, goal: str = ""
+) -> list[nodes.Node]:
+    """Put a code block into a custom element, with its data for static/edit.js."""
+    data = json.dumps({**source, "properties": properties or [], "goal": goal})
+    script = '<script type="application/json">' + data.replace("<", "\\u003c") + "</script>"
+    start, end = (nodes.raw("", mark, format="html") for mark in (f"<{tag}>", f"</{tag}>"))
+    return [start, unindexed(html + script), code_block(source), end]
+
+
+def code_block(source: Source) -> nodes.Node:
+    return nodes.literal_block(source["text"], source["text"], language="python")
+
+
+def write_runtime(app: Sphinx) -> None:
+    if app.config.playground and app.builder.format == "html":
+        copy_runtime(Path(app.config.playground_output))
+
+
+def add_scripts(app: Sphinx, page: str, template: str, context: dict[str, Any], _: Any) -> None:
+    """Only a page with an editor loads its script."""
+    for name in ("edit", "playground"):
+        if f"<ballotproof-{name}>" in context.get("body", ""):
+            app.add_css_file("playground/edit.css")
+            # Inline, because Sphinx would add a checksum, and one module would have two addresses.
+            address = f"./{'../' * page.count('/')}_static/playground/{name}.js"
+            app.add_js_file(None, body=f'import "{address}";', type="module")
+
+
+def setup(app: Sphinx) -> dict[str, bool]:
+    app.add_config_value("playground", is_installed(), "env", bool)
+    app.add_config_value("playground_output", str(app.outdir / "_static" / "playground"), "env")
+    app.add_directive("edit", Edit)
+    app.add_directive("playground", Playground)
+    app.connect("builder-inited", write_runtime)
+    app.connect("html-page-context", add_scripts)
+    return {"parallel_read_safe": True, "parallel_write_safe": True}

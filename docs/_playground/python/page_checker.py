@@ -1,0 +1,223 @@
+"""Check the text of an editor in the page, and mark it if it answers an exercise.
+
+This is the ordinary :func:`check` on the interpreter, with its translation validation.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import sys
+import tempfile
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Literal, TypedDict
+
+import ballotproof
+from ballotproof.model_check.answers.player import TraceData, build_trace_data
+from ballotproof.model_check.answers.result import Result
+from ballotproof.model_check.answers.summary import format_warnings
+from ballotproof.model_check.answers.verdict import Unknown, Verdict, headline, violations_of
+from ballotproof.model_check.check import check, with_options
+from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore.claims import Kind
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.spec.lang import Holds, Model
+from ballotproof.spec.lang.errors import BallotproofError, Span, SpecError
+
+MAX_STATES = 1_000_000
+"""A search stops here, before it exhausts the memory of a browser tab."""
+
+MAX_PRINTED = 10_000
+"""How many characters of what a specification prints are shown."""
+
+Severity = Literal["error", "warning"]
+
+
+class Diagnostic(TypedDict):
+    """An error or warning in the checked file, with the positions of a :class:`Span`."""
+
+    severity: Severity
+    message: str
+    line: int
+    column: int
+    end_line: int
+    end_column: int
+
+
+class Answer(TypedDict, total=False):
+    """What the page shows after a check."""
+
+    status: Literal["holds", "violated", "unknown", "error"]
+    headline: str
+    report: str
+    warnings: str
+    printed: str
+    diagnostics: list[Diagnostic]
+    trace: TraceData
+    models: list[str]
+    model: str
+    """The one of the file's ``models`` that was checked."""
+    unmet_goal: str
+    """For an exercise, why it is not solved; empty if it is."""
+
+
+def check_source(
+    source: str,
+    file: str = "protocol.py",
+    model: str = "",
+    properties: Sequence[str] = (),
+    goal: str = "",
+    report: Callable[[int], None] = lambda states: None,
+) -> Answer:
+    """Check the named model of a source text, or its first if it has none of that name.
+
+    ``report`` is called with the number of states found so far.
+    """
+    answer: Answer = {}
+    printed = io.StringIO()
+    with _temporary_module(file, source) as path, contextlib.redirect_stdout(printed):
+        try:
+            models = label_models([found.model for found in find_models(file)])
+            label = model if model in models else next(iter(models))
+            answer = {"models": list(models), "model": label}
+            # An expected result describes the text as it was before the edit.
+            chosen = with_options(replace(models[label], expect=None), properties=properties)
+            verdict = check(
+                chosen,
+                engine=Engine.INTERPRET,
+                limits=Limits(states=MAX_STATES),
+                report=lambda so_far: report(so_far.states),
+                coverage=True,
+            )
+            answer |= _describe_verdict(Result(chosen, verdict), chosen, path)
+            if goal:
+                answer["unmet_goal"] = explain_unmet_goal(goal, verdict)
+        except BallotproofError as error:
+            answer |= _describe_error(error, path)
+    _shorten_paths(answer)
+    answer["printed"] = printed.getvalue()[:MAX_PRINTED]
+    return answer
+
+
+def warm_up() -> None:
+    """Check a small example, so that the modules of a check are loaded before the reader asks."""
+    source = "from ballotproof.examples.seat import OneKey\nclass Mine(OneKey): ..."
+    answer = check_source(source)
+    assert answer["status"] == "violated", answer
+
+
+def label_models(models: Sequence[Model]) -> dict[str, Model]:
+    """Give each model a distinct label for the page's menu; the slow ones come last."""
+    uses = Counter(model.name for model in models)
+    return {
+        m.name if uses[m.name] == 1 else f"{m.name} ({m.protocol.__name__})": m
+        for m in sorted(models, key=lambda model: model.slow)
+    }
+
+
+def parse_goal(goal: str) -> tuple[str, list[str]]:
+    """Split the goal of an exercise into ``holds`` or ``violates``, and names of properties."""
+    kind, *names = goal.replace(",", " ").split()
+    if kind not in ("holds", "violates"):
+        raise ValueError(f"a goal begins with `holds` or `violates`, not with `{kind}`")
+    return kind, names
+
+
+def explain_unmet_goal(goal: str, verdict: Verdict) -> str:
+    """Say why a verdict does not meet the goal of an exercise; return "" if it does.
+
+    A protocol that does nothing is safe, so ``holds`` also requires that every action can happen.
+    """
+    kind, names = parse_goal(goal)
+    evidence = verdict.evidence
+    if kind == "violates":
+        broken = [v.name for v in violations_of(verdict) if v.counterexample.behaviour is not None]
+        if broken and (not names or set(names) & set(broken)):
+            return ""
+        return f"The goal is a run that violates {' or '.join(names) or 'a property'}."
+    if not verdict:
+        return "The goal is that every property holds."
+    checked = {p.name for p in evidence.properties if p.kind is not Kind.REACHABLE}
+    if missing := [name for name in names if name not in checked]:
+        return f"{missing[0]} must still be checked."
+    if evidence.dead:
+        return f"It holds, but {evidence.dead[0].name} can never happen."
+    if evidence.cut_off:
+        return "It holds, but only the initial states were explored."
+    return ""
+
+
+@contextlib.contextmanager
+def _temporary_module(file: str, source: str) -> Iterator[Path]:
+    """Write a file into a new working directory: sources are cached by their path."""
+    search_path = sys.path[:]
+    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
+        path = Path(file).resolve()
+        path.write_text(source, encoding="utf-8", errors="replace")
+        try:
+            yield path
+        finally:
+            sys.path[:] = search_path
+            if getattr(sys.modules.get(path.stem), "__file__", None) == str(path):
+                del sys.modules[path.stem]
+
+
+def _shorten_paths(answer: Answer) -> None:
+    """Name the package's files as the repository does; the worker's folders mean nothing here."""
+    package = f"{Path(ballotproof.__file__).parent}/"
+    for key in ("report", "warnings"):
+        answer[key] = answer.get(key, "").replace(package, "")
+    for rule in answer["trace"]["rules"].values() if "trace" in answer else ():
+        rule["place"] = rule["place"].removeprefix(package)
+
+
+def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
+    verdict, found = result.verdict, result.counterexample
+    answer: Answer = {
+        "status": "violated",
+        "headline": result.headline,
+        "report": str(result),
+        "diagnostics": [
+            diagnostic
+            for warning in verdict.evidence.warnings
+            for diagnostic in _locate("warning", warning.message, [warning.place], path)
+        ],
+    }
+    if isinstance(verdict, Holds | Unknown):
+        answer["status"] = "holds" if verdict and not verdict.evidence.cut_off else "unknown"
+        answer["warnings"] = "\n".join(format_warnings(verdict))
+    if found is not None and found.behaviour is not None:
+        title = headline(verdict)
+        answer["trace"] = build_trace_data(title, found.behaviour, model.protocol, found.claim)
+    return answer
+
+
+def _describe_error(error: BallotproofError, path: Path) -> Answer:
+    diagnostics = [
+        diagnostic
+        for one in (error.each if isinstance(error, SpecError) else ())
+        for diagnostic in _locate(
+            "error", f"{one.message}\n{one.advice}", [one.span, *one.again], path
+        )
+    ]
+    return {"status": "error", "report": str(error), "diagnostics": diagnostics}
+
+
+def _locate(
+    severity: Severity, message: str, spans: Sequence[Span | None], path: Path
+) -> Iterator[Diagnostic]:
+    """Yield a diagnostic for each of the spans that is in the checked file."""
+    for span in spans:
+        if span is not None and span.file == str(path):
+            yield {
+                "severity": severity,
+                "message": message,
+                "line": span.line,
+                "column": span.column,
+                "end_line": span.end_line,
+                "end_column": span.end_column,
+            }

@@ -1,0 +1,108 @@
+// <ballotproof-playground>: an editor for a whole file, with examples, models and links to share.
+
+import { Edit, button, element, stopPython } from "./edit.js";
+import { decodeFragment, encodeFragment } from "./links.js";
+import { WORDS } from "./words.js";
+
+class Playground extends Edit {
+  /** Its options are in the page, as the build wrote them. */
+  examples = /** @type {HTMLSelectElement} */ (this.querySelector("select"));
+  models = document.createElement("select");
+  linked = element("option", { value: "", disabled: true }, WORDS.linkedCode);
+
+  connectedCallback() {
+    super.connectedCallback();
+    this.examples.hidden = false;
+    this.models.onchange = () => this.chooseModel();
+    this.examples.onchange = () => this.loadExample();
+    const example = element("label", {}, WORDS.example), model = element("label", {}, WORDS.model);
+    example.append(this.examples);
+    model.append(this.models);
+    this.prepend(element("div", { className: "controls" }, example, model));
+    this.listModels();
+    addEventListener("hashchange", () => this.followLink());
+    this.followLink();
+  }
+
+  createOtherControls() {
+    return [button(WORDS.share, () => this.share(), "aside"), button(WORDS.download, () => this.download())];
+  }
+
+  listModels() {
+    const { models, model } = this.source;
+    this.models.replaceChildren(...models.map((name) => new Option(name, name, false, name === model)));
+    this.models.disabled = models.length === 0;
+  }
+
+  chooseModel() {
+    this.source.model = this.models.value;
+    this.markOutdated();
+  }
+
+  /** @param {import("./edit.js").Answer} answer @param {boolean} isCurrent */
+  showAnswer(answer, isCurrent) {
+    super.showAnswer(answer, isCurrent);
+    if (isCurrent && answer.models && answer.model !== undefined) {
+      Object.assign(this.source, { models: answer.models, model: answer.model });
+      this.listModels();
+    }
+    this.status.scrollIntoView({ block: "nearest" });
+  }
+
+  /** Show another file, without running it. @param {Partial<import("./edit.js").Source>} source */
+  async load(source) {
+    await this.openEditor();
+    this.abandonCheck();
+    if (this.linked.isConnected) stopPython(); // linked code may have changed the checker
+    Object.assign(this.source, source);
+    this.reset();
+    this.listModels();
+  }
+
+  async loadExample() {
+    const name = this.examples.value;
+    try {
+      const example = await (await fetch(new URL(`examples/${name}.json`, import.meta.url))).json();
+      if (name !== this.examples.value) return;
+      await this.load(example);
+    } catch {
+      return this.say(WORDS.notLoaded, "error");
+    }
+    this.linked.remove();
+    history.replaceState(null, "", location.pathname);
+  }
+
+  async followLink() {
+    let shared;
+    try {
+      shared = await decodeFragment(location.hash);
+    } catch {
+      return this.say(WORDS.badLink, "error");
+    }
+    if (!shared) return;
+    const { source: text, model } = shared;
+    await this.load({ file: "protocol.py", text, model, models: model ? [model] : [] });
+    if (!this.editor) return;
+    this.examples.prepend(this.linked);
+    this.linked.selected = true;
+    this.say(WORDS.fromLink, "unknown");
+  }
+
+  async share() {
+    history.replaceState(null, "", await encodeFragment({ source: this.fileText, model: this.source.model }));
+    try {
+      await navigator.clipboard.writeText(location.href);
+      this.say(WORDS.copied);
+    } catch {
+      this.say(WORDS.notCopied);
+    }
+  }
+
+  download() {
+    const href = URL.createObjectURL(new Blob([this.fileText], { type: "text/x-python" }));
+    element("a", { href, download: this.source.file }).click();
+    URL.revokeObjectURL(href);
+  }
+}
+
+customElements.define("ballotproof-playground", Playground);

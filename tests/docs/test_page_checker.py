@@ -1,0 +1,136 @@
+"""The Python side of editable code, under CPython: the files that are edited, and their checks."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+import textwrap
+
+import pytest
+
+from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.languages.python import LoadedProtocol
+from ballotproof.spec.lang.errors import InternalError
+
+from .pages import DOCS
+
+sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
+
+from editable_source import build_example, build_source
+from page_checker import check_source
+from playground_runtime import write_python_files
+
+SEAT = build_example("examples.seat")["text"]
+GUARD = "require(not self.sold[o])"
+
+
+def check_edit(target, rules, old="", new="", **options):
+    """Edit a model as the page does, and check it."""
+    source = build_source(*find_models(target), rules)
+    assert old in source["text"]
+    text = textwrap.indent(source["text"].replace(old, new), " " * source["indent"])
+    file = source["before"] + text + source["after"]
+    return source, check_source(file, source["file"], source["model"], **options)
+
+
+@pytest.mark.parametrize(
+    ("target", "rules", "states"),
+    [
+        ("raft.election/3-servers-1-term", ["grants", "adopt", "timeout"], "1,393 states"),
+        ("broken.raft_double_vote/3-servers-1-term", ["timeout", "grants"], "2,847 states"),
+        ("broken.raft_double_vote/3-servers-1-term", ["handle_vote"], "2,847 states"),
+    ],
+    ids=["own rules", "own and inherited", "inherited"],
+)
+def test_unedited_rules_give_the_shipped_result(target, rules, states):
+    source, answer = check_edit(target, rules)
+    assert [rule for rule in rules if f"def {rule}(" in source["text"]] == rules
+    assert states in answer["report"]
+
+
+def test_an_error_is_located_in_the_edited_rule():
+    target = "broken.raft_double_vote/3-servers-1-term"
+    source, answer = check_edit(target, ["grants"], "self.term", "self.trem")
+    (error,) = answer["diagnostics"]
+    assert (answer["status"], error["line"]) == ("error", source["before"].count("\n") + 2)
+    assert "trem" in error["message"]
+
+
+def test_a_rule_that_does_not_exist_is_refused():
+    with pytest.raises(ValueError, match="Election has no method grant"):
+        build_source(*find_models("raft.election/3-servers-1-term"), ["grant"])
+
+
+@pytest.mark.parametrize(
+    ("goal", "old", "new", "unmet"),
+    [
+        ("holds", GUARD, "require(not any(self.sold[p] for p in Office))", ""),
+        ("holds", GUARD, GUARD, "The goal is that every property holds."),
+        ("holds", GUARD, "require(self.sold[o])", "It holds, but sell can never happen."),
+        ("holds", "@invariant", "", "The goal is that every property holds."),
+        ("holds sold_once", "@invariant", "@reachable", "sold_once must still be checked."),
+        ("violates sold_once", GUARD, GUARD, ""),
+        ("violates other", GUARD, GUARD, "The goal is a run that violates other."),
+        ("violates", "<= 1", "<= 2", "The goal is a run that violates a property."),
+    ],
+)
+def test_an_exercise_is_marked(goal, old, new, unmet):
+    assert check_source(SEAT.replace(old, new), goal=goal)["unmet_goal"] == unmet
+
+
+def test_a_model_without_properties_is_not_shown_as_holding():
+    assert check_source(SEAT.replace("@invariant", ""))["status"] == "unknown"
+
+
+def test_a_model_is_chosen_by_name_and_the_first_replaces_one_that_is_gone():
+    assert "in 7 steps" in check_source(SEAT, model="two offices and a key")["headline"]
+    answer = check_source(SEAT, model="renamed")
+    assert (answer["model"], answer["models"][1]) == ("two offices", "two offices and a key")
+
+
+@pytest.mark.parametrize("source", ["", "def (", "\0", "import sys; sys.exit(3)", "x = '\ud800'"])
+def test_a_text_that_is_no_specification_gets_a_diagnostic(source):
+    answer = check_source(source)
+    assert (answer["status"], "error[BP" in answer["report"]) == ("error", True)
+
+
+def test_what_the_code_prints_is_returned():
+    assert check_source(f"{SEAT}\nprint('hello')")["printed"] == "hello\n"
+
+
+def test_a_failed_translation_validation_withholds_the_verdict(monkeypatch):
+    def disagree(*_):
+        raise InternalError("the engines disagree")
+
+    monkeypatch.setattr(LoadedProtocol, "cross_check", disagree)
+    answer = check_source(SEAT.replace("<= 1", "<= 2"), goal="holds")
+    assert (answer["status"], answer["report"]) == ("error", "the engines disagree")
+    assert "unmet_goal" not in answer
+
+
+CHECK_ALL = """
+import json, sys
+sys.modules.update(dict.fromkeys(["llvmlite", "z3", "click", "tree_sitter"]))
+import ballotproof, page_checker
+assert ballotproof.__file__.startswith(sys.argv[1])
+for x in json.load(sys.stdin):
+    print(page_checker.check_source(x["text"], x["file"], x["model"])["status"])
+"""
+
+
+def test_the_files_that_the_browser_gets_suffice_for_every_kind_of_check(tmp_path):
+    statuses = {
+        "commit.two_phase": "holds",  # with a refinement
+        "raft.election": "holds",  # with a network
+        "paxos.duel": "holds",  # liveness
+        "broken.paxos_duelling_proposers": "violated",  # a lasso
+        "broken.paxos_half_quorum": "violated",
+    }
+    write_python_files(tmp_path)
+    shutil.rmtree(tmp_path / "msgspec", ignore_errors=True)  # compiled for WebAssembly
+    command = [sys.executable, "-c", f"import sys; sys.path[0] = sys.argv[1]{CHECK_ALL}", tmp_path]
+    examples = json.dumps([*map(build_example, statuses)])
+    result = subprocess.run(command, input=examples, capture_output=True, text=True, check=False)
+    assert result.stdout.split() == [*statuses.values()], result.stderr

@@ -1,0 +1,156 @@
+"""The checker in the page, as a reader meets it in Chromium: edit, check, share and stop."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from .browser import (
+    build_site,
+    press,
+    serious,
+    shows,
+    static,
+    too_wide,
+    with_modules,
+    with_playground,
+)
+
+pytestmark = with_playground
+
+
+@pytest.fixture(scope="module")
+def site(browser, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("site")
+    build_site(folder, "index.md,playground.md")
+    with static(folder) as address:
+        yield address
+
+
+def append(tab, text):
+    """Type at the end of the editor's text."""
+    if not tab.locator(".cm-content").count():
+        press(tab, "Edit")
+    tab.locator(".cm-content").press("Control+End")
+    tab.keyboard.insert_text(text)
+
+
+def says(tab, text):
+    expect(tab.locator(".bp-edit > .message")).to_contain_text(text)
+
+
+def downloaded(tab):
+    return tab.evaluate("performance.getEntriesByType('resource').map(r => r.name).join(' ')")
+
+
+def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, site):
+    tab.goto(site)
+    says(tab, "press Check")
+    assert not re.search(r"\.bin|editor\.js", downloaded(tab))
+
+    press(tab, "Check")
+    says(tab, "election_safety violated in 10 steps")
+    expect(tab.locator("#run")).to_be_hidden()
+    own = tab.locator(".result ballotproof-run")
+    own.press("End")
+    shows(own, re.compile("become_leader"))
+
+    append(tab, " and self.voted_fro[s] is None")
+    says(tab, "The code has changed")
+    tab.keyboard.press("Control+Enter")
+    says(tab, "has an error")
+    assert "voted_fro" in "".join(tab.locator(".cm-lintRange-error").all_inner_texts())
+    expect(tab.locator(".result")).to_contain_text("voted_for")
+
+    press(tab, "Reset")
+    expect(tab.locator("#run")).to_be_visible()
+    append(tab, " and self.voted_for[s] is None")
+    press(tab, "Check")
+    says(tab, "holds for Server=3")
+    expect(tab.locator(".result")).to_contain_text(re.compile(r"cross-checked.* plain Python"))
+    assert not too_wide(tab)
+
+
+PROBE = """
+import js
+print("<b>origin</b>", js.self.origin, hasattr(js, "document"))
+request = js.XMLHttpRequest.new()
+try:
+    request.open("GET", "{site}/from-the-worker", False)
+    request.send()
+except Exception:
+    print("no network")
+"""
+
+
+def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site, capfd):
+    tab.goto(f"{site}/playground.html")
+    tab.get_by_label("Example").select_option("examples.lease")
+    expect(tab.locator(".cm-content")).to_contain_text("class Lease")
+    append(tab, PROBE.format(site=site))
+    press(tab, "Share")
+    says(tab, "in the address bar")
+
+    tab.reload()
+    says(tab, "comes from a link and has not been run")
+    assert ".bin" not in downloaded(tab)
+    assert not tab.locator("iframe").count()
+    press(tab, "Check")
+    says(tab, "violated")
+    expect(tab.locator(".result")).to_contain_text("<b>origin</b> null False\nno network")
+    server_log = capfd.readouterr().err
+    assert ("library.bin" in server_log, "from-the-worker" in server_log) == (True, False)
+
+    (worker,) = tab.workers
+    append(tab, "\nwhile True: pass")
+    press(tab, "Check")
+    says(tab, "Checking")
+    with worker.expect_event("close"):
+        press(tab, "Stop")
+    says(tab, "Stopped. There is no verdict.")
+    expect(tab.locator(".result")).to_be_empty()
+
+    tab.get_by_label("Example").select_option("examples.seat")
+    expect(tab.locator(".cm-content")).to_contain_text("class Seat")
+    tab.get_by_label("Model").last.select_option("two offices and a key")
+    press(tab, "Check")
+    says(tab, "sold_once violated in 7 steps")
+    assert not too_wide(tab)
+
+
+def test_a_damaged_link_is_refused(tab, site):
+    tab.goto("about:blank")
+    tab.goto(f"{site}/playground.html#code=eJyrVg")
+    says(tab, "damaged")
+
+
+def test_a_failed_download_is_reported(tab, site):
+    tab.goto(site)
+    tab.route("**/runtime.json", lambda route: route.fulfill(status=404), times=1)
+    press(tab, "Check")
+    says(tab, "failed in this browser")
+    expect(tab.locator(".result")).to_contain_text("runtime.json: HTTP status 404")
+
+
+def test_without_scripts_the_code_and_the_recorded_run_remain(browser, site):
+    with browser.new_page(java_script_enabled=False) as plain:
+        plain.goto(site)
+        expect(plain.locator("ballotproof-edit pre")).to_contain_text("def grants")
+        expect(plain.locator("#run pre")).to_be_visible()
+        assert not plain.locator("ballotproof-edit button").count()
+        plain.goto(f"{site}/playground.html")
+        expect(plain.get_by_text("The editor is not running.")).to_be_visible()
+
+
+@with_modules
+@pytest.mark.slow
+@pytest.mark.parametrize("page", ["index", "playground"])
+def test_axe_finds_nothing_serious_in_a_result_or_an_error(tab, site, page):
+    tab.goto(f"{site}/{page}.html")
+    for text, said in ((" ", "violated"), ("(", "has an error")):
+        append(tab, text)
+        press(tab, "Check")
+        says(tab, said)
+        assert not serious(tab)
