@@ -512,7 +512,9 @@ def _import_target(place: str) -> tuple[str, ModuleType]:
     dotted = dotted_name(path.resolve())
     if dotted is not None:
         shown = dotted.removeprefix(SPEC + ".").removeprefix(PROOFS + ".")
-        return shown, import_with_diagnostics(lambda: importlib.import_module(dotted), path)
+        module = import_with_diagnostics(lambda: importlib.import_module(dotted), path)
+        refuse_name_clash(dotted, path)  # such as an installed copy of the package
+        return shown, module
     return place, import_with_diagnostics(lambda: import_by_path(path.resolve()), path)
 
 

@@ -9,8 +9,8 @@ import pytest
 
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.spec.lang.errors import SpecError
+from ballotproof.model_check.frontend.discover import find_models, find_proofs
+from ballotproof.spec.lang.errors import SpecError, UsageError
 
 from ..agree.two_engines import loaded
 
@@ -102,3 +102,18 @@ def test_a_model_added_to_an_imported_list_is_found(tmp_path: Path) -> None:
         "larger",
         "own",
     ]
+
+
+@pytest.mark.parametrize("find", [find_models, find_proofs])
+def test_an_installed_copy_of_a_package_is_not_checked_in_place_of_the_named_file(
+    find, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    package = f"copied_for_{find.__name__}"
+    for place in ("edited", "installed"):
+        folder = tmp_path / place / package
+        folder.mkdir(parents=True)
+        (folder / "__init__.py").touch()
+        (folder / "lock.py").write_text("from ballotproof.spec.consensus import *\n")
+        monkeypatch.syspath_prepend(folder.parent)
+    with pytest.raises(UsageError, match=f"are both imported as {package}.lock"):
+        find(str(tmp_path / "edited" / package / "lock.py"))
