@@ -70,7 +70,7 @@ def breadth_first(
     depths and verdicts are those of all states. The order of states, and with it every figure but
     the time, is the same on each run.
 
-    **Errors** MistakeFound when the specification has a run-time error.
+    **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     search = BreadthFirst(system, claims, limits, keep_going=keep_going, report=report)
     search.orbit = orbit

@@ -42,7 +42,7 @@ def depth_first(
     With a depth limit, a state that is reached again on a shorter path is expanded again, so that
     every state within the limit is found. Its steps are counted once.
 
-    **Errors** MistakeFound when the specification has a run-time error.
+    **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     return DepthFirst(system, claims, limits, keep_going=keep_going, report=report).run()
 

@@ -97,7 +97,7 @@ def check_liveness(
     that is found under a constraint is real, because enabledness is computed from all steps. If
     none is found under a constraint that excluded something, the result is incomplete.
 
-    **Errors** MistakeFound when the specification has a run-time error.
+    **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     checker = _LivenessChecker(properties, found, limits, report)
     try:
@@ -237,7 +237,7 @@ class _LivenessChecker:
     def mark_states(self, obligation: Obligation, atoms: Sequence[Atom]) -> list[bytearray]:
         """Return, for each atom, one byte per state that is 1 where the atom holds.
 
-        **Errors** MistakeFound, Stopped.
+        **Errors** RuntimeErrorFound, Stopped.
         """
         numbers, evaluate = [atom.number for atom in atoms], self.properties.evaluate
         values = bytearray()

@@ -38,7 +38,7 @@ def random_walks(
     Transitions count the steps taken, not those that were possible. With ``all_initial``, every
     initial state is checked before the first walk. Keys are ignored: each state is checked itself.
 
-    **Errors** MistakeFound when the specification has a run-time error.
+    **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     search = RandomWalks(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first

@@ -123,7 +123,7 @@ def search_with_takeover(
     ``expected_states`` only affects which engine does the work. So does ``to_the_end``, which says
     that no violation is expected to end the search early.
 
-    **Errors** MistakeFound when the specification has a run-time error.
+    **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     search = _TakeoverSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
@@ -151,7 +151,7 @@ def search_if_small(
     """Search breadth first, but give up and return None when a budget is exceeded.
 
     This suits a faster engine that starts so quickly that no estimate is needed.
-    **Errors** MistakeFound.
+    **Errors** RuntimeErrorFound.
     """
     search = _BudgetedSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.most_states, search.until_cpu_s = most_states, time.thread_time() + most_cpu_s

@@ -42,7 +42,8 @@ class LoadedModel(ABC, Generic[S]):
     """One model during one check. A subclass supplies what depends on the input language.
 
     The driver calls :meth:`check_assumptions`, then :meth:`compile`, which sets ``system`` and
-    ``claims``. The search methods raise MistakeFound for a run-time error of the specification.
+    ``claims``. The search methods raise RuntimeErrorFound for a run-time error of the
+    specification.
     """
 
     system: S

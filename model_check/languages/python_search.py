@@ -48,7 +48,7 @@ class SearchableProtocol(LoadedModel[PythonSystem]):
 
 
 def _search_protocol(loaded: SearchableProtocol) -> Exploration:
-    """Check the safety properties in every reachable state. **Errors** MistakeFound."""
+    """Check the safety properties in every reachable state. **Errors** RuntimeErrorFound."""
     model, plan, system = loaded.model, loaded.plan, loaded.system
     symmetry = symmetry_of(system) if uses_symmetry(model, plan.engine, plan.order) else None
     if symmetry is not None and (model.symmetry or symmetry.order > 1):
@@ -137,7 +137,7 @@ def _restart_natively(
 
 
 def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Exploration:
-    """Check the liveness properties after a complete search. **Errors** MistakeFound."""
+    """Check the liveness properties after a complete search. **Errors** RuntimeErrorFound."""
     from ..explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
     from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
     from ..explore.predicate_liveness import PredicateProperties  # noqa: PLC0415  # likewise

@@ -135,7 +135,7 @@ def _confirm_finding(
 ) -> Finding:
     """Replay the paths, and return the violation at the end of one of them.
 
-    **Errors** MistakeFound for a run-time error; InternalError if nothing is wrong there.
+    **Errors** RuntimeErrorFound for a run-time error; InternalError if nothing is wrong there.
     """
     met = False
     for path in paths:
@@ -171,7 +171,7 @@ def _replay_paths(
     """Replay the solver's behaviour in the interpreter: from each initial state that allows it, or
     from the end of a path.
 
-    **Errors** MistakeFound if a step raises a run-time error.
+    **Errors** RuntimeErrorFound if a step raises a run-time error.
     """
     if after is None:
         taken = taken[1:]  # the first choice is the initial state

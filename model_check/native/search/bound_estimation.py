@@ -1,6 +1,6 @@
-"""Room for the values that occur: some states show beforehand what ints and sequences need.
+"""Estimate from sampled states the bounds that native code needs for integers and collections.
 
-What was not seen is met by the search, which then goes on with more room (:mod:`.carry_over`).
+If the search meets a larger value, it continues with wider bounds (:mod:`.carry_over`).
 """
 
 from __future__ import annotations
@@ -30,23 +30,23 @@ __all__ = [
 ]
 
 SAMPLE = 100
-"""So many states from the start, and those on random walks, which go deeper."""
+"""The number of states sampled breadth first. Random walks add deeper ones."""
 WALKS = 150
 IDLE = 40
-"""For each action, so many states in a row that need no more room are enough."""
+"""Walks end after this many states per action in a row have needed no wider bound."""
 MANY_ACTIONS = 12
 RECENT = 4
-"""Walks branch off from those for the last so many bounds that grew."""
+"""New walks branch off from the walks that widened the last few bounds."""
 WALK_STEPS = 60
 MOST_STEPS = 20_000
-"""No further walk begins once so many steps were computed."""
+"""No further walk begins once this many steps have been computed."""
 SURVEYED = 150
 LONG = 1_000_000
-"""From so many states on, a search that still grows is worth a program that is written out."""
+"""From this many states on, a search that still grows is worth a program with unrolled loops."""
 
 
 class BoundExceeded(Exception):
-    """The program has met a value without room; the search goes on with more."""
+    """Native code has met a value beyond a bound. The search continues with a wider one."""
 
     def __init__(self, number: int) -> None:
         super().__init__(number)
@@ -54,14 +54,14 @@ class BoundExceeded(Exception):
 
 
 def choose_bound_to_widen(bounds: Bounds, levels: list[int], states: int) -> int | None:
-    """The bound to widen, if the search has become too long for a program that is brief."""
+    """Return the number of the unrolling limit if the search is long enough to raise it."""
     number = bounds.unroll_limit_number()
     lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
     return number if lasts else None
 
 
 def widen_around_state(system: Interpreter, bounds: Bounds, state: State) -> None:
-    """Make room for what is computed where the search has found too little."""
+    """Widen the bounds for the values that occur near a state which exceeded one."""
     _widen_by_random_walks(system, bounds, [state], set())
     estimate_intermediate_bounds(
         system, bounds, [state, *successor_states(system, state)[:SURVEYED]]
@@ -69,7 +69,7 @@ def widen_around_state(system: Interpreter, bounds: Bounds, state: State) -> Non
 
 
 def estimate_bounds(system: Interpreter, bounds: Bounds) -> None:
-    """Make room for what occurs in some states; the same ones in each run."""
+    """Widen the bounds for the values in a sample of states, which is the same in every run."""
     met: set[tuple[str, Any]] = set()
     try:
         waiting = list(system.initial())
@@ -91,16 +91,16 @@ def estimate_bounds(system: Interpreter, bounds: Bounds) -> None:
         last = list(dict.fromkeys(waiting[-10 * SURVEYED :]))
         estimate_intermediate_bounds(system, bounds, last[:: 1 + len(last) // SURVEYED])
     except SpecError:
-        pass  # the search itself will meet the mistake
+        pass  # the search itself will report the error
 
 
 def _widen_by_random_walks(
     system: Interpreter, bounds: Bounds, starts: list[State], met: set[tuple[str, Any]]
 ) -> list[State]:
-    """Make room for the states of random walks, as long as these find that more is needed.
+    """Widen the bounds along random walks for as long as they keep growing; return the states.
 
-    Each bound that they miss costs a program. So they take the actions that were taken least, keep
-    within the constraint, and two of three branch off from a walk that has needed room.
+    Each missed bound costs a compilation. So the walks prefer the least used actions and stay
+    within the constraint, and two in three branch off from a walk that has widened a bound.
     """
     chance, taken = random.Random(0), dict.fromkeys(system.actions, 1)
     seen: dict[State, None] = {}
@@ -136,7 +136,7 @@ def _widen_by_random_walks(
 
 
 def successor_states(system: Interpreter, state: State) -> list[State]:
-    """The successors of a state that is to be expanded. **Errors** SpecError."""
+    """Return the successors of a state; none outside the constraint. **Errors** SpecError."""
     if not system.within(state):
         return []
     return [t.target for t in system.successors(state)]
@@ -145,7 +145,7 @@ def successor_states(system: Interpreter, state: State) -> list[State]:
 def widen_for_state(
     system: Interpreter, bounds: Bounds, state: State, met: set[tuple[str, Any]]
 ) -> None:
-    """Make room for a state, but for the values of fields that were ``met`` before."""
+    """Widen the bounds for a state's values, skipping those that were ``met`` before."""
     whole = system.cells.cells_to_fields(cells_of(state))
     for f, value in zip(system.spec.fields, whole, strict=True):
         if (f.name, value) not in met:
@@ -154,7 +154,7 @@ def widen_for_state(
 
 
 def values_by_field(system: Interpreter, states: Sequence[State]) -> dict[str, list[Any]]:
-    """The values of each field in these states."""
+    """Return the values of each field in these states."""
     rows = cast("Sequence[tuple[Any, ...]]", states)
     if any(system.cells.is_split(f.name) for f in system.spec.fields):
         rows = list(map(system.cells.cells_to_fields, rows))
@@ -162,5 +162,5 @@ def values_by_field(system: Interpreter, states: Sequence[State]) -> dict[str, l
 
 
 def cells_of(state: State) -> tuple[Any, ...]:
-    """A state of the interpreter, which is a tuple of cells."""
+    """Cast a state of the interpreter to the tuple of cells that it is."""
     return cast("tuple[Any, ...]", state)

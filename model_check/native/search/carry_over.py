@@ -1,7 +1,8 @@
-"""What a search has reached when a value finds no room, for the wider search that goes on from it.
+"""Carry the states of a search that exceeded a bound over to a search with wider bounds.
 
-That one begins the level anew, or goes on from the checkpoint if the level was taken up from one.
-The states until then get new keys, some at a time; what has no room in memory goes to disk.
+The wider search begins the current level again, or continues from the checkpoint if the level was
+resumed from one. The states found until then are re-encoded in chunks, and go to disk if they do
+not fit into memory.
 """
 
 from __future__ import annotations
@@ -23,24 +24,24 @@ from .thread_pool import ShardThreads
 __all__ = ["KeyWidener", "PartialSearch"]
 
 WORTH = 100_000
-"""Fewer states are found again sooner than a program is made that rewrites them."""
+"""With fewer states, searching again is faster than compiling a program that re-encodes them."""
 WINDOW = 1 << 13
-"""States rewritten at once."""
+"""The number of states that are re-encoded at once."""
 
 
 @dataclass(frozen=True)
 class PartialSearch:
-    """A search as it was when a level began, or was taken up."""
+    """A search as it was when a level began or was resumed."""
 
     stored: DecodedStates
     disk: DiskStore
     sizes: list[int]
-    """Of the levels, as the search goes on to find them; it had ``begun`` so many, and found
-    the ``next`` one so far, if at all."""
+    """The sizes of the levels, a list that the search keeps extending. ``begun`` levels had been
+    started, and ``next`` has the size so far of the one being built, if any."""
     begun: int
     next: list[int]
     ends: list[int]
-    """For each shard, how many states it had; and how many of the level were ``done``."""
+    """The number of states in each shard. ``done`` has how many of the level were expanded."""
     done: list[int]
     acts: list[bytes]
     counts: list[int]
@@ -54,7 +55,7 @@ class PartialSearch:
         levels: list[int],
         seen: list[list[int]],
     ) -> PartialSearch | None:
-        """None where it is not worth keeping."""
+        """Capture the search; None if it has too few states to be worth keeping."""
         shards, view = stored.shards, stored.code.view
         if sum(s.inside_count for s in shards) < WORTH:
             return None
@@ -76,7 +77,7 @@ class PartialSearch:
         return self.sizes[: self.begun] + self.next
 
     def used_bytes(self) -> int:
-        """Bytes that it holds."""
+        """Return the memory that the old shards use."""
         return sum(s.used_bytes() for s in self.stored.shards)
 
     def transfer_states(
@@ -87,7 +88,7 @@ class PartialSearch:
         budget: MemoryBudget,
         team: ShardThreads,
     ) -> None:
-        """Fill empty shards, but not their tables. **Errors** TooNarrow, Stopped."""
+        """Fill empty shards, without building their tables. **Errors** BoundExceeded, Stopped."""
         old, new = self.stored.shards, to.shards
         if budget.remaining_bytes(new[0].needed_bytes(sum(self.ends))) < 0:
             before = self.used_bytes()
@@ -116,7 +117,7 @@ class PartialSearch:
             new[0].counts[i] = count
 
     def close(self) -> None:
-        """Give back memory and files, whoever else still knows the shards."""
+        """Free the memory and the files, even if other objects still refer to the shards."""
         for shard in self.stored.shards:
             shard.keys = shard.parents = shard.acts = shard.boxes = shard.freezer.memory = None
             shard.front = shard.reached = None
@@ -125,7 +126,8 @@ class PartialSearch:
 
 
 class KeyWidener:
-    """Of the keys of one search into those of a wider one. **Errors** TooNarrow."""
+    """Re-encodes the keys of one search for a search with wider bounds. **Errors**
+    BoundExceeded."""
 
     def __init__(self, program: Code, scratch_words: int, to: DecodedStates) -> None:
         self._to, self._widen = to, program.function("widen_states")
@@ -141,8 +143,11 @@ class KeyWidener:
     def create(
         cls, old: DecodedStates, to: DecodedStates, code: Callable[[str], Code]
     ) -> KeyWidener | None:
-        """None if only marks are kept. Where an orbit has several representatives, two may become
-        one, which is then stored and counted twice, as before."""
+        """Return a widener, or None if only fingerprints are stored.
+
+        If an orbit has several representatives, two may get the same key. That key is then stored
+        and counted twice, as the two were before.
+        """
         from ..program.widening import widening_program  # noqa: PLC0415  # only when a program is made
 
         if any(s.marks for s in (*old.shards, *to.shards)):
@@ -154,7 +159,7 @@ class KeyWidener:
             return None
 
     def widen_chunks(self, old: Shard, first: int, end: int) -> Iterator[Part]:
-        """As :meth:`.Shard.read_chunks`."""
+        """Like :meth:`.Shard.read_chunks`, but with the keys re-encoded."""
         adopt, view = self._to.code.function("store_states"), self._to.code.view
         while first < end:
             keys, parents, start, stop = next(old.read_chunks(first, min(end, first + WINDOW)))

@@ -11,16 +11,16 @@ from ..program.compression import BLOCK, FIRST_BLOCK, max_block_words
 __all__ = ["CompressedStates"]
 
 FROM_BYTES = 48 << 20 if sys.platform == "linux" else sys.maxsize
-"""States are frozen once all together take so much. Only Linux takes back a part of a memory."""
+"""States are compressed once they take this much in all. Only Linux can free part of a mapping."""
 BESIDES = 12
-"""Bytes of a state besides its key: its parent, and its share of the table."""
+"""The bytes of a state besides its key: its parent, and its share of the table."""
 FROM_STATES = 1 << 18
-"""And once a shard has so many."""
+"""A shard must also have at least this many states."""
 AT_ONCE = 1 << 14
 
 
 class CompressedStates:
-    """The first ``count`` of the states in memory, whose keys have ``size`` bytes."""
+    """The first ``count`` states in memory, compressed. Their keys have ``size`` bytes."""
 
     def __init__(self, code: Code, size: int) -> None:
         self._code, self._size = code, size
@@ -29,11 +29,12 @@ class CompressedStates:
         self._thawed: tuple[Any, Any] | None = None
 
     def saved_bytes(self) -> int:
-        """How much less they take than they did."""
+        """Return how much memory compression has saved."""
         return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
 
     def prepare_compression(self, end: int, shards: int) -> bool:
-        """Whether the states before this one are worth freezing; there is then room for them."""
+        """Return whether the states before ``end`` are worth compressing; if so, reserve the
+        memory."""
         if end < FROM_STATES or shards * end * (self._size + BESIDES) < FROM_BYTES:
             return False
         if not self.count:
@@ -44,7 +45,7 @@ class CompressedStates:
         return True
 
     def compress(self, keys: Any, parents: Any, end: int) -> None:
-        """Freeze the states before this one, for which it is :meth:`prepare_compression`."""
+        """Compress the states before ``end``. Call :meth:`prepare_compression` first."""
         code, size = self._code, self._size
         end -= end % BLOCK
         while self.count < end:
@@ -55,7 +56,8 @@ class CompressedStates:
             code.release(parents, 8 * (stop // BLOCK + 1), 4 * first, 4 * stop)
 
     def decompress(self, parents: Any, first: int, end: int) -> tuple[Any, Any, int]:
-        """Keys and parents from this state on, and of how many; they last until the next call."""
+        """Return the keys, the parents and the number of some states from ``first`` on. The buffers
+        are valid until the next call."""
         memory = self._code.allocate
         if self._thawed is None:
             self._thawed = memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)

@@ -1,6 +1,6 @@
-"""The interpreter's part in a native search: it makes the first states, and has the last word.
+"""The interpreter's part in a native search: it creates initial states and confirms findings.
 
-Wherever the program finds something, the path to it is run again here.
+Whenever native code reports a violation or an error, the path to it is replayed here.
 """
 
 from __future__ import annotations
@@ -31,24 +31,27 @@ from .store import OUTSIDE, Shard
 __all__ = ["InterpreterChecks"]
 
 SOWN = 1 << 15
-"""Initial states that machine code is given at once."""
+"""The number of initial states that native code packs in one call."""
 
 LARGEST_ORBIT = 5_040
 """A larger orbit is not searched for the state that raises an error."""
 
 
 class InterpreterChecks:
-    """Of the states that a search has stored. ``here`` gives the path to what is looked at."""
+    """Checks stored states with the interpreter. ``here`` returns the path to the current one."""
 
     def __init__(self, search: Search, system: Interpreter, stored: DecodedStates) -> None:
         self._search, self.system, self.stored = search, system, stored
         self.claims, self.source = search.claims, stored.source
         self.here: Callable[[], Path | None] = lambda: None
-        self.seen: list[list[int]] = []  # states in which something pending was seen
+        self.seen: list[list[int]] = []  # witnesses of premises and @reachable properties
         self.narrow_at: State | None = None
 
     def store_initial(self) -> Iterator[list[int]]:
-        """Make, judge and store the initial states; their words. **Errors** TooNarrow, Stopped."""
+        """Create, check and store the initial states, and return their words.
+
+        **Errors** BoundExceeded, Stopped.
+        """
         (shard,) = self.stored.shards
         met: dict[bytes, int] = {}
         counted = 0
@@ -71,8 +74,8 @@ class InterpreterChecks:
         return map(self.source.packing.unpack, met)
 
     def _initial_keys(self) -> Iterator[tuple[State, bytes, int, bool]]:
-        """Each with its key, whether it lies within the constraint, and whether machine code has
-        found that the claims have nothing to say of it."""
+        """Yield each initial state with its key, whether it satisfies the constraint, and whether
+        native code has found that it is neither a violation nor a witness."""
         states = self.system.initial()
         try:
             if len(states) < interface.MANY_INITIAL_STATES:
@@ -122,7 +125,7 @@ class InterpreterChecks:
             raise Stopped(StopReason.STATES)
 
     def restore_witnesses(self, witnesses: list[State]) -> None:
-        """Show the claims what an earlier search has shown them."""
+        """Check the initial states and the witnesses of an earlier search again, to record them."""
         for state, _, _, plain in self._initial_keys() if self.pending_mask() else ():
             if not plain:
                 self.claims.check_state(state)
@@ -131,12 +134,12 @@ class InterpreterChecks:
             self.seen.append(self.source.layout.pack(self.stored.field_values(state)))
 
     def pending_mask(self) -> int:
-        """What has not been seen yet, one bit each."""
+        """Return one bit for each premise or ``@reachable`` property without a witness yet."""
         waiting = {*self.claims.unreached, *self.claims.vacuous}
         return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
 
     def confirm_witnesses(self) -> None:
-        """Show the interpreter the states in which something pending was seen."""
+        """Check with the interpreter the witnesses that native code has found."""
         left = -1
         for shard in self.stored.shards:
             meta = shard.meta
@@ -150,8 +153,10 @@ class InterpreterChecks:
             shard.meta[Meta.PENDING] = left
 
     def confirm_failure(self, shard: Shard, status: Status) -> None:
-        """Find the fault that a shard has stopped for, which ends the search. **Errors** SpecError;
-        InternalError if there is none."""
+        """Replay the violation or error at which a shard has stopped, which ends the search.
+
+        **Errors** SpecError; InternalError if the interpreter finds nothing.
+        """
         meta = shard.meta
         source_at, code = meta[Meta.SOURCE], meta[Meta.CODE]
         before = self.stored.behaviour_to(len(self.stored.starts) - 2, source_at)
@@ -215,11 +220,11 @@ class InterpreterChecks:
         )
 
     def _extend_path(self, before: Sequence[State], step: Transition) -> Path:
-        """The behaviour through these states, and one step more."""
+        """Return the path through these states, extended by one step."""
         return path_of(self.system, before).extended_by(step)
 
     def widen_for_last_states(self) -> None:
-        """Make room for what follows from the states found last: they tell what is coming."""
+        """Widen the bounds for the successors of the last states, which show what is coming."""
         met: set[tuple[str, Any]] = set()
         try:
             if self.narrow_at is not None:
@@ -234,5 +239,5 @@ class InterpreterChecks:
                     for target in successor_states(self.system, self.stored.state(shard, number)):
                         widen_for_state(self.system, self.source.bounds, target, met)
         except SpecError:
-            pass  # the search itself will meet the mistake
+            pass  # the search itself will report the error
         self.source.bounds.equalise_related_ints()

@@ -1,4 +1,4 @@
-"""Where states go that leave memory: into the checkpoint, or into files that pass."""
+"""Store the states that leave memory, in the checkpoint or else in temporary files."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ def fits_in_memory(header: Header, shards: Sequence[Shard], budget: MemoryBudget
 
 
 class DiskStore:
-    """The files of one search; ``archive`` if they are a checkpoint too.
+    """The files of one search. ``archive`` is set if they are also a checkpoint.
 
-    **Errors** Stopped, where the system refuses something.
+    **Errors** Stopped, if a file operation fails.
     """
 
     def __init__(self, resources: Resources, code: Code, stride: int) -> None:
@@ -40,7 +40,7 @@ class DiskStore:
 
     @contextmanager
     def stop_on_os_error(self) -> Iterator[None]:
-        """What the system refuses ends the search."""
+        """Turn an OSError into Stopped, which ends the search."""
         try:
             yield
         except OSError as error:
@@ -50,7 +50,7 @@ class DiskStore:
             raise Stopped(StopReason.DISK, said if where is None else f"{where}: {said}") from error
 
     def spill_states(self, shards: Sequence[Shard]) -> None:
-        """Write all states down; none is left in memory."""
+        """Write all states to disk, and free their memory."""
         with self.stop_on_os_error():
             files = self._files(len(shards))
             for shard in shards:
@@ -70,11 +70,11 @@ class DiskStore:
         return self._passing
 
     def drop_stored_candidates(self, shard: Shard) -> None:
-        """Strike out the candidates of a shard that are on disk."""
+        """Drop those of a shard's candidate states that are already on disk."""
         self._files(shard.shards).drop_stored_candidates(shard)
 
     def used_bytes(self, shards: Sequence[Shard]) -> int:
-        """What the states take that are there only."""
+        """Return the size of the files, or 0 if all states are still in memory."""
         if self._passing is not None:
             return self._passing.size_bytes
         if self.archive is not None and any(s.base for s in shards):

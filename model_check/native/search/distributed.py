@@ -1,14 +1,14 @@
-"""Breadth-first search spread over the machines of a Ray cluster.
+"""Breadth-first search distributed over the machines of a Ray cluster.
 
-Each worker holds one shard, in a process of its own, and does to it what a thread does in
-:mod:`.search`: it expands states, sends what belongs to others, takes over what they send. Who is
-responsible for a state is told by its hash. One process, which is the one that was started, tells
-all of them when to begin, keeps account, and finds the behaviour to what is found, by asking the
-shards for one state after the other.
+Each worker process holds one shard and does what a thread does in :mod:`.search`: it expands
+states, sends successors to their owners, and inserts those that it receives. The hash of a state
+determines its owner. The coordinator, which is the process that the user started, begins each
+round, keeps the statistics, and reconstructs a counterexample by asking the shards for one parent
+after another.
 
-Now and then, between two levels, the states that are new are copied to files of this process. When
-a worker is lost, all begin anew from there: a search is either at one level or at another, and
-never in parts at both.
+Periodically, between two levels, the coordinator copies the new states to a snapshot in its own
+files. When a worker is lost, all workers restart from that snapshot, so all shards are always at
+the same level.
 """
 
 from __future__ import annotations
@@ -43,18 +43,19 @@ from .store import OUTSIDE, Shard
 __all__ = ["ClusterOptions", "DistributedSearch"]
 
 ROUND = 1 << 20
-"""States to expand in one round at most, if no box is full before."""
+"""The most states to expand in one round, unless an outbox fills up first."""
 CHUNK = 1 << 24
-"""Bytes in one message of a recovery."""
+"""The size in bytes of one message that saves or restores the snapshot."""
 SOME = 200
 TRIES = 3
-"""How often in a row one level is begun anew."""
+"""How often in a row the search restarts from the same snapshot."""
 PATIENCE_S = 3.0
-"""Workers that have no processor by then are told of."""
+"""After this time, the user is told about workers that still wait for a processor."""
 
 
 class RemoteCounters:
-    """The words of ``Meta`` of a shard elsewhere: as it said last, and what it is to be told."""
+    """The ``Meta`` words of a remote shard: the values that it last reported, and pending
+    updates."""
 
     def __init__(self) -> None:
         self.words: list[int] = [0] * (Meta.WITNESS + 64)
@@ -67,14 +68,14 @@ class RemoteCounters:
         self.orders[at] = value
 
     def take_updates(self) -> bytes:
-        """The orders, which are then given."""
+        """Return the pending updates as pairs of words, and clear them."""
         orders = array("q", [x for pair in self.orders.items() for x in pair]).tobytes()
         self.orders = {}
         return orders
 
 
 class RemoteShard(Shard):
-    """A shard elsewhere, with the figures that it said last."""
+    """A proxy for the shard of a worker, with the counters that it last reported."""
 
     def __init__(self, search: DistributedSearch, actor: Any, number: int, shards: int) -> None:
         self.search = search
@@ -124,7 +125,7 @@ class RemoteShard(Shard):
 
 
 class RecoverySnapshot:
-    """The states as of some edge between two levels, in files; and the figures of then."""
+    """The states and counters of the search at a level boundary. The states are kept in files."""
 
     def __init__(self, folder: File, shards: int, size: int) -> None:
         self.size = size
@@ -155,7 +156,7 @@ class RecoverySnapshot:
             file.write(data)
 
     def read_chunks(self, shard: int) -> Iterator[tuple[bytes, bytes]]:
-        """The states of a shard, as far as the copy goes, some at a time."""
+        """Yield the keys and parents of one shard's saved states, in chunks."""
         each = max(1, CHUNK // self.size)
         keys, parents = self.files[shard]
         for first in range(0, self.states[shard], each):
@@ -166,7 +167,7 @@ class RecoverySnapshot:
 
 
 class DistributedSearch(ProgramSearch):
-    """A search whose shards are elsewhere."""
+    """A search whose shards are held by Ray workers."""
 
     def __init__(
         self,
@@ -205,7 +206,7 @@ class DistributedSearch(ProgramSearch):
 
     # --------------------------------------------------------------------------- workers
     def await_results(self, asked: Sequence[Any]) -> list[Any]:
-        """What workers answer. **Errors** Lost, Stopped."""
+        """Wait for the results of remote calls. **Errors** WorkerLost, Stopped."""
         ray, left = self.ray, list(asked)
         try:
             while left:
@@ -216,7 +217,7 @@ class DistributedSearch(ProgramSearch):
             raise translate_ray_error(ray, error) from error
 
     def _await_processors(self) -> None:
-        """Wait until each worker has a processor of the cluster, and say so. **Errors** as
+        """Wait until each worker has a processor, and report a long wait. **Errors** as
         :meth:`await_results`."""
         left = asked = [s.actor.process_id.remote() for s in self.remote_shards()]
         begun_s = time.monotonic()
@@ -267,7 +268,7 @@ class DistributedSearch(ProgramSearch):
 
     # ------------------------------------------------------------------------- the search
     def _search_levels(self) -> None:
-        """Run the level loop, and run it again from the last copy whenever a worker is lost."""
+        """Run the level loop, and restart it from the snapshot whenever a worker is lost."""
         size = self.source.packing.size
         with tempfile.TemporaryDirectory(prefix="ballotproof-") as folder:
             self.copy = RecoverySnapshot(File(folder), self.spread.workers, size)
@@ -292,7 +293,7 @@ class DistributedSearch(ProgramSearch):
         return True
 
     def _store_initial_states(self) -> None:
-        """Start the workers from the copy, which at first holds the initial states."""
+        """Start the workers from the snapshot, which at first holds the initial states."""
         if not self.copy.starts:
             super()._store_initial_states()
             pending = int(self.local.meta[Meta.PENDING])
@@ -345,7 +346,7 @@ class DistributedSearch(ProgramSearch):
             each.meta[Meta.LIMIT] = NEVER
 
     def _save_snapshot(self) -> None:
-        """Copy the states that are new."""
+        """Add the new states to the snapshot."""
         copy = self.copy
         each = max(1, CHUNK // copy.size)
         for shard in self.remote_shards():
@@ -359,7 +360,7 @@ class DistributedSearch(ProgramSearch):
         super()._begin_level()
 
     def _fetch_sample(self) -> None:
-        """Fetch some states, if they are needed to tell why an action was never enabled."""
+        """Fetch some states, if they are needed to explain why an action was never enabled."""
         if all(count.enabled_in for count in self.result.actions.values()):
             return
         for shard in self.remote_shards():
@@ -371,16 +372,16 @@ class DistributedSearch(ProgramSearch):
         pass
 
     def _after_level(self) -> None:
-        """The states are on other machines: validation makes do with the sample."""
+        """Do nothing: the states are on other machines, so validation uses only the sample."""
 
     def _widen_early(self) -> None:
         pass
 
     def _conclude(self, stop: BaseException | None) -> None:
-        """The workers are gone by now: the sample was fetched level by level."""
+        """Do nothing: the workers have stopped, and the sample was fetched level by level."""
 
     def _make_room(self) -> None:
-        """Workers make room by themselves. **Errors** Stopped."""
+        """Enforce the state limit; workers grow their own stores. **Errors** Stopped."""
         self.budget.update_peak(0)
         limit = self.limits.states
         if limit is not None and sum(s.inside_count for s in self.shards) >= limit:
@@ -413,7 +414,7 @@ class DistributedSearch(ProgramSearch):
         return None
 
     def widen_for_last_states(self) -> None:
-        """Make room for what follows from the state without room; the others are elsewhere."""
+        """Widen the bounds around the state that exceeded one. The other states are remote."""
         self.stored.shards = []
         super().widen_for_last_states()
 

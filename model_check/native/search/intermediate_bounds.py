@@ -1,9 +1,9 @@
-"""Room for values that are only computed with, found before the first program is made.
+"""Estimate the bounds of intermediate values before the first program is generated.
 
-Such values share a few bounds, which grow each time the search meets one, and each time the program
-is compiled again. A specification that builds many collections would need dozens of programs, and
-the largest collection would set the room of all. So the interpreter runs it on some states and
-tells what it builds, and each sort gets bounds of its own. Bounds decide only time and memory.
+By default such values share a few bounds, and each time the search exceeds one, the program is
+compiled again. A specification that builds many collections would need dozens of programs, and its
+largest collection would determine the capacity of all. So the interpreter runs an instrumented copy
+on some states, and each sort gets bounds of its own. Bounds affect only time and memory.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ __all__ = ["estimate_intermediate_bounds"]
 
 
 def has_bounded_intermediates(spec: n.Spec) -> bool:
-    """Whether something is built that needs bounds."""
+    """Whether the specification builds an intermediate value that needs bounds."""
     bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
     bodies += [p.body for p in spec.properties]
     found = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
@@ -68,7 +68,7 @@ def _has_bounds(sort: Sort) -> bool:
 def estimate_intermediate_bounds(
     system: Interpreter, bounds: Bounds, states: Iterable[State]
 ) -> None:
-    """Make room for what the actions and claims compute in these states."""
+    """Widen the bounds for the values that actions and properties compute in these states."""
     if not has_bounded_intermediates(system.inlined):
         return
     names: dict[tuple[str, Sort], str] = {}
@@ -113,7 +113,7 @@ def estimate_intermediate_bounds(
     twin = Interpreter(replace(spec, functions=(*spec.functions, *helpers)), system.model)
     for (place, sort), name in names.items():
         twin.replace_helper(name, cache(partial(widen_for_probe, place, sort)))
-    with suppress(SpecError):  # the search itself will meet the mistake
+    with suppress(SpecError):  # the search itself will report the error
         for state in states:
             twin.broken_invariants(state)
             for name in twin.refinements:

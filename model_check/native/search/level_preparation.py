@@ -1,4 +1,4 @@
-"""Tables made ready for a level: large enough, and without the states that cannot be met again."""
+"""Prepare the shards for a level: grow their tables, sort it, and drop states that cannot recur."""
 
 from __future__ import annotations
 
@@ -15,17 +15,19 @@ from .thread_pool import ShardThreads
 __all__ = ["LevelPreparer", "forecast_growth", "is_large_search"]
 
 WIDE = 10_000
-"""A level of fewer states in each shard is not worth preparing for."""
+"""A level is prepared only if some shard has at least this many of its states."""
 SORTED = 150_000
-"""Nor one of fewer in all worth sorting."""
+"""A level is sorted only if it has at least this many states in all."""
 RENUMBERED = 5
-"""So many steps from each state pay for changing its number in the table."""
+"""The number of steps per state that pays for renumbering the state in the table."""
 HORIZON = 10
-"""So many levels can be foretold from the last three."""
+"""How many levels ahead the size of the search is extrapolated from the last three."""
 
 
 def forecast_growth(levels: Sequence[int], found: int, most: int | None) -> float:
-    """How many times the states that were expanded are soon to be, if there may be so many in all.
+    """Estimate the coming work, as a multiple of the states expanded so far.
+
+    ``most`` is the state limit, if there is one.
 
     >>> forecast_growth([10] * 23, 230, None), forecast_growth([10] * 23, 230, 242)
     (0.5, 0.1)
@@ -36,8 +38,10 @@ def forecast_growth(levels: Sequence[int], found: int, most: int | None) -> floa
 
 
 def is_large_search(levels: Sequence[int], found: int, most: int | None, states: int) -> bool:
-    """Whether a search has so many states: twice as many if levels get smaller, and a quarter if it
-    is about to have several times as many. Never while its levels are too thin to share.
+    """Whether the search has reached a size of ``states``, adjusted for its trend.
+
+    A shrinking search needs twice that size, and one that is about to grow several-fold only a
+    quarter. A search whose levels are too thin to share among threads is never large.
 
     >>> [
     ...     is_large_search(x, sum(x), None, 100)
@@ -53,7 +57,8 @@ def is_large_search(levels: Sequence[int], found: int, most: int | None, states:
 
 
 def _is_worth_sorting(shards: Sequence[Shard]) -> bool:
-    """Sorting costs by the byte of a state, and gains by the step."""
+    """Whether sorting pays: its cost grows with the size of a state, and its gain with the
+    steps."""
     source = shards[0].source
     if source.stride > SHORT_KEY or any(s.base or s.past for s in shards):
         return False
@@ -67,9 +72,10 @@ def _max_rank(shard: Shard) -> int:
 
 
 class LevelPreparer:
-    """Of a search whose states have a rank (:mod:`..program.rank`) if bits are ``counted``.
+    """Prepares each level, and tracks its rank (:mod:`..program.rank`) if bits are ``counted``.
 
-    One that does not begin with the ``initial`` states asks all that it holds for their ranks.
+    A search that is resumed has no ``initial`` states, so the rank is computed from the stored
+    ones.
     """
 
     def __init__(
@@ -82,8 +88,9 @@ class LevelPreparer:
     def begin_level(
         self, shards: list[Shard], team: ShardThreads, spare: int, archive: CheckpointFiles | None
     ) -> None:
-        """Begin the next level in all shards at once, each with its share of the spare bytes."""
-        proven = self._rank is not None  # a guess has to last a level before tables are emptied
+        """Begin the next level in all shards in parallel, each with its share of the spare
+        bytes."""
+        proven = self._rank is not None  # a guessed rank must hold for one level first
         if self._unasked and not any(s.base for s in shards):
             self._unasked, self._rank = False, max(team.run_each(_max_rank, shards))
         if self._rank is not None:
@@ -100,7 +107,7 @@ class LevelPreparer:
             fits = 2 * shard.size * (shard.source.stride + 4) <= share
             if worth and fits and not written and shard.marks is None:
                 if not proven:
-                    shard.compression_task()()  # gives back what sorting needs
+                    shard.compression_task()()  # frees the memory that sorting needs
                 shard.sort_level()
             shard.try_grow(shard.used_bytes() + share // 2, early=True)
 
@@ -108,7 +115,7 @@ class LevelPreparer:
             team.run_each(prepare_shard, shards)
 
     def abandon_ranks_if_violated(self, shards: list[Shard]) -> None:
-        """Give up ranks once a successor has had another one than that of its level."""
+        """Stop using ranks once a successor's rank has differed from that of its level."""
         if any(s.meta[Meta.RANK] < 0 for s in shards):
             self._rank = None
             for shard in shards:

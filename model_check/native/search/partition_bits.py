@@ -1,16 +1,17 @@
-"""Which bits of a key decide the shard that a state belongs to: some that few steps change.
+"""Choose the key bits that assign a state to a shard, preferring bits that few steps change.
 
-If all bits decide, neighbours are torn apart anew on each level, and a processor no longer finds in
-its caches what it has just used. With these, most successors stay where their parents are. Any bits
-are correct; they are chosen from a sample of states and of their steps.
+If all bits decide, neighbouring states are scattered again on every level, and a processor's caches
+lose what it has just used. With stable bits, most successors stay in their parent's shard. Any
+choice of bits is correct; it is made from a sample of states and their steps.
 
-Between two shards the *parity* of some bits decides. That takes far fewer bits than a hash to come
-out even, since the biases of independent bits multiply. Those by which claims are remembered
-(:mod:`..program.property_memo`) are tried first: then the two never ask the same question.
-Among more shards
-a hash of some bits decides; several parities would save work, but deal it less evenly.
+With two shards, the *parity* of some bits decides. That needs far fewer bits than a hash to be
+balanced, because the biases of independent bits multiply. The bits by which properties are memoised
+(:mod:`..program.property_memo`) are tried first, so that the two shards never evaluate the same
+entry. With more shards, a hash of some bits decides: several parities would save work, but balance
+it less well.
 
-A *home* is both masks in one number, each as wide as the words of a key, that of the hash lower.
+The partition mask (``home``) holds both masks in one number. Each is as wide as the words of a key,
+and the hash mask is the lower one.
 """
 
 from __future__ import annotations
@@ -29,21 +30,22 @@ __all__ = ["choose_masks", "choose_partition_mask", "sample_keys"]
 
 SAMPLE = 1_000
 UNEVEN = 0.001
-"""How likely two states of a level may be to agree in the bits of the hash, times the number of
-other shards: about the square of the share by which a shard differs from the mean."""
+"""The largest allowed probability that two states of a level agree in the hashed bits, times the
+number of other shards. It is about the square of a shard's relative deviation from the mean."""
 BIASED = 0.06
-"""By how much a half may differ from the mean: twice what the sample does by chance."""
+"""How far either half may deviate from the mean: twice the sampling error."""
 FEW_MOVED = 0.05
-"""Bits that only so many steps change are hashed in any case: later levels may need them."""
+"""Bits that at most this share of steps change are always hashed: later levels may need them."""
 MIXING = 0.12
-"""For the same reason, so many steps have to change a parity; and at most so many:"""
+"""For the same reason, a parity must change in at least this share of steps."""
 MOST_MIXING = 0.4
 MOST_MOVED = 0.75
-"""If more steps change the bits of the hash, all might as well decide."""
+"""If a larger share of steps changes the hashed bits, all bits are hashed instead."""
 
 
 class BitStatistics(NamedTuple):
-    """Or the parity of several: the states that have it and the steps that change it, as sets."""
+    """A bit or a parity, with bit sets of the sampled states that have it and steps that flip
+    it."""
 
     mask: int
     states: int
@@ -53,7 +55,7 @@ class BitStatistics(NamedTuple):
 def sample_keys(
     states: DecodedStates, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
 ) -> list[bytes]:
-    """Keys of states to be expanded, from a level that is counted from the end."""
+    """Return sampled keys of states within the constraint; ``level`` counts from the end."""
     edges = [*states.starts, [s.count for s in states.shards]]
     chance, most = random.Random(0), SAMPLE // len(states.shards) + 1
     keys = [
@@ -67,7 +69,7 @@ def sample_keys(
 
 
 def choose_partition_mask(states: DecodedStates, shards: int, keys: Sequence[bytes]) -> int:
-    """For the program of these states, by a sample of keys; 0 if a hash of all bits decides."""
+    """Return the partition mask for a sample of keys, or 0 if a hash of all bits decides."""
     numbers = [int.from_bytes(key, "little") for key in keys]
     changes = [numbers[source] ^ target for source, target in _sample_steps(states, keys)]
     masks = choose_masks(numbers, changes, shards, states.source.remembered)
@@ -75,8 +77,10 @@ def choose_partition_mask(states: DecodedStates, shards: int, keys: Sequence[byt
 
 
 def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
-    """Steps from the first of these states, each with the number of its own. A shard takes them
-    that is none of those there are, so that it keeps nothing and puts all into boxes."""
+    """Yield the source index and the target key of steps from the first of these states.
+
+    They are expanded by a shard that owns no state, so all successors end up in its outboxes.
+    """
     code, source = states.code, states.source
     stranger = Shard(code, source, 2, 2, SAMPLE)
     stranger.make_room(len(keys))
@@ -84,7 +88,7 @@ def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tupl
         view[:] = b"".join(keys)
     stranger.begin_level(0)
     stranger.meta[Meta.BUDGET], stranger.meta[Meta.ROOM] = SAMPLE // 4, NEVER
-    stranger.expand()  # the search itself will meet whatever stops it
+    stranger.expand()  # the search itself will report any failure
     size, sent = 8 * source.record, [stranger.sent[0], stranger.sent[1]]
     for box, records in enumerate(sent):
         with code.view(stranger.boxes, box * stranger.box * size, records * size) as view:
@@ -97,8 +101,9 @@ def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tupl
 def choose_masks(
     keys: Sequence[int], changes: Sequence[int], shards: int, first: int = 0
 ) -> list[int]:
-    """The mask of the hash, 0 for all bits, and that of the parity, if any. ``changes`` has the
-    bits that each step changes; those in ``first`` are preferred.
+    """Return the hash mask (0 for all bits), followed by the parity mask if there is one.
+
+    ``changes`` has the bits that each step changes. The bits in ``first`` are preferred.
 
     >>> changes = [0b001] * 7 + [0b010] * 2 + [0b100]
     >>> [bin(mask) for mask in choose_masks(range(8), changes, 2)]
@@ -112,20 +117,20 @@ def choose_masks(
 
 
 def _choose_parity_mask(bits: Iterable[BitStatistics], states: int, steps: int) -> int:
-    """Of the first bits, enough for their parity to cut the sample in two; 0 if none do."""
+    """Return enough of the first bits for their parity to halve the sample, or 0 if none do."""
     parity, before, basis = BitStatistics(0, 0, 0), 1.0, list[int]()
     for bit in bits:
         news = bit.states
         for known in basis:
             news = min(news, news ^ known)
         if not news or (parity.steps ^ bit.steps).bit_count() < parity.steps.bit_count():
-            continue  # it would undo what others have told apart
+            continue  # it would merge states that earlier bits separate
         basis.append(news)
         parity = BitStatistics(*(x ^ y for x, y in zip(parity, bit, strict=True)))
         if parity.steps.bit_count() > MOST_MIXING * steps:
             break
         bias = abs(2 * parity.states.bit_count() / states - 1)
-        # One that is even all of a sudden is so by chance, and not on other levels.
+        # A parity that is suddenly balanced is so by chance, and not on other levels.
         if parity.steps.bit_count() >= MIXING * steps and max(bias, before / 2) < BIASED:
             return parity.mask
         before = bias
@@ -135,7 +140,7 @@ def _choose_parity_mask(bits: Iterable[BitStatistics], states: int, steps: int) 
 def _choose_hash_mask(
     bits: Sequence[BitStatistics], keys: Sequence[int], steps: int, shards: int
 ) -> int:
-    """The first bits, enough for their hash to deal the sample evenly; 0 for all bits."""
+    """Return enough of the first bits for their hash to be balanced, or 0 for all bits."""
     masks, moved = [0], 0
     for bit in bits:
         if (moved | bit.steps).bit_count() <= FEW_MOVED * steps:
@@ -154,7 +159,7 @@ def _choose_hash_mask(
 
 
 def _rank_bits_by_stability(keys: Sequence[int], changes: Sequence[int]) -> list[BitStatistics]:
-    """The bits that vary; first those that change least for how many states they tell apart."""
+    """Return the bits that vary, ordered by how rarely they change for the states they separate."""
     width = max([0, *keys, *changes]).bit_length()
     values, changed = ("".join([bin(x | 1 << width) for x in xs]) for xs in (keys, changes))
     found = []

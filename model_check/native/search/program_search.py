@@ -315,7 +315,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     # ------------------------------------------------------------------------------- findings
     def _report_failure(self, shard: Shard, status: Status) -> None:
-        """**Errors** TooNarrow for a value that does not fit; SpecError."""
+        """**Errors** BoundExceeded for a value that does not fit; SpecError."""
         code = shard.meta[Meta.CODE]
         if status is Status.FAILED and code <= -2:
             self.judge.narrow_at = self.stored.state_at(

@@ -1,7 +1,7 @@
-"""A Ray cluster: how to get there, and what its errors mean.
+"""Connect to a Ray cluster, and translate Ray's errors.
 
-Ray is loaded only here, and by its name: it is no dependency. It carries bytes for us; that it
-pickles what it carries concerns the names of functions and lists of bytes.
+Ray is optional, so it is imported only here, by name. It transports bytes for us: all that it
+pickles are function names and lists of bytes.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ __all__ = ["ClusterOptions", "WorkerLost", "connect_to_ray", "translate_ray_erro
 
 INSTALL = "pip install 'ballotproof[scale]'"
 BOX = 1 << 17
-"""Records that may wait for each other shard: Ray is worth its cost from 100,000 on."""
+"""The capacity of each outbox in records. Ray's overhead pays off from about 100,000."""
 STORE_BYTES = 200 << 20
 
 
 class ClusterOptions:
-    """Over how many workers, at which cluster. ``every_s`` is the time between two copies."""
+    """The cluster's address and number of workers. ``every_s`` is the time between snapshots."""
 
     def __init__(
         self,
@@ -42,7 +42,7 @@ class ClusterOptions:
 
 
 def import_ray() -> Any:
-    """**Errors** UsageError when it is not installed."""
+    """Import Ray. **Errors** UsageError when it is not installed."""
     try:
         return importlib.import_module("ray")
     except ImportError:
@@ -50,7 +50,7 @@ def import_ray() -> Any:
 
 
 def connect_to_ray(spread: ClusterOptions) -> Any:
-    """Ray, connected. **Errors** UsageError."""
+    """Connect to the cluster, and return the Ray module. **Errors** UsageError."""
     ray = import_ray()
     if ray.is_initialized():
         return resolve_worker_count(ray, spread)
@@ -65,9 +65,7 @@ def connect_to_ray(spread: ClusterOptions) -> Any:
             )
         else:
             ray.init(address=spread.address, log_to_driver=False, logging_level="error")
-    except (
-        Exception
-    ) as error:  # a node that is too slow to start says Exception: ray/_private/node.py
+    except Exception as error:  # a slow node start raises Exception: ray/_private/node.py
         where = f"there is no Ray cluster at {spread.address}"
         if spread.address == "local":
             where = "Ray does not start on this machine"
@@ -76,7 +74,7 @@ def connect_to_ray(spread: ClusterOptions) -> Any:
 
 
 def resolve_worker_count(ray: Any, spread: ClusterOptions) -> Any:
-    """Unless it was said how many workers there are: one for each processor that nobody uses."""
+    """Default to one worker for each idle processor of the cluster."""
     if not spread.workers:
         # https://docs.ray.io/en/latest/ray-core/api/doc/ray.available_resources.html: what is used
         # up is left out.
@@ -85,8 +83,7 @@ def resolve_worker_count(ray: Any, spread: ClusterOptions) -> Any:
 
 
 class WorkerLost(Exception):
-    """A worker is gone, and with it its states. If that happens again and again, the search ends
-    for this reason."""
+    """A worker has died with its states. If that keeps happening, the search ends for ``why``."""
 
     def __init__(self, why: StopReason = StopReason.WORKERS, by: str = "") -> None:
         super().__init__(by)
@@ -94,11 +91,12 @@ class WorkerLost(Exception):
 
 
 def translate_ray_error(ray: Any, error: Exception) -> Exception:
-    """What an error of Ray means: Lost; Stopped, where to begin anew would not help; or the error
-    itself, which is a mistake of ours.
+    """Return the exception to raise for an error of Ray.
 
-    What a worker raises comes as RayTaskError with its cause. So does the loss of what was to be
-    given to it. All else is said of the cluster.
+    That is WorkerLost; Stopped, if a restart would not help; or the error itself, if it is a bug of
+    ours. An exception in a worker arrives as RayTaskError with a cause, and so does the loss of a
+    task's argument. All other errors concern the cluster.
+
     https://github.com/ray-project/ray/blob/master/python/ray/exceptions.py
     """
     known = ray.exceptions

@@ -1,8 +1,8 @@
-"""One shard of a search that is spread over a cluster, in a process of its own.
+"""The worker process of a distributed search, which holds one shard.
 
-What comes and goes is bytes: records of states as the generated program packs them, and arrays of
-64-bit words. The program comes as its text; its code is made here, or taken from the cache of this
-machine by the hash of the text.
+Requests and replies are bytes: state records as the generated program packs them, and arrays of
+64-bit words. The program arrives as source text, and is compiled here or taken from this machine's
+cache by the hash of the text.
 """
 
 from __future__ import annotations
@@ -20,16 +20,16 @@ from .store import Shard
 __all__ = ["CLUSTER_EXPORTED", "ShardWorker", "WorkerConfig", "words_from_bytes"]
 
 CLUSTER_EXPORTED = (*EXPORTED, "drop_already_sent")
-"""The functions of a program for a cluster that are called from outside."""
+"""The entry points of a program for a distributed search."""
 
 FILTER = 1 << 16
-"""How many of the states that were sent last are remembered, so as not to be sent again."""
+"""How many recently sent states are remembered, so that they are not sent again."""
 
 NO_LIMIT = 1 << 60
 
 
 class WorkerConfig(msgspec.Struct, frozen=True, kw_only=True):
-    """What a shard has to know: the program, the figures of it, and which shard it is."""
+    """What a worker needs to start: the program, its sizes, and the number of the shard."""
 
     text: str
     cache: bool
@@ -53,7 +53,7 @@ class _Packing:
 
 
 class _Source:
-    """As much of a program as a shard uses."""
+    """The attributes of a program that a shard uses."""
 
     def __init__(self, plan: WorkerConfig) -> None:
         self.words = plan.words
@@ -68,15 +68,17 @@ class _Source:
 
 
 def words_from_bytes(data: bytes) -> list[int]:
-    """Words from their bytes."""
+    """Decode an array of 64-bit words."""
     made = array("q")
     made.frombytes(data)
     return made.tolist()
 
 
 class ShardWorker:
-    """A shard and the requests that it answers. Each answer is its figures: a status, the words of
-    ``Meta``, the counts of actions."""
+    """A Ray actor that holds one shard.
+
+    Most requests return :meth:`counters`: a status, the ``Meta`` words and the counts of actions.
+    """
 
     def __init__(self, plan: bytes) -> None:
         self.plan = given = msgspec.json.decode(plan, type=WorkerConfig)
@@ -99,14 +101,14 @@ class ShardWorker:
         return array("q", [status, *meta, *counts]).tobytes()
 
     def set_counters(self, orders: bytes) -> None:
-        """Set words of ``Meta``: pairs of a place and a value."""
+        """Set ``Meta`` words from pairs of an index and a value."""
         given = words_from_bytes(orders)
         for place, value in zip(given[::2], given[1::2], strict=True):
             self.shard.meta[place] = value
 
     # ------------------------------------------------------------------------ states as a whole
     def load(self, keys: bytes, parents: bytes) -> bytes:
-        """Add states that another shard of this number has stored."""
+        """Add states from the snapshot."""
         shard, first = self.shard, self.shard.count
         states = len(keys) // self.size
         shard.reserve(first + states)
@@ -118,7 +120,7 @@ class ShardWorker:
         return self.counters()
 
     def finish_loading(self, counts: bytes, inside: int) -> bytes:
-        """All is there: make the table."""
+        """Restore the counters and build the hash table, after all states have been loaded."""
         for i, count in enumerate(words_from_bytes(counts)):
             self.shard.counts[i] = count
         self.shard.meta[Meta.INSIDE] = inside
@@ -126,7 +128,7 @@ class ShardWorker:
         return self.counters()
 
     def read_states(self, first: int, end: int) -> tuple[bytes, bytes]:
-        """The keys and the parents of some states."""
+        """Return the keys and the parents of a range of states."""
         with self.code.view(self.shard.keys, first * self.size, (end - first) * self.size) as view:
             keys = bytes(view)
         with self.code.view(self.shard.parents, first * 4, (end - first) * 4) as view:
@@ -140,7 +142,7 @@ class ShardWorker:
         return int(self.shard.parents[number])
 
     def process_id(self) -> int:
-        """The number of the process."""
+        """Return the worker's process id."""
         return os.getpid()
 
     def saved_state(self) -> bytes:
@@ -152,7 +154,7 @@ class ShardWorker:
         return self.counters()
 
     def expand(self, orders: bytes) -> tuple[bytes, ...]:
-        """Expand states; the figures, and for each shard what was found for it."""
+        """Expand states. Return the counters, followed by the successors that each shard owns."""
         self.set_counters(orders)
         shard, number = self.shard, self.plan.shards
         if shard.needs_growth and not shard.try_grow(NO_LIMIT):
@@ -170,7 +172,7 @@ class ShardWorker:
         return (self.counters(status), *boxes)
 
     def insert_received(self, *boxes: bytes) -> bytes:
-        """Keep what is new of what the others have found."""
+        """Insert the new states among the successors that the other workers sent."""
         shard, status = self.shard, Status.EDGE
         for data in boxes:
             if data and status is Status.EDGE:

@@ -1,4 +1,4 @@
-"""The same states divided among other shards, some at a time, wherever they are kept."""
+"""Repartition stored states among other shards, in chunks, from memory or from disk."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from .thread_pool import ShardThreads
 __all__ = ["Repartitioner", "repartition_shards"]
 
 TOGETHER = 1 << 13
-"""So many states are worth waking other threads for."""
+"""A chunk of at least this many states is distributed on several threads."""
 
 Edge = Sequence[int]
-"""The number of a state in each shard."""
+"""A level boundary: one state number for each shard."""
 
 
 def repartition_shards(
@@ -30,10 +30,10 @@ def repartition_shards(
     home: int = 0,
     team: ShardThreads | None = None,
 ) -> tuple[list[Shard], list[list[int]]]:
-    """Shards with the same states, level by level, and where the levels begin in them.
+    """Return new shards with the same states, and where each level begins in them.
 
-    The last of the levels has not yet been expanded; ``halfway``, it is the one being reached, and
-    the one before is expanded as far as the shards say.
+    The last level has not been expanded yet. With ``halfway``, it is still being built, and the
+    level before it is expanded as far as the shards' counters say.
     """
     first, team = shards[0], team or ShardThreads(1)
     made = create_shards(first.code, first.source, number, box, first.marks, home)
@@ -48,8 +48,11 @@ def repartition_shards(
 
 
 class Repartitioner:
-    """Of the states of ``old`` shards to empty ``new`` ones, whose tables it does not fill. Keys
-    come from ``parts``. After each part, ``tidy`` may freeze states or move them to disk."""
+    """Moves the states of ``old`` shards to empty ``new`` ones, without building their tables.
+
+    ``parts`` supplies the keys. After each chunk, ``tidy`` may compress states or move them to
+    disk.
+    """
 
     def __init__(
         self,
@@ -62,17 +65,20 @@ class Repartitioner:
         self._old, self._new, self._team, self._parts, self._tidy = old, new, team, parts, tidy
         self._code = new[0].code
         self._alone = len(old) == len(new) == 1  # then every state keeps its place
-        # For each place in the level before and in this one, the new place. Initial states have 0.
+        # Old position to new position, for the previous level and this one. Initial states have 0.
         self._was: Any = None
         self._now: Any = self._code.allocate(1, half=True)
         self._level: Edge = ()
         self._begin: list[list[int]] = []
         self._last = False
-        self.expanded = [0] * len(new)  # so many of the states that each has got
+        self.expanded = [0] * len(new)  # expanded states in each new shard
 
     def repartition_levels(self, edges: Sequence[Edge], done: Edge | None) -> list[list[int]]:
-        """Deal the levels between these edges; where they begin now. Of the last but one, only so
-        many states may be ``done``; NEXT then says how many in the new shards."""
+        """Move the levels between these boundaries, and return where they now begin.
+
+        If the last level but one is partly expanded, ``done`` has the number of its expanded states
+        in each old shard. ``Meta.NEXT`` then gets that number in each new shard.
+        """
         steps = [edges[0], *edges[-3:]] if self._alone and len(edges) > 3 else edges
         for i, (level, end) in enumerate(pairwise(steps), start=2 - len(steps)):
             self._level, self._last = level, i == 0
@@ -91,7 +97,7 @@ class Repartitioner:
         return [list(edge) for edge in edges[:-1]] if self._alone else self._begin
 
     def used_bytes(self) -> int:
-        """Bytes that it holds."""
+        """Return the memory that the position maps use."""
         return 4 * (len(self._was) + len(self._now))
 
     def _move_range(self, first: Edge, end: Edge, *, expanded: bool) -> None:

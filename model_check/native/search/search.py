@@ -68,8 +68,8 @@ def native(
     Programs are ``kept`` from one run to the next, if there is where. The checkpoint of a complete
     search stays if the long run is yet to be judged.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
-    this engine cannot do; BoundBroken for a program that is wrong.
+    **Errors** RuntimeErrorFound when the specification makes a mistake at run time; Unsupported for
+    what this engine cannot do; BoundBroken for a program that is wrong.
     """
     programs = ProgramCache(system, kept)
     bounds = Bounds(find_int_flow_groups(system.inlined))

@@ -1,6 +1,6 @@
-"""Several threads that do the same for one shard each.
+"""A thread pool that runs the same task for each shard.
 
-Machine code that is called through ctypes lets other threads run meanwhile.
+ctypes releases the interpreter lock while native code runs, so the threads work in parallel.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ R = TypeVar("R")
 
 
 class ShardThreads:
-    """So many threads. One alone is the caller itself."""
+    """A pool of ``threads`` threads, of which the caller is the first."""
 
     def __init__(self, threads: int) -> None:
         self.threads = threads
@@ -26,8 +26,10 @@ class ShardThreads:
             self._pool = ThreadPoolExecutor(threads - 1)
 
     def run_each(self, task: Callable[[T], R], items: Sequence[T]) -> list[R]:
-        """The task for each item, at the same time; when all are done, in their order. The caller
-        does the first. **Errors** the first that a task has raised."""
+        """Run the task for all items in parallel, and return the results in order.
+
+        The caller takes the first item. **Errors** the first that a task has raised.
+        """
         if self._pool is None or len(items) < 2:
             return [task(item) for item in items]
         others = [self._pool.submit(task, item) for item in items[1:]]

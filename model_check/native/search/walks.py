@@ -79,8 +79,8 @@ def native_walks(
     """Take the walks of a plan; check each state. To keep going is to take them again without the
     claims that are broken.
 
-    **Errors** MistakeFound when the specification makes a mistake at run time; Unsupported for what
-    this engine cannot do.
+    **Errors** RuntimeErrorFound when the specification makes a mistake at run time; Unsupported for
+    what this engine cannot do.
     """
     bounds = Bounds(find_int_flow_groups(system.inlined))
     estimate_bounds(system, bounds)
@@ -320,7 +320,7 @@ class NativeWalks(Search):
         return path
 
     def _handle_status(self, status: Status) -> None:
-        """What the program has stopped for. **Errors** Stopped, TooNarrow, SpecError."""
+        """What the program has stopped for. **Errors** Stopped, BoundExceeded, SpecError."""
         code = int(self.meta[Meta.CODE])
         path = self._path = self._current_path()
         if status is Status.FAILED and code <= -2:

@@ -61,7 +61,7 @@ def walk_natively(
     keep_going: bool,
     report: Report | None,
 ) -> Exploration:
-    """Take random walks, and validate the result. **Errors** Unsupported, MistakeFound."""
+    """Take random walks, and validate the result. **Errors** Unsupported, RuntimeErrorFound."""
     from .walks import NativeWalks  # noqa: PLC0415  # only for `simulate`
 
     def create(room: int) -> NativeWalks:
@@ -83,7 +83,7 @@ def search_natively(
 ) -> Exploration:
     """Search breadth first, and validate the result. With ``liveness``, the result has a sifter.
 
-    **Errors** Unsupported, MistakeFound; UsageError and CheckpointError for the directories.
+    **Errors** Unsupported, RuntimeErrorFound; UsageError and CheckpointError for the directories.
     """
     earlier_s = prepare_directories(resources)
     with _report_unsupported():

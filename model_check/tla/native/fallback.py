@@ -137,7 +137,7 @@ class Fallback:
         return False
 
     def explain_missing_key(self, rows: Sequence[Row], level: int, trail: Trail) -> NoReturn:
-        """Raise the error in the VIEW of one of these states, or else Unfit."""
+        """Raise the error in the VIEW of one of these states, or else NotCompilable."""
         assert self.system.key is not None
         for row in rows:
             state = TlaState(self.kernel.decode(row), level)

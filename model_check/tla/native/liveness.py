@@ -108,7 +108,7 @@ class NativeLiveness:
         return True
 
     def _mark_atoms(self, atoms: dict[int, int]) -> None:
-        """Note on which edges each atom is true. **Errors** Unfit."""
+        """Note on which edges each atom is true. **Errors** NotCompilable."""
         kernel = self.kernel
         self._reallocate(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
@@ -122,7 +122,7 @@ class NativeLiveness:
 
     def _find_fair_behaviour(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> list[int]:
         """Return the states of an accepted fair behaviour near the initial states, if there is one.
-        **Errors** Unfit."""
+        **Errors** NotCompilable."""
         atoms, first_moves, table = build_automaton(formulas)
         shift = (len(first_moves) - 2).bit_length()
         nodes = self.words[at.LINKED] << shift
@@ -203,7 +203,7 @@ def matches_value(wanted: Value, value: Value) -> bool:
 
 def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:
     """Return the tableau of some formulas: the bit of each atom, the first transition of each
-    state, and the words of all transitions. **Errors** Unfit."""
+    state, and the words of all transitions. **Errors** NotCompilable."""
     atoms: dict[int, int] = {}
     eventualities: dict[Ltl, int] = {}
     states, numbers = [start], {start: 0}

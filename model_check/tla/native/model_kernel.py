@@ -46,7 +46,7 @@ class ModelKernel:
     """Implements :class:`...native.search.batch.SuccessorGenerator` once :meth:`lay_out` is called.
 
     ``room`` is its memory in bytes. ``poll`` is called some thirty times a second, and stops the
-    kernel by raising. **Errors** Unfit and MemoryError, from any method.
+    kernel by raising. **Errors** NotCompilable and MemoryError, from any method.
     """
 
     def __init__(

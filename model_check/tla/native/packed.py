@@ -58,8 +58,8 @@ class PackedStore:
     """The states of a shard and all that are found from then on, with ``width`` words each.
 
     A state within the constraints has an *index* here. Its *number* is that in the shard; new
-    states are numbered as they would be when appended to it. **Errors** Unfit, if packing cannot or
-    should not be used.
+    states are numbered as they would be when appended to it. **Errors** NotCompilable, if packing
+    cannot or should not be used.
     """
 
     def __init__(

@@ -110,7 +110,7 @@ class PackingSearch(TlaSearch):
         return long and end >= self._next_attempt and levels[-1] >= WIDE
 
     def _pack(self) -> PackedStore:
-        """Copy all states into a packed store. **Errors** Unfit."""
+        """Copy all states into a packed store. **Errors** NotCompilable."""
         from .packed import PackedStore  # noqa: PLC0415  # a short search does without
 
         self._attempt = None
@@ -122,7 +122,7 @@ class PackingSearch(TlaSearch):
 
     def _expand_packed(self, packed: PackedStore) -> bool:
         """Expand the frontier, and return whether that was done. If not, the level is rolled back,
-        unless the search ends here. **Errors** Unfit."""
+        unless the search ends here. **Errors** NotCompilable."""
         result, limits = self.result, self.limits
         self._poll()
         at_limit = limits.depth is not None and result.depth >= limits.depth

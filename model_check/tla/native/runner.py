@@ -65,7 +65,7 @@ class KernelRunner:
         return look
 
     def confirms_assumption(self, assumption: Callable[[], object]) -> bool:
-        """Whether a constant expression is TRUE for sure. **Errors** Unfit."""
+        """Whether a constant expression is TRUE for sure. **Errors** NotCompilable."""
         return (
             self.call(
                 "evaluate_constant",

@@ -50,9 +50,9 @@ class TlaSearch(LevelSearch[StoredStates]):
     """``room`` is the kernel's memory in bytes. With ``keeps_graph`` the steps between states are
     kept for liveness checking, for as long as all states are in memory.
 
-    It implements :class:`...native.search.batch.Reference`. **Errors** Unfit, also from ``run``;
-    MemoryError; CheckpointError; InternalError from ``run`` if
-    the evaluator disagrees on a sample of states.
+    It implements :class:`...native.search.batch.Reference`. **Errors** NotCompilable, also from
+    ``run``; MemoryError; CheckpointError; InternalError from ``run`` if the evaluator disagrees on
+    a sample of states.
     """
 
     system: TlaSystem

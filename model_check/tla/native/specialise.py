@@ -82,7 +82,7 @@ class Specialiser:
     def translate_function(
         self, function: Callable[..., Any] | None, *, labelled: bool = False
     ) -> Term:
-        """A function of no state, one or two; TRUE for None. **Errors** Unfit."""
+        """A function of no state, one or two; TRUE for None. **Errors** NotCompilable."""
         if function is None:
             return self.t.true
         code, self.labelled = self.x.sources[function.__name__], labelled

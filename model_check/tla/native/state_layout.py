@@ -34,7 +34,7 @@ class StatePart:
 
 class StateLayout:
     """``sample`` has the values of some states. What is ``whole`` is not divided. **Errors**
-    Unfit."""
+    NotCompilable."""
 
     def __init__(
         self, program: NodeProgram, sample: Iterable[Sequence[int]], whole: set[Path], words: int

@@ -45,8 +45,8 @@ class NativeWalks(Search):
     """``room`` is the kernel's memory in bytes. It implements the part of
     :class:`...native.search.batch.Reference` that checking initial states needs.
 
-    **Errors** Unfit, also from ``run``; InternalError from ``run`` if the evaluator disagrees on a
-    sample of states.
+    **Errors** NotCompilable, also from ``run``; InternalError from ``run`` if the evaluator
+    disagrees on a sample of states.
     """
 
     system: TlaSystem
