@@ -170,6 +170,7 @@ def parse_request(body: bytes, kind: type[T]) -> T:
         raise RequestError(GrpcCode.INVALID, "the request is nested too deeply") from None
 
 
+BASE64_FIELDS = ("key", "range_end", "value")
 _HUMP = re.compile(r"(?<=[a-z])(?=[A-Z])")
 
 
@@ -183,6 +184,8 @@ def _normalise_json(name: str, said: object) -> object:
         if said not in ENUMS[name]:
             raise RequestError(GrpcCode.INVALID, f"{name} is one of {', '.join(ENUMS[name])}")
         return ENUMS[name].index(said)
+    if name in BASE64_FIELDS and isinstance(said, str):
+        return said.replace("\r", "").replace("\n", "")  # as `base64` and MIME encoders wrap it
     return said
 
 

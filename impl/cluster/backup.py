@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from msgspec import Struct, msgpack
 
@@ -14,7 +14,7 @@ from ..raft.sessions import Sessions
 from .directory import Found
 from .state_machine import StateMachine
 
-__all__ = ["Backup", "encode_backup", "read_backup", "restore_records"]
+__all__ = ["Backup", "encode_backup", "prepare_backup", "read_backup", "restore_records"]
 
 MARK = b"ballotproof backup 1\n"
 
@@ -27,8 +27,19 @@ class Backup(Struct, frozen=True):
 
 
 def encode_backup(cluster: str, machines: Iterable[StateMachine]) -> bytes:
-    data = msgpack.encode(Backup(cluster, {m.group: (m.index, m.snapshot()) for m in machines}))
-    return MARK + data + hashlib.sha256(data).digest()
+    return prepare_backup(cluster, machines)()
+
+
+def prepare_backup(cluster: str, machines: Iterable[StateMachine]) -> Callable[[], bytes]:
+    """Return a function that encodes the machines as they are now, and may run on any thread."""
+    parts = [(m.group, m.index, m.prepare_snapshot()) for m in machines]
+
+    def encode() -> bytes:
+        groups = {group: (index, snapshot()) for group, index, snapshot in parts}
+        data = msgpack.encode(Backup(cluster, groups))
+        return b"".join((MARK, data, hashlib.sha256(data).digest()))
+
+    return encode
 
 
 def read_backup(content: bytes) -> Backup:
@@ -41,18 +52,33 @@ def read_backup(content: bytes) -> Backup:
     return msgpack.decode(data, type=Backup)
 
 
-def restore_records(backup: Backup, founders: dict[NodeId, str]) -> list[tuple[int, Record]]:
-    """Return the first records for each founder's disk: the backup without members and sessions."""
+def restore_records(
+    backup: Backup, founders: dict[NodeId, str], bump_revision: int = 0
+) -> list[tuple[int, Record]]:
+    """Return the first records for each founder's disk: the backup without members and sessions.
+
+    With ``bump_revision``, all groups continue that far above the backup's highest revision, and
+    everything before counts as compacted. So a watch from the old cluster is cancelled, instead of
+    missing the changes that were rolled back.
+    """
     voters, records = tuple(sorted(founders)), list[tuple[int, Record]]()
-    for group, (last, data) in backup.groups.items():
-        index = last + 1
-        machine = StateMachine(group, index, data)
+    machines = [
+        StateMachine(group, last + 1, data) for group, (last, data) in backup.groups.items()
+    ]
+    revision = max(m.keys.revision for m in machines) + bump_revision
+    for machine in machines:
         machine.state.table = Sessions()
-        if group == 0:
+        if bump_revision:
+            machine.keys.revision = revision
+            machine.keys.compact(revision)
+        if machine.group == 0:
             machine.state.backup = hashlib.sha256(msgpack.encode(backup)).hexdigest()[:16]
+            machine.state.backup += (
+                f" with --bump-revision {bump_revision}" if bump_revision else ""
+            )
             directory = machine.state.directory
             directory.named, directory.groups = 0, dict.fromkeys(directory.groups, voters)
             directory.apply_change(Found(founders))
-        snapshot = Snapshot(index, 1, Configuration(voters), machine.snapshot())
-        records.append((group, Record(1, None, snapshot=snapshot, base=index)))
+        snapshot = Snapshot(machine.index, 1, Configuration(voters), machine.snapshot())
+        records.append((machine.group, Record(1, None, snapshot=snapshot, base=machine.index)))
     return records

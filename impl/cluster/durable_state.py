@@ -7,7 +7,14 @@ from msgspec import Struct
 from ..core import NodeId
 from ..raft import records as raft
 
-__all__ = ["DurableState", "TurnRecord", "apply_record"]
+__all__ = ["DurableState", "LogPosition", "TurnRecord", "apply_record"]
+
+
+class LogPosition(Struct, frozen=True, array_like=True):
+    """A term and a log index."""
+
+    term: int = 0
+    index: int = 0
 
 
 class DurableState(Struct, frozen=True, array_like=True):

@@ -89,6 +89,7 @@ class EtcdError(Enum):
     BAD_MANAGEMENT = GrpcCode.INVALID, "invalid auth management"
     NOT_LEADER = GrpcCode.PRECONDITION, "not leader"
     BAD_TRANSFEREE = GrpcCode.PRECONDITION, "bad leader transferee"
+    NO_LEADER = GrpcCode.UNAVAILABLE, "no leader"
     STOPPED = GrpcCode.UNAVAILABLE, "server stopped"
     TIMEOUT = GrpcCode.UNAVAILABLE, "request timed out"
 

@@ -5,18 +5,21 @@ All changes of one request get the same, next revision. An empty store is at rev
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right, insort
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Iterator
 from operator import attrgetter
 
-from msgspec import Struct
+from msgspec import Raw, Struct, msgpack
 
 from .api import KeyValue
 from .errors import EtcdError
+from .key_index import KeyIndex
 from .spans import Span
 
 __all__ = ["VERSION_BYTES", "KeyStore", "SavedKeys", "size_of"]
 
 VERSION_BYTES = 256
+ITERATED_KEYS = 256
 
 _revision = attrgetter("mod_revision")
 
@@ -43,20 +46,23 @@ class SavedKeys(Struct, frozen=True):
 class KeyStore:
     """The versions of all keys of one group.
 
-    **Cost** O(1) for one key; O(log n) plus its length for a span. New keys are sorted in when a
-    span is next read.
+    **Cost** O(1) for one key; O(log n) for a new or deleted one, and for a span plus the keys read.
     """
 
     def __init__(self, saved: SavedKeys) -> None:
         self.revision, self.compacted = saved.revision, saved.compacted
         self.versions = {x[0].key: list(x) for x in saved.versions}
         self.size = sum(size_of(kv) for x in saved.versions for kv in x)
+        self.history_size = self.size - sum(size_of(x[-1]) for x in saved.versions)
+        """The part of ``size`` that a compaction up to the current revision would free."""
         self.scanned = 0
         """The number of keys scanned for spans. It measures work, and is not part of the state."""
-        self._sorted: list[bytes] = []
-        self._new = list(self.versions)
+        self._live = KeyIndex(key for key, x in self.versions.items() if x[-1].version)
+        self._deleted = KeyIndex(key for key, x in self.versions.items() if not x[-1].version)
         left = {key: reversed(self.versions[key]) for key in saved.changes}
         self.changes = [next(left[key]) for key in reversed(saved.changes)][::-1]
+        self._count_changes = [kv for kv in self.changes if kv.version <= 1]
+        """The changes that create or delete a key."""
         self.leased: dict[int, set[bytes]] = {}
         for x in saved.versions:
             self._attach_lease(x[-1])
@@ -64,6 +70,29 @@ class KeyStore:
     def to_snapshot(self) -> SavedKeys:
         changes = [kv.key for kv in self.changes]
         return SavedKeys(self.revision, self.compacted, list(self.versions.values()), changes)
+
+    def prepare_snapshot(self) -> Callable[[], bytes]:
+        """Return a function that encodes the present :meth:`to_snapshot`, and may run on another
+        thread while the store changes. A key's list of versions is only appended to or replaced, so
+        remembering its length is enough."""
+        lists, changes = list(self.versions.values()), self.changes.copy()
+        lengths, revision, compacted = list(map(len, lists)), self.revision, self.compacted
+
+        def encode_snapshot() -> bytes:
+            # One call for each key, because the encoder holds the interpreter's lock.
+            encode = msgpack.Encoder().encode
+            versions = [Raw(encode(x[:n])) for x, n in zip(lists, lengths, strict=True)]
+            keys = [kv.key for kv in changes]
+            return encode(
+                {
+                    "revision": revision,
+                    "compacted": compacted,
+                    "versions": versions,
+                    "changes": keys,
+                }
+            )
+
+        return encode_snapshot
 
     # ------------------------------------------------------------------------------ reading
     def get(self, key: bytes, revision: int = 0) -> KeyValue | None:
@@ -75,10 +104,54 @@ class KeyStore:
         return versions[n - 1] if n and versions[n - 1].version else None
 
     def get_range(self, span: Span, revision: int = 0) -> list[KeyValue]:
-        if revision <= 0:
-            versions = self.versions
-            return [x for key in self._keys_in(span) if (x := versions[key][-1]).version]
-        return [kv for key in self._keys_in(span) if (kv := self.get(key, revision)) is not None]
+        return self.read_slice(span, revision, len(self.versions) + 1)[0]
+
+    def iterate_range(self, span: Span, revision: int = 0) -> Iterator[KeyValue]:
+        """Like :meth:`get_range`, for a caller that may stop early."""
+        start, end = span
+        while start < end:
+            kvs, start = self.read_slice((start, end), revision, ITERATED_KEYS)
+            yield from kvs
+
+    def read_slice(self, span: Span, revision: int, most: int) -> tuple[list[KeyValue], bytes]:
+        """Look at the first ``most`` keys of a span. Return those that exist at this revision, and
+        where the rest of the span begins."""
+        start, end = span
+        if end == start + b"\0":
+            return [] if (kv := self.get(start, revision)) is None else [kv], end
+        keys, versions = self._live.list_first(span, most), self.versions
+        if 0 < revision < self.revision:
+            keys = sorted(keys + self._deleted.list_first(span, most))[:most]
+            found = [kv for key in keys if (kv := self.get(key, revision)) is not None]
+        else:
+            found = [versions[key][-1] for key in keys]
+        self.scanned += len(keys)
+        return found, keys[-1] + b"\0" if len(keys) == most else end
+
+    def count(self, span: Span, revision: int = 0) -> int:
+        """Count the keys of a span. **Cost** For an earlier revision, one comparison for each key
+        that was created or deleted since."""
+        start, end = span
+        if end == start + b"\0":
+            return int(self.get(start, revision) is not None)
+        count, changes = self._live.count(span), self._count_changes
+        if 0 < revision < self.revision:
+            later = changes[bisect_right(changes, revision, key=_revision) :]
+            self.scanned += len(later) // 8  # a comparison is that much cheaper than a read
+            count -= sum([2 * kv.version - 1 for kv in later if start <= kv.key < end])
+        return count
+
+    def find_compaction_revision(self, free_bytes: int, most: int) -> int:
+        """Return the lowest revision at which a compaction frees this much. Look at no more than
+        ``most`` changes, and return the revision of the last one if they are not enough."""
+        revision = self.compacted
+        for kv in self.changes_since(self.compacted + 1, most):
+            revision = kv.mod_revision
+            if (replaced := self.get(kv.key, revision - 1)) is not None:
+                free_bytes -= size_of(replaced)
+            if free_bytes <= 0:
+                break
+        return revision
 
     def changes_since(self, revision: int, most: int) -> list[KeyValue]:
         """Return ``most`` changes from this revision on, plus the rest of the last one's
@@ -90,27 +163,13 @@ class KeyStore:
         last = changes[first + most - 1].mod_revision
         return changes[first : bisect_right(changes, last, key=_revision)]
 
-    def _keys_in(self, span: Span) -> list[bytes]:
-        start, end = span
-        if end == start + b"\0":
-            return [start] if start in self.versions else []
-        names = self._sorted
-        if len(self._new) < 32:
-            for key in self._new:
-                insort(names, key)
-        else:
-            names += self._new
-            names.sort()
-        self._new.clear()
-        found = names[bisect_left(names, start) : bisect_left(names, end)]
-        self.scanned += len(found)
-        return found
-
     # ----------------------------------------------------------------------------- changing
     def record_change(self, kv: KeyValue) -> None:
         """Add a version at the latest or the next revision, and record it for watches."""
         self.add_version(kv)
         self.changes.append(kv)
+        if kv.version <= 1:
+            self._count_changes.append(kv)
         self.revision = kv.mod_revision
 
     def put(self, key: bytes, value: bytes) -> int:
@@ -122,10 +181,12 @@ class KeyStore:
             if old.lease:
                 self._detach_lease(old)
             versions.append(kv)
-            self.size += len(key) + len(value) + VERSION_BYTES
+            overhead = len(key) + VERSION_BYTES
+            self.size += len(value) + overhead
+            self.history_size += len(old.value) + overhead
+            self.changes.append(kv)
         else:
-            self.add_version(kv := KeyValue(key, revision, revision, 1, value))
-        self.changes.append(kv)
+            self.record_change(KeyValue(key, revision, revision, 1, value))
         return revision
 
     def add_version(self, kv: KeyValue) -> None:
@@ -133,9 +194,14 @@ class KeyStore:
         versions = self.versions.get(kv.key)
         if versions is None:
             self.versions[kv.key] = [kv]
-            self._new.append(kv.key)
+            self._index_of(kv).add(kv.key)
         else:
-            self._detach_lease(versions[-1])
+            old = versions[-1]
+            self._detach_lease(old)
+            self.history_size += size_of(old)
+            if not (old.version and kv.version):
+                self._index_of(old).remove(kv.key)
+                self._index_of(kv).add(kv.key)
             versions.append(kv)
         self._attach_lease(kv)
         self.size += size_of(kv)
@@ -146,33 +212,38 @@ class KeyStore:
             raise EtcdError.COMPACTED()
         if revision > self.revision:
             raise EtcdError.FUTURE()
-        self.compacted, count = revision, len(self.versions)
-        for key in {x.key for x in self.changes if x.mod_revision <= revision}:
+        self.compacted, changes, freed = revision, self.changes, 0
+        for key in {x.key for x in changes[: bisect_right(changes, revision, key=_revision)]}:
             versions = self.versions[key]
             n = bisect_left(versions, revision, key=_revision)
             replaced = n < len(versions) and versions[n].mod_revision == revision
             if not replaced and versions[n - 1].version:
                 n -= 1
-            self.size -= sum(map(size_of, versions[:n]))
-            del versions[:n]
-            if not versions:
+            if n == len(versions):
                 del self.versions[key]
-        del self.changes[: bisect_left(self.changes, revision, key=_revision)]
-        if len(self.versions) < count:
-            self._prune_index()
+                self._deleted.remove(key)
+            elif n:
+                self.versions[key] = versions[n:]  # a new list, for prepare_snapshot
+            freed += sum(map(size_of, versions[:n]))
+        self.size -= freed
+        self.history_size -= freed
+        for some in (changes, self._count_changes):
+            del some[: bisect_left(some, revision, key=_revision)]
 
     def drop_range(self, span: Span) -> None:
         """Delete these keys with their history."""
-        for key in self._keys_in(span):
-            versions = self.versions.pop(key)
-            self._detach_lease(versions[-1])
-            self.size -= sum(map(size_of, versions))
+        for index in (self._live, self._deleted):
+            for key in index.list_first(span, len(self.versions)):
+                versions = self.versions.pop(key)
+                index.remove(key)
+                self._detach_lease(versions[-1])
+                self.size -= sum(map(size_of, versions))
+                self.history_size -= sum(map(size_of, versions[:-1]))
         self.changes = [kv for kv in self.changes if kv.key in self.versions]
-        self._prune_index()
+        self._count_changes = [kv for kv in self.changes if kv.version <= 1]
 
-    def _prune_index(self) -> None:
-        self._sorted = [key for key in self._sorted if key in self.versions]
-        self._new = [key for key in self._new if key in self.versions]
+    def _index_of(self, latest: KeyValue) -> KeyIndex:
+        return self._live if latest.version else self._deleted
 
     def _attach_lease(self, kv: KeyValue) -> None:
         if kv.lease:

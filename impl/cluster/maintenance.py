@@ -9,15 +9,17 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Hashable
 from contextlib import suppress
 from functools import partial
+from itertools import islice
 
 from ..core import NodeId
 from ..raft.requests import AddLearner, AddVoter, Change, ChangeMembership, Remove, Transfer
-from .api import Compaction, KeyValue
+from .api import Answer, Compaction, KeyValue
 from .balance import choose_rebalancing_move, choose_split_key
 from .commands import Adopt, Command, Drop, Expire, Freeze, Install, Release
 from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, Move
-from .errors import RetryRequest
+from .errors import RequestError, RetryRequest
 from .keys import size_of
+from .lease_timers import LeaseTimers
 from .node import Node
 from .replica import Replica
 
@@ -28,6 +30,8 @@ PIECE_BYTES = 512 << 10
 MOST_AT_ONCE = 1000
 CLOSE_ENTRIES = 32
 """A learner that lacks at most this many entries has caught up."""
+COMPACTION_CHANGES = 10_000
+"""One entry compacts about this many changes, because every server pauses to apply it."""
 COLD_PERIODS = 3
 """Two ranges are merged after they have been cold for this many periods in a row."""
 
@@ -38,9 +42,10 @@ class Maintenance:
     def __init__(self, node: Node, url: str) -> None:
         self.node, self.url = node, url
         self.running: set[Hashable] = set()
-        self.renewed: dict[int, tuple[int, int]] = {}
-        """For each lease: the index of its last renewal, and when this server first saw it."""
-        self.term = 0
+        self.lease_timers = LeaseTimers(node.first)
+        self.searched_at: dict[int, tuple[int, int]] = {}
+        """For each group: its log index and the first group's when it had no keys of ended
+        leases."""
         self.balanced_at = node.now
         self.cold: dict[bytes, int] = {}
         node.chores = self.start_due_tasks
@@ -84,38 +89,65 @@ class Maintenance:
         self.start_unless_running((replica.group, command), partial(replica.write, command))
 
     def run_leader_tasks(self, replica: Replica) -> None:
-        node, keys, group = self.node, replica.machine.keys, replica.group
+        node, machine, group = self.node, replica.machine, replica.group
         if self.next_membership_change(replica) is not None:
             self.start_unless_running(("members", group), partial(self.reconfigure, replica))
-        for lease in keys.leased.keys() - node.state.leases.keys():
-            self.start_unless_running(
-                ("release", group, lease), partial(self.release_lease_keys, replica, lease)
+        if self.searched_at.get(group) != (indices := (machine.index, node.first.machine.index)):
+            ended = machine.keys.leased.keys() - node.state.leases.keys()
+            for lease in islice(ended, MOST_AT_ONCE):
+                self.start_unless_running(
+                    ("release", group, lease), partial(self.release_lease_keys, replica, lease)
+                )
+            if not ended:
+                self.searched_at[group] = indices
+        if self.is_compaction_due(replica):
+            self.start_unless_running(("compact", group), partial(self.trim_history, replica))
+
+    # --------------------------------------------------------------------------- compaction
+    def is_compaction_due(self, replica: Replica) -> bool:
+        keys, keep = replica.machine.keys, self.node.limits.keep_revisions
+        too_many = keys.revision - max(keys.compacted, 0) > keep + keep // 4
+        return keep > 0 and (too_many or keys.history_size > self.history_budget(replica))
+
+    def history_budget(self, replica: Replica) -> int:
+        """Return how many bytes of old versions a group may keep. All groups together get half of
+        the room that the current versions leave in the store."""
+        node = self.node
+        history = sum(r.machine.keys.history_size for r in node.replicas.values())
+        room = max(node.limits.store_bytes - (node.store_size - history), 0)
+        return room // 2 * replica.machine.keys.history_size // max(history, 1)
+
+    async def trim_history(self, replica: Replica) -> None:
+        """Compact to ``limits.keep_revisions``, and to three quarters of the history's budget.
+
+        Only the leader chooses the revision, which then goes through the log. So servers with other
+        limits, or of an earlier version, still have the same state.
+        """
+        revision = replica.machine.keys.revision - self.node.limits.keep_revisions
+        if revision > max(replica.machine.keys.compacted, 0):
+            await self.compact_history(replica, revision)
+        while (keys := replica.machine.keys).history_size > (most := self.history_budget(replica)):
+            excess = keys.history_size - most * 3 // 4
+            await replica.write(
+                Compaction(keys.find_compaction_revision(excess, COMPACTION_CHANGES))
             )
-        keep = node.limits.keep_revisions
-        if keep and keys.revision - max(keys.compacted, 0) > keep + keep // 4:
-            self.start_unless_running(
-                ("compact", group), partial(replica.write, Compaction(keys.revision - keep))
-            )
+
+    async def compact_history(self, replica: Replica, revision: int) -> Answer:
+        """Compact up to a revision, in steps. **Errors** RequestError."""
+        while (keys := replica.machine.keys).compacted < revision <= keys.revision:
+            changes = keys.changes_since(keys.compacted + 1, COMPACTION_CHANGES)
+            if not changes or (step := changes[-1].mod_revision) >= revision:
+                break
+            with suppress(RequestError):  # another server has compacted further
+                await replica.write(Compaction(step))
+        return await replica.write(Compaction(revision))
 
     # ------------------------------------------------------------------------------- leases
-    def lease_remaining_ms(self, name: int) -> int:
-        lease, now = self.node.state.leases[name], self.node.now
-        if name not in self.renewed or self.renewed[name][0] != lease.index:
-            self.renewed[name] = lease.index, now
-        return self.renewed[name][1] + 1000 * lease.ttl - now
-
     def expire_leases(self) -> None:
-        """Expire overdue leases. A new term renews all, because none can be renewed without a
-        leader."""
-        first, leases = self.node.first, self.node.state.leases
-        if self.term != first.core.term:
-            self.term = first.core.term
-            self.renewed.clear()
-        for name in self.renewed.keys() - leases.keys():
-            del self.renewed[name]
-        for name, lease in leases.items():
-            if self.lease_remaining_ms(name) <= 0 and first.is_leader:
-                self.propose(first, Expire(name, lease.index))
+        first = self.node.first
+        overdue = self.lease_timers.find_overdue(self.node.now, MOST_AT_ONCE)
+        for name in overdue if first.is_leader else ():
+            self.propose(first, Expire(name, self.node.state.leases[name].index))
 
     async def release_lease_keys(self, replica: Replica, lease: int) -> None:
         await self.node.first.read_barrier()  # this server may not know of the lease yet
@@ -181,13 +213,15 @@ class Maintenance:
         frozen = source.machine.state.frozen
         if frozen is not None and frozen.move == move:
             piece, size = list[KeyValue](), 0
-            kvs = source.machine.keys.get_range(move.span)
-            for kv in kvs:
+            # If the keys are dropped meanwhile, the target has adopted them and ignores the rest.
+            for kv in source.machine.keys.iterate_range(move.span):
                 piece.append(kv)
                 size += size_of(kv)
-                if size >= PIECE_BYTES or kv is kvs[-1]:
+                if size >= PIECE_BYTES:
                     await target.write(Install(move.epoch, piece))
                     piece, size = [], 0
+            if piece:
+                await target.write(Install(move.epoch, piece))
             await target.write(Adopt(move, frozen.revision))
             await source.write(Drop(move.epoch))
         await self.node.first.write(Finish(move.epoch))

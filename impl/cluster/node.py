@@ -14,12 +14,13 @@ milliseconds of a monotonic clock, read after all inputs of this turn have arriv
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from operator import attrgetter
 from random import Random
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ..core import NodeId, SetTimer
 from ..detector import Detector
@@ -28,8 +29,9 @@ from ..raft.requests import Transfer
 from ..raft.server import Server, Timer
 from .balance import LoadMeter
 from .directory import Directory
-from .durable_state import DurableState
+from .durable_state import DurableState, LogPosition
 from .errors import EtcdError
+from .health import HealthMonitor
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
@@ -37,10 +39,12 @@ from .state_machine import GroupState, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
 from .watches import Watch, notify
+from .witness import Witness
 
 __all__ = ["Node", "TurnOutput"]
 
 LARGE_BYTES = 64 << 20
+LEASE_BYTES = 256
 
 _busy, _is_snapshot_due = attrgetter("busy"), attrgetter("is_snapshot_due")
 
@@ -78,6 +82,7 @@ class Node:
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
         self.meter = LoadMeter()
+        self.witness, self.health = Witness(), HealthMonitor(self)
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
@@ -103,10 +108,36 @@ class Node:
         """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
 
+    @property
+    def store_size(self) -> int:
+        """The bytes that count against ``limits.store_bytes``."""
+        size = LEASE_BYTES * len(self.first.machine.state.leases)
+        for replica in self.replicas.values():
+            size += replica.machine.keys.size
+        return size
+
     def seems_alive(self, node: NodeId) -> bool:
         """Guess whether a server is alive. This is only a hint; safety never depends on it."""
         detector = self.detectors.get(node)
         return node == self.me or (detector is not None and not detector.suspects(self.now))
+
+    # ----------------------------------------------------------------------------- restarts
+    def list_committed(self) -> dict[int, LogPosition]:
+        """Return each group's last entry that is on this disk and known to be committed."""
+        return {group: replica.stored_commit for group, replica in self.replicas.items()}
+
+    def replay_logs(self, committed: Mapping[int, LogPosition]) -> None:
+        """Catch up with what :meth:`list_committed` returned before a restart."""
+        for group in sorted(committed):  # the first group's log opens the others
+            if group in self.replicas:
+                self.replicas[group].replay_log(committed[group])
+
+    def list_logs(self) -> dict[int, Durable]:
+        """Return the Raft state of each group, also of those that are not open yet."""
+        cores = {group: replica.core for group, replica in self.replicas.items()}
+        return self._disks | {
+            group: Durable(x.term, x.voted_for, x.log, x.snapshot) for group, x in cores.items()
+        }
 
     # -------------------------------------------------------------------------------- turns
     @property
@@ -127,6 +158,9 @@ class Node:
         """Process all pending inputs. **Errors** ProtocolError, after which the server must
         stop."""
         self.now = now
+        if (stalled := now - self._pulse_at) > self.tuning.heartbeat_ms:
+            for replica in self.replicas.values():
+                replica.postpone_timeouts(stalled)
         inbox, self.inbox = self.inbox, []
         for sender, letters in inbox:
             for group, note in letters:
@@ -181,11 +215,13 @@ class Node:
             self.detectors[sender] = Detector(self.tuning.heartbeat_ms, self.now)
         self.detectors[sender].record_heartbeat(self.now)
         self.meter.record_pulse(pulse)
+        self.witness.record(sender, pulse.stored)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
     def _run_heartbeat(self) -> None:
         self._pulse_at = self.now + self.tuning.heartbeat_ms
-        pulse = self.meter.make_pulse(stopping=self.me in self.stopping)
+        stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
+        pulse = replace(self.meter.make_pulse(stopping=self.me in self.stopping), stored=stored)
         for peer in self.peers:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)
@@ -193,16 +229,22 @@ class Node:
             task.end(EtcdError.TIMEOUT())
         for replica in self.replicas.values():
             replica.drop_abandoned_requests()
+            self.witness.record_followers(replica.group, replica.stable)
+            if replica.has_leader:
+                replica.led_at = self.now
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
             watch.catch_up(self.replicas, self.now)
+        self.health.update()
         self.chores()
 
     # -------------------------------------------------------------------------------- tasks
     def start_task(
         self, steps: Coroutine[Any, Any, Any], done: Callable[[Any], object], within_ms: int
-    ) -> None:
-        Task(steps, done, self.now + within_ms, self.tasks).resume()
+    ) -> Task:
+        task = Task(steps, done, self.now + within_ms, self.tasks)
+        task.resume()
+        return task
 
     def pause(self) -> Awaitable[None]:
         """Sleep briefly, before polling again for something that takes a commit or two."""

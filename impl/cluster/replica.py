@@ -18,6 +18,7 @@ from msgspec import Raw, msgpack
 from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from ..raft import sessions
 from ..raft.configuration import Configuration
+from ..raft.log import Entry
 from ..raft.messages import AppendEntries
 from ..raft.records import Durable, Record
 from ..raft.requests import Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
@@ -26,6 +27,7 @@ from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
 from .api import Answer
 from .commands import Command, Proposal
+from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
@@ -42,6 +44,8 @@ HOLD_MS, WORTH = 2, 128
 """While a proposal is in flight, fewer than WORTH commands wait up to HOLD_MS for its commit."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
+
+LEADERLESS_TIMEOUTS = 2
 
 NOTICE_MS = 5
 """How long a pure commit notification waits for the next entry, which would carry it anyway."""
@@ -85,6 +89,12 @@ class Replica:
         self.machine = home.create_machine(group, 0, None)
         self.timers: dict[Timer, int] = {}
         self.committed: deque[Applied | Restored] = deque()
+        self.delivered = 0
+        """The index of the last entry that the core has delivered as committed. After a restart the
+        state machine may be ahead of it (:meth:`replay_log`)."""
+        self._replayed = LogPosition()
+        self.led_at = home.now
+        """When this replica last had a leader, or was started."""
         self.log_bytes = 0
         self.notices: dict[NodeId, tuple[int, AppendEntries]] = {}
         self.eager: dict[NodeId, int] = {}
@@ -111,6 +121,18 @@ class Replica:
     @property
     def is_leader(self) -> bool:
         return self.core.role is Role.LEADER
+
+    @property
+    def has_leader(self) -> bool:
+        """Whether this server leads, or has heard from the leader within an election timeout."""
+        core = self.core
+        return core.role is Role.LEADER or (core.leader is not None and core.recent)
+
+    @property
+    def lacks_leader(self) -> bool:
+        """Whether there has been no leader for longer than an election takes."""
+        waited = self.home.now - self.led_at
+        return not self.has_leader and waited > LEADERLESS_TIMEOUTS * self.home.tuning.election_ms
 
     @property
     def busy(self) -> bool:
@@ -226,6 +248,18 @@ class Replica:
             times.append(self.held_until)
         return times
 
+    def postpone_timeouts(self, stalled_ms: int) -> None:
+        """Do not count the time in which this server was stalled as silence of the others.
+
+        All servers stall together while they apply a large entry, which must not cause an election.
+        Waiting longer is always safe, also for a leader's lease.
+        """
+        self.led_at = min(self.led_at + stalled_ms, self.home.now)
+        latest = self.home.now + self.home.tuning.election_ms
+        for timer in (Timer.ELECTION, Timer.QUORUM):
+            if (at := self.timers.get(timer, latest)) < latest:
+                self.timers[timer] = min(at + stalled_ms, latest)
+
     def fire_timers(self) -> None:
         now = self.home.now
         for to, (at, notice) in list(self.notices.items()):
@@ -321,15 +355,15 @@ class Replica:
             if self.home.tracer is not None:
                 self.home.tracer.record_applied(self.group, x)
             if isinstance(x, Restored):
-                before = self.machine.keys.revision
+                before, replayed = self.machine.keys.revision, self.machine.index
                 self.machine = self.home.create_machine(self.group, index, x.snapshot.data)
                 self.log_bytes = 0
                 self.home.on_applied(self, before)
-            else:
-                self.machine.index = index
-                if isinstance(x.entry.payload, bytes):
-                    self._apply_entry(x.entry.payload)
-        if self.behind:
+                self._replay_until(replayed)
+            elif index > self.machine.index:
+                self._apply_entry(index, x.entry)
+            self.delivered = index
+        if self.behind and self.delivered == self.machine.index:
             waiting, self.behind = self.behind, []
             for index, tasks in waiting:
                 if index > self.machine.index:
@@ -338,7 +372,33 @@ class Replica:
                     for task in tasks:
                         task.resume()
 
-    def _apply_entry(self, data: bytes) -> None:
+    def replay_log(self, committed: LogPosition) -> None:
+        """Apply the log up to an entry that was known to be committed before a restart.
+
+        Raft forgets the commit index when it restarts. Without this, a server that finds no leader
+        would have only its last snapshot to serve.
+        """
+        if self.core.log.holds(committed.index, committed.term):
+            self._replayed = committed
+            self._replay_until(committed.index)
+
+    @property
+    def stored_commit(self) -> LogPosition:
+        """The last entry that is on this server's disk and known to be committed."""
+        commit = self.stable.commit
+        if commit < self._replayed.index:
+            return self._replayed
+        return LogPosition(self.stable.log.term_at(commit), commit)
+
+    def _replay_until(self, last: int) -> None:
+        log = self.core.log
+        while log.base <= self.machine.index < last:
+            self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1))
+
+    def _apply_entry(self, index: int, entry: Entry) -> None:
+        self.machine.index, data = index, entry.payload
+        if not isinstance(data, bytes):
+            return
         self.log_bytes += len(data)
         tracer, before = self.home.tracer, self.machine.keys.revision
         if tracer is None:
@@ -370,6 +430,7 @@ class Replica:
         return (
             (since >= self.home.tuning.snapshot_entries or self.log_bytes > SNAPSHOT_BYTES)
             and self.log_bytes + since * ENTRY_BYTES >= size
+            and index <= self.core.commit
             and any(p.index <= index and p.configuration.voters for p in self.core.configurations)
         )
 

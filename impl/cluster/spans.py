@@ -2,9 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
-__all__ = ["ALL", "END", "KEY_BYTES", "Span", "intersect", "is_covered", "span_of", "subtract"]
+__all__ = [
+    "ALL",
+    "END",
+    "KEY_BYTES",
+    "Span",
+    "format_key",
+    "intersect",
+    "is_covered",
+    "span_of",
+    "subtract",
+]
 
 KEY_BYTES = 4096
 END = b"\xff" * (KEY_BYTES + 2)
@@ -19,6 +30,16 @@ def span_of(key: bytes, range_end: bytes = b"") -> Span:
     if not range_end:
         return key, key + b"\0"
     return key, END if range_end == b"\0" else max(key, range_end)
+
+
+def format_key(key: bytes) -> str:
+    r"""Quote a key for people: as UTF-8, with escapes for what is invalid or not printable.
+
+    >>> print(format_key("名".encode() + b"\xff\n"))
+    '名\xff\n'
+    """
+    quoted = repr(key.decode(errors="surrogateescape"))
+    return re.sub(r"\\(\\|udc)", lambda m: m[0] if m[1] == "\\" else r"\x", quoted)
 
 
 def intersect(a: Span, b: Span) -> Span | None:

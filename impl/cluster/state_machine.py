@@ -7,10 +7,11 @@ served by two groups (``spec/sharding/handover.py``).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
+from typing import TypeVar
 
-from msgspec import Struct, field, msgpack
+from msgspec import Raw, Struct, field, msgpack
 from msgspec.structs import replace
 
 from ..core import NodeId
@@ -47,8 +48,10 @@ __all__ = [
     "Result",
     "StateMachine",
     "announced_disks",
+    "find_commands",
 ]
 
+C = TypeVar("C", bound=Command)
 Result = Answer | RequestError | RetryRequest
 Run = Callable[["StateMachine", Command], Answer]
 MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
@@ -107,17 +110,21 @@ EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
 
-def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
-    """Return the first disk that each server announced in these entries, committed or not."""
-    disks: dict[NodeId, int] = {}
-    tag = Announce.__name__.encode()
+def find_commands(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
+    """Yield the commands of this kind in these entries, without decoding most of the others."""
+    tag = kind.__name__.encode()
     for data in (x.payload for x in entries):
         if isinstance(data, bytes) and tag in data and data[0] != EARLIER:
             operation = _proposal(data).operation
             if isinstance(operation, sessions.Perform):
-                for _, command in _commands(operation.command):
-                    if isinstance(command, Announce):
-                        disks.setdefault(command.node, command.disk)
+                yield from (x for _, x in _commands(operation.command) if isinstance(x, kind))
+
+
+def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
+    """Return the first disk that each server announced in these entries, committed or not."""
+    disks: dict[NodeId, int] = {}
+    for command in find_commands(entries, Announce):
+        disks.setdefault(command.node, command.disk)
     return disks
 
 
@@ -143,9 +150,17 @@ class StateMachine:
         if snapshot is not None:
             state, saved = _snapshot(snapshot)
         self.state, self.keys = state, KeyStore(saved)
+        self.renewed_leases: set[int] = set()
+        """The leases that were granted or renewed since the lease timers last looked. This is not
+        part of the state."""
 
     def snapshot(self) -> bytes:
         return msgpack.encode((self.state, self.keys.to_snapshot()))
+
+    def prepare_snapshot(self) -> Callable[[], bytes]:
+        """Return a function that computes the present :meth:`snapshot`, on any thread."""
+        state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
+        return lambda: msgpack.encode((state, Raw(encode_keys())))
 
     def earliest_revision(self, span: Span) -> int:
         """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are
@@ -227,12 +242,14 @@ class StateMachine:
                 if name in state.leases:
                     raise EtcdError.LEASE_EXISTS()
                 state.leases[name] = Lease(ttl, self.index)
+                self.renewed_leases.add(name)
                 answer = {"ID": name, "TTL": ttl}
             case Renew(name):
                 answer = {"ID": name}
                 if name in state.leases:
                     answer["TTL"] = state.leases[name].ttl
                     state.leases[name] = Lease(answer["TTL"], self.index)
+                    self.renewed_leases.add(name)
             case Revoke(name):
                 if state.leases.pop(name, None) is None:
                     raise EtcdError.NO_LEASE()

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Iterator, Sequence
-
-from msgspec.structs import replace
+from itertools import chain
 
 from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
 from .errors import EtcdError, GrpcCode, RequestError
 from .keys import KeyStore, size_of
-from .spans import Span, span_of
+from .range_scan import Source, read_range
+from .spans import Span, intersect, span_of
 
 __all__ = [
     "Request",
-    "build_range_response",
+    "check_revision",
     "execute_request",
     "key_span",
     "leaf_operations",
@@ -29,7 +29,6 @@ Request = Range | Put | Delete | Txn
 
 MOST_OPERATIONS = 128
 REREAD_BYTES = 32 << 20
-SORTED_BY = ("key", "version", "create_revision", "mod_revision", "value")
 COMPARED = ("version", "create_revision", "mod_revision", "value", "lease")
 RELATIONS = (operator.eq, operator.gt, operator.lt, operator.ne)
 NAMES = {
@@ -138,15 +137,20 @@ def execute_request(
         if isinstance(x, Put):
             _check_put(keys, x, granted)
     for x in chosen:
-        if isinstance(x, Range) and x.revision > 0:
-            if x.revision > keys.revision:
-                raise EtcdError.FUTURE()
-            if x.revision < max(floor, keys.compacted):
-                raise EtcdError.COMPACTED()
+        if isinstance(x, Range):
+            check_revision(keys, x.revision, floor)
     _limit_rereading(keys, chosen)
     answer = _execute_checked(keys, request, iter(path), keys.revision + 1)
     answer["header"] = {"revision": keys.revision}
     return answer
+
+
+def check_revision(keys: KeyStore, revision: int, floor: int) -> None:
+    """Check that keys can be read at this revision. **Errors** RequestError."""
+    if revision > keys.revision:
+        raise EtcdError.FUTURE()
+    if 0 < revision < max(floor, keys.compacted):
+        raise EtcdError.COMPACTED()
 
 
 def _choose_branches(keys: KeyStore, request: Request, path: list[bool]) -> Iterator[Request]:
@@ -161,7 +165,8 @@ def _choose_branches(keys: KeyStore, request: Request, path: list[bool]) -> Iter
 def _comparison_holds(keys: KeyStore, compare: Compare) -> bool:
     """Whether a comparison holds for every key in its span. A missing key has zeros, and no
     value."""
-    found, field = keys.get_range(key_span(compare)), COMPARED[compare.target]
+    span, field = key_span(compare), COMPARED[compare.target]
+    found = keys.iterate_range(span) if keys.count(span) else None
     if not found and field == "value":
         return False
     relation, other = RELATIONS[compare.result], getattr(compare, field)
@@ -181,19 +186,23 @@ def _limit_rereading(keys: KeyStore, chosen: list[Request]) -> None:
     reads = [x for x in chosen if isinstance(x, Range) and not x.count_only]
     if len(reads) < 2:
         return
-    puts = [KeyValue(x.key, version=1, value=x.value) for x in chosen if isinstance(x, Put)]
-    seen, size = set[bytes](), 0
+    puts = {x.key: KeyValue(x.key, version=1, value=x.value) for x in chosen if isinstance(x, Put)}
+    earlier, size = list[tuple[Span, int]](), 0
     for read in reads:
-        start, end = key_span(read)
-        found = keys.get_range((start, end), read.revision) + [
-            x for x in puts if start <= x.key < end
-        ]
-        size += sum(size_of(kv) for kv in found if kv.key in seen)
-        if size > REREAD_BYTES:
-            raise RequestError(
-                GrpcCode.INVALID, "the transaction reads the same keys too often; split it"
-            )
-        seen.update(kv.key for kv in found)
+        span = key_span(read)
+        shared = [(x, at) for other, at in earlier if (x := intersect(span, other))]
+        earlier.append((span, read.revision))
+        if not shared:
+            continue
+        hull = min(x[0] for x, _ in shared), max(x[1] for x, _ in shared)
+        for kv in chain(keys.iterate_range(hull, read.revision), puts.values()):
+            key = kv.key
+            if any(a <= key < b and (key in puts or keys.get(key, at)) for (a, b), at in shared):
+                size += size_of(kv)
+            if size > REREAD_BYTES:
+                raise RequestError(
+                    GrpcCode.INVALID, "the transaction reads the same keys too often; split it"
+                )
 
 
 def _execute_checked(
@@ -203,9 +212,7 @@ def _execute_checked(
         case Put():
             return _put(keys, request, revision)
         case Range():
-            return build_range_response(
-                request, keys.get_range(key_span(request), request.revision), keys.revision
-            )
+            return read_range(request, Source(keys, key_span(request), request.revision))
         case Delete():
             found = keys.get_range(key_span(request))
             for kv in found:
@@ -237,25 +244,3 @@ def _put(keys: KeyStore, put: Put, revision: int) -> Answer:
     if put.prev_kv:
         return {"header": {"revision": revision}, "prev_kv": old}
     return {"header": {"revision": revision}}
-
-
-def build_range_response(asked: Range, found: list[KeyValue], revision: int) -> Answer:
-    """Build the response to a read from the versions that it found, which are in key order."""
-    count = len(found)
-    if asked.count_only:
-        found = []
-    for field, least, most in (
-        ("mod_revision", asked.min_mod_revision, asked.max_mod_revision),
-        ("create_revision", asked.min_create_revision, asked.max_create_revision),
-    ):
-        if least or most:
-            found = [kv for kv in found if least <= getattr(kv, field) <= (most or revision)]
-    if asked.sort_order or asked.sort_target:
-        by = operator.attrgetter(SORTED_BY[asked.sort_target])
-        found = sorted(found, key=by, reverse=asked.sort_order == 2)
-    more = 0 < asked.limit < len(found)
-    if more:
-        found = found[: asked.limit]
-    if asked.keys_only:
-        found = [replace(kv, value=b"") for kv in found]
-    return {"header": {"revision": revision}, "kvs": found, "more": more, "count": count}

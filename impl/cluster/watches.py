@@ -15,7 +15,7 @@ from typing import Annotated, Protocol
 from msgspec import Meta
 
 from .api import Answer, Int, Key, KeyValue, Message
-from .errors import GrpcCode, RequestError, RetryRequest
+from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .replica import Replica
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
@@ -62,7 +62,8 @@ class Cursor:
 @dataclass(slots=True, eq=False)
 class Watch:
     """One watch. ``permit`` raises a RequestError when the client may no longer read its keys. A
-    watch without cursors has ended."""
+    watch without cursors has ended. If the client requires a leader, ``fail`` ends its stream with
+    an error."""
 
     asked: WatchCreateRequest
     cursors: list[Cursor]
@@ -70,6 +71,7 @@ class Watch:
     send: Callable[[Answer], None]
     permit: Callable[[], None]
     progress_at: int = 0
+    fail: Callable[[RequestError], None] | None = None
 
     def send_response(self, revision: int, **said: object) -> None:
         self.send({"header": {"revision": revision}, "watch_id": self.asked.watch_id, **said})
@@ -166,6 +168,11 @@ class Watch:
 
     def catch_up(self, replicas: Mapping[int, Replica], now: int) -> None:
         """Resume a watch that was paused, and periodically send a progress notification."""
+        if self.fail is not None and not self.stream.closed:
+            groups = {0, *(c.group for c in self.cursors)} & replicas.keys()
+            if any(replicas[group].lacks_leader for group in groups):
+                self.cursors = []
+                self.fail(EtcdError.NO_LEADER())
         for cursor in tuple(self.cursors):
             if cursor.group in replicas:
                 machine = replicas[cursor.group].machine

@@ -185,7 +185,7 @@ def cluster() -> None:
 
 
 def pass_client(command: Command) -> Command:
-    """Add the connection options to a command, and pass it a ``client``."""
+    """Add the connection options to a command, and pass it a ``client``; None with ``--data``."""
 
     @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
     @click.option("--url", multiple=True, metavar="URL", help="A server's URL; may be repeated.")
@@ -201,9 +201,14 @@ def pass_client(command: Command) -> Command:
         from .impl.host.cluster.client import Client
 
         ca, cert, key = (x and make_path(x) for x in map(rest.pop, ("ca", "cert", "key")))
+        if rest.get("data") is not None:
+            if url or user or ca or cert or key or folder != FOLDER:
+                raise click.UsageError("--data reads a folder, and goes with no other option")
+            return command(None, **rest)
         if not url and (ca or cert or key):
             raise click.UsageError("--ca, --cert and --key go with --url")
         client = Client(url, ca, cert, key) if url else make_local_client(folder)
+        client.probes = True
         if user is not None:
             password = os.environ.get("BALLOTPROOF_PASSWORD")
             password = password or click.prompt("Password", hide_input=True, err=True)
@@ -308,6 +313,15 @@ def remove(client: Client, name: str) -> None:
     client.ask("cluster/member/remove", ID=parse_member_id(name))
 
 
+@cluster.command()
+@click.argument("name")
+@click.argument("address", metavar="HOST:PORT")
+@pass_client
+def update(client: Client, name: str, address: str) -> None:
+    """Change the address at which servers reach a member."""
+    client.ask("cluster/member/update", ID=parse_member_id(name), peerURLs=[f"https://{address}"])
+
+
 def show_ranges(client: Client, verb: str, **request: object) -> None:
     from .impl.host.cluster import admin
 
@@ -369,21 +383,60 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
 
 @cluster.command()
 @click.argument("file", type=FILE)
+@click.option("--data", metavar="FOLDER", help="Read a stopped server's data folder instead.")
 @pass_client
-def backup(client: Client, file: str) -> None:
+def backup(client: Client | None, file: str, data: str | None) -> None:
     """Write keys, leases, users and ranges to a new file."""
-    from .impl.host.cluster.admin import back_up
+    from .impl.host.cluster import admin, disk
 
-    click.echo(f"{file}: {back_up(client, make_path(file)):,} bytes")
+    admin.validate_new_file(make_path(file))
+    if client is None:
+        content, local = disk.salvage_backup(make_path(data or ".")), True
+    else:
+        content, local = admin.fetch_backup(client)
+    admin.write_backup(content, make_path(file))
+    click.echo(f"{file}: {len(content):,} bytes")
+    if local:
+        click.echo(
+            "Warning: no leader confirmed this backup. It holds what one server has, and lacks "
+            "any write that only other servers received.",
+            err=True,
+        )
+
+
+@cluster.command()
+@click.argument("file", type=FILE)
+@report_errors
+def inspect(file: str) -> None:
+    """Verify a backup, and show its revision and size."""
+    from .impl.host.cluster import admin, disk
+
+    click.echo(admin.describe_backup(disk.load_backup(make_path(file))))
 
 
 @cluster.command()
 @click.argument("file", type=FILE)
 @click.option("--config", type=FILE, required=True, help="A server of the new cluster.")
+@click.option(
+    "--bump-revision",
+    type=click.IntRange(0, 1 << 60),
+    default=0,
+    metavar="N",
+    help="Continue N revisions later, and cancel watches from before. The same on all servers.",
+)
+@click.option("--mark-compacted", is_flag=True, help="As in etcd; --bump-revision implies it.")
 @report_errors
-def restore(file: str, config: str) -> None:
+def restore(file: str, config: str, bump_revision: int, mark_compacted: bool) -> None:
     """Create the store of one server from a backup."""
     from .impl.host.cluster import disk
 
-    disk.restore_backup(read_config(make_path(config)), make_path(file))
+    if mark_compacted and not bump_revision:
+        raise click.UsageError("--mark-compacted goes with --bump-revision N")
+    disk.restore_backup(read_config(make_path(config)), make_path(file), bump_revision)
     click.echo(f"Restored. Start it without --new: ballotproof serve --config {config}")
+    if not bump_revision:
+        click.echo(
+            "Warning: revisions after the backup will be used again. If clients watch keys or use "
+            "revisions as fencing tokens, restore with --bump-revision 1000000000 instead.",
+            err=True,
+        )

@@ -90,7 +90,7 @@ async def handle_management(verb: Verb, call: RequestContext) -> Answer:
 async def authenticate(call: RequestContext) -> Answer:
     """Check a password and issue a token. An unknown name takes as long as a wrong password."""
     asked, node = parse_request(call.body, AuthRequest), call.node
-    await call.catch_up()
+    await call.catch_up_or_stay_local()
     if not node.state.access.enabled:
         raise EtcdError.AUTH_OFF()
     user = node.state.access.users.get(asked.name)

@@ -4,20 +4,26 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import Protocol
 
+import msgspec
+
+from ..access import Manage
 from ..api import Answer, encode_response
 from ..commands import Command
 from ..errors import EtcdError, GrpcCode, RequestError
 from ..keys import VERSION_BYTES
 from ..maintenance import Maintenance
 from ..node import Node
+from ..replica import Replica
+from ..state_machine import find_commands
+from ..tasks import suspend
 from ..transactions import Request
 from ..watches import Stream
 
-__all__ = ["Client", "GatewayState", "RequestContext", "Route"]
+__all__ = ["Client", "GatewayState", "RequestContext", "Route", "send_error"]
 
 BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%d","raft_term":"%d"}}'
 
@@ -30,6 +36,10 @@ class Client(Stream, Protocol):
 
     def respond(self, status: int, body: bytes) -> None: ...
     def write_chunk(self, part: bytes) -> None: ...
+
+
+def send_error(client: Client, failure: RequestError) -> None:
+    client.respond(failure.status, msgspec.json.encode(failure.json_body))
 
 
 @dataclass(slots=True)
@@ -53,6 +63,8 @@ class GatewayState:
     owed: int = 0
     """The bytes of large responses and backups that are being sent."""
     readers: deque[object] = field(default_factory=deque[object])
+    scanners: deque[object] = field(default_factory=deque[object])
+    """The reads that take many turns. They run one at a time, which bounds their memory."""
     spent: int = 0
     spent_at: int = 0
 
@@ -118,6 +130,7 @@ class RequestContext:
     wrote: bool = False
     fresh: bool = False
     counted: bool = False
+    requires_leader: bool = False
     came: int = 0
     """The tracer's logical time at which the request arrived."""
 
@@ -125,6 +138,37 @@ class RequestContext:
         if not self.fresh:
             await self.node.first.read_barrier()
             self.fresh = self.service.informed = True
+
+    async def try_read_barrier(self, replica: Replica) -> bool:
+        """Wait for a read barrier, or return False once the group lacks a leader."""
+        results: list[object] = []
+
+        async def wait() -> None:
+            await replica.read_barrier()
+
+        task = self.node.start_task(wait(), results.append, self.node.limits.request_ms)
+        try:
+            await self.wait_until(lambda: bool(results) or replica.lacks_leader)
+        finally:
+            task.end(EtcdError.NO_LEADER())
+        if isinstance(results[0], RequestError) and not replica.lacks_leader:
+            raise results[0]
+        return results[0] is None
+
+    async def try_catch_up(self) -> bool:
+        """Catch up, or return False if the first group lacks a leader."""
+        if not self.fresh and await self.try_read_barrier(self.node.first):
+            self.fresh = self.service.informed = True
+        return self.fresh
+
+    async def catch_up_or_stay_local(self) -> None:
+        """Catch up. Without a leader, make do with the users and roles that this server has, unless
+        its log has later changes to them. **Errors** RequestError."""
+        if not await self.try_catch_up() and not self.service.informed:
+            first = self.node.first
+            unapplied = first.core.log.between(first.machine.index, first.core.log.last_index)
+            if first.committed or any(find_commands(unapplied, Manage)):
+                raise EtcdError.NO_LEADER()
 
     def current_user(self) -> str:
         """Return the user's name. **Errors** RequestError if authentication is on and the user
@@ -146,14 +190,27 @@ class RequestContext:
             await self.catch_up()
         while self.node.state.access.enabled:
             try:
-                user = self.current_user()
-                if request is not None:
-                    self.node.state.access.check_permission(user, request)
+                self._check_access(request)
                 return
             except RequestError:
                 if self.fresh:
                     raise
             await self.catch_up()
+
+    async def authorise_locally(self, request: Request | None = None) -> None:
+        """Like :meth:`authorise`, for a request that is also served without a leader."""
+        if self.service.informed:
+            with suppress(RequestError):
+                return self._check_access(request)
+        await self.catch_up_or_stay_local()
+        if not (self.fresh or self.node.directory.named):
+            raise EtcdError.NO_LEADER()  # an empty answer would pass for data
+        return self._check_access(request)
+
+    def _check_access(self, request: Request | None) -> None:
+        user, access = self.current_user(), self.node.state.access
+        if access.enabled and request is not None:
+            access.check_permission(user, request)
 
     async def authenticate(self) -> str:
         await self.catch_up()
@@ -163,6 +220,10 @@ class RequestContext:
         user = await self.authenticate()
         if not self.node.state.access.is_root(user):
             raise EtcdError.DENIED()
+
+    async def run_in_background(self, work: Callable[[], bytes]) -> bytes:
+        result: bytes = await suspend(lambda task: self.service.aside(work, task.resume))
+        return result
 
     def write(self, command: Command) -> Awaitable[Answer]:
         """Write to the first group, provided that users and roles do not change first."""

@@ -13,7 +13,6 @@ from ..api import (
     Compaction,
     Delete,
     Int,
-    KeyValue,
     Message,
     Put,
     Range,
@@ -22,10 +21,11 @@ from ..api import (
     parse_request,
 )
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from ..range_scan import Source, scan_range
 from ..spans import END, Span, span_of
-from ..transactions import Request, build_range_response, key_span, leaf_operations, validate
+from ..transactions import Request, check_revision, key_span, leaf_operations, validate
 from ..watches import Cursor, Watch, WatchCreateRequest
-from .call import RequestContext, Route
+from .call import RequestContext, Route, send_error
 
 __all__ = ["ROUTES", "check_quota", "split_json_documents", "try_fast_put"]
 
@@ -53,11 +53,13 @@ def route_span(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
 
 
 def check_quota(call: RequestContext) -> None:
-    node = call.node
-    size = len(call.body) + 256 * len(node.first.machine.state.leases)
-    for replica in node.replicas.values():
-        size += replica.machine.keys.size
-    if size > node.limits.store_bytes:
+    """Check that the store has room. **Errors** RequestError; RetryRequest if a compaction is about
+    to make room."""
+    node, chores = call.node, call.service.chores
+    if (size := node.store_size) + len(call.body) > node.limits.store_bytes:
+        if any(map(chores.is_compaction_due, node.replicas.values())):
+            raise RetryRequest
+        node.health.refused_at_size = size
         raise EtcdError.NO_SPACE()
 
 
@@ -81,9 +83,11 @@ async def write_to_group(call: RequestContext, request: Put | Delete | Txn, grou
 async def prepare_read(
     call: RequestContext, request: Request, *, serializable: bool
 ) -> list[tuple[Span, int]]:
-    if not serializable:
+    if serializable:
+        await call.authorise_locally(request)
+    else:
         await call.catch_up()
-    await call.authorise(request)
+        await call.authorise(request)
     parts = route_span(call, key_span(request))
     if serializable:
         arrivals = call.node.directory.arrivals
@@ -115,7 +119,7 @@ def try_fast_put(call: RequestContext) -> Put | None:
         check_quota(call)
         if state.access.enabled:
             state.access.check_permission(call.current_user(), request)
-    except RequestError:
+    except (RequestError, RetryRequest):
         return None
     if state.directory.move is not None or route_span(call, (key, key + b"\0"))[0][1]:
         return None
@@ -128,17 +132,32 @@ async def handle_range(call: RequestContext) -> Answer:
     parts = await prepare_read(call, request, serializable=request.serializable)
     if request.range_end:
         await call.wait_for_read_budget()
-    if len(parts) == 1:
-        return replicas[parts[0][1]].machine.execute_request(request)
-    if request.revision > 0:
+    if len(parts) > 1 and request.revision > 0:
         raise cross_range_error("a read at a revision")
-    found: list[KeyValue] = []
-    for span, group in parts:
-        replicas[group].machine.earliest_revision(span)
-        found += replicas[group].machine.keys.get_range(span)
-    return build_range_response(
-        request, found, max(replicas[g].machine.keys.revision for _, g in parts)
-    )
+    machines = [replicas[group].machine for _, group in parts]
+    sources = [
+        Source(m.keys, span, request.revision if request.revision > 0 else m.keys.revision)
+        for m, (span, _) in zip(machines, parts, strict=True)
+    ]
+    scan, queue = scan_range(request, sources), call.service.scanners
+    try:
+        while True:
+            for machine, (keys, span, revision) in zip(machines, sources, strict=True):
+                floor = machine.earliest_revision(span)
+                if request.revision <= 0 and revision < max(floor, keys.compacted):
+                    raise RetryRequest
+                check_revision(keys, revision, floor)
+            next(scan)
+            if scan not in queue:
+                queue.append(scan)
+            await call.wait_until(lambda: queue[0] is scan)
+            await call.wait_for_read_budget()
+    except StopIteration as finished:
+        answer: Answer = finished.value
+        return answer
+    finally:
+        if scan in queue:
+            queue.remove(scan)
 
 
 async def handle_delete_range(call: RequestContext) -> Answer:
@@ -204,9 +223,8 @@ async def handle_compaction(call: RequestContext) -> Answer:
     request = parse_request(call.body, Compaction)
     await call.require_root()
     directory = call.node.directory
-    return await call.node.replicas[directory.owners[directory.range_index(request.key)]].write(
-        request
-    )
+    replica = call.node.replicas[directory.owners[directory.range_index(request.key)]]
+    return await call.service.chores.compact_history(replica, request.revision)
 
 
 # -------------------------------------------------------------------------------- watches
@@ -289,6 +307,8 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
         node.state.access.check_permission(call.current_user(), keys)
 
     made = Watch(asked, cursors, call.client, call.send_to_stream, check_permission, node.now)
+    if call.requires_leader:
+        made.fail = partial(send_error, call.client)
     made.send_response(max(m.keys.revision for _, m in machines), created=True)
     made.catch_up(node.replicas, node.now)
     node.watches.append(made)

@@ -73,7 +73,9 @@ async def time_to_live(call: RequestContext) -> Answer:
     lease = call.node.state.leases.get(asked.id)
     if lease is None:
         return {"ID": asked.id, "TTL": -1}
-    left = max(call.service.chores.lease_remaining_ms(asked.id) - 1, 0) // 1000
+    left = (
+        max(call.service.chores.lease_timers.remaining_ms(asked.id, call.node.now) - 1, 0) // 1000
+    )
     return {"ID": asked.id, "TTL": left, "grantedTTL": lease.ttl, "keys": keys}
 
 

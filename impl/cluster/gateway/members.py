@@ -9,10 +9,11 @@ from ...host.transport.address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
 from ..api import Answer, Int, Message, parse_request
-from ..backup import encode_backup
+from ..backup import encode_backup, prepare_backup
 from ..directory import AddMember, Promote, Readdress, RemoveMember
-from ..errors import EtcdError, RetryRequest
+from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..node import Node
+from ..salvage import salvage_machines
 from .call import RequestContext, Route
 
 __all__ = ["API_VERSION", "ROUTES", "describe_members"]
@@ -66,8 +67,8 @@ async def wait_until_founded(call: RequestContext) -> None:
 
 
 async def list_members(call: RequestContext) -> Answer:
+    await call.authorise_locally()
     await wait_until_founded(call)
-    await call.authorise()
     return {"members": describe_members(call)}
 
 
@@ -120,14 +121,15 @@ async def status(call: RequestContext) -> Answer:
     """Report this server's local view. Like ``/metrics``, it needs no user and no leader."""
     node, core = call.node, call.node.first.core
     size = sum(r.machine.keys.size for r in node.replicas.values())
+    led, problems = node.first.has_leader, [x.text for x in node.health.problems]
     return {
         "version": API_VERSION,
         "dbSize": size,
-        "leader": 0 if core.leader is None else core.leader + 1,
+        "leader": core.leader + 1 if led and core.leader is not None else 0,
         "raftIndex": core.commit,
         "raftTerm": core.term,
         "raftAppliedIndex": node.first.machine.index,
-        "errors": ["etcdserver: no leader"] if core.leader is None else [],
+        "errors": problems if led else [EtcdError.NO_LEADER().text, *problems],
         "dbSizeInUse": size,
         "isLearner": not votes_in_all_groups(node, node.me),
     }
@@ -148,23 +150,47 @@ async def transfer_leadership(call: RequestContext) -> Answer:
 
 async def stream_backup(call: RequestContext) -> None:
     """Stream a backup of all groups. Each includes everything committed before the request, and no
-    range is being moved."""
+    range is being moved. If a group lacks a leader, stream what this server has, marked
+    ``local``."""
     node = call.node
-    await call.require_root()
-    epoch, move = node.directory.epoch, node.directory.move
+    await call.catch_up_or_stay_local()
+    epoch, move, local = node.directory.epoch, node.directory.move, not call.fresh
     for replica in list(node.replicas.values()):
-        await replica.read_barrier()
+        local = local or not await call.try_read_barrier(replica)
+    if not node.state.access.is_root(call.current_user()):
+        raise EtcdError.DENIED()
     machines = [r.machine for r in node.replicas.values()]
-    if move is not None or max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch:
+    moved = max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch
+    if not local and (move is not None or moved):
         raise RetryRequest
     with call.service.reserve_send_budget(sum(m.keys.size for m in machines)):
-        data = encode_backup(call.service.cluster, machines)
+        if local:
+            data = await salvage_backup(call)
+        else:
+            data = await call.run_in_background(prepare_backup(call.service.cluster, machines))
         for at in range(0, len(data), BLOB_BYTES):
             blob = data[at : at + BLOB_BYTES]
-            call.send_to_stream({"remaining_bytes": len(data) - at - len(blob), "blob": blob})
+            rest = len(data) - at - len(blob)
+            call.send_to_stream({"remaining_bytes": rest, "blob": blob, "local": local})
             if not await call.throttle(len(blob)):
                 return
     call.client.finish()
+
+
+async def salvage_backup(call: RequestContext) -> bytes:
+    logs, failures = call.node.list_logs(), list[str]()
+
+    def encode() -> bytes:
+        try:
+            return encode_backup(call.service.cluster, salvage_machines(logs))
+        except ValueError as error:
+            failures.append(str(error))
+            return b""
+
+    data = await call.run_in_background(encode)
+    if failures:
+        raise RequestError(GrpcCode.PRECONDITION, f"there is no leader, and {failures[0]}")
+    return data
 
 
 ROUTES: dict[str, Route] = {

@@ -7,25 +7,14 @@ import traceback
 from collections.abc import Callable
 from functools import partial
 
-import msgspec
-
 from ..api import Answer
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..maintenance import Maintenance
 from ..node import Node
-from . import auth, kv, large_responses, leases, members, ranges
-from .call import Client, GatewayState, RequestContext, Route
+from . import auth, health, kv, large_responses, leases, members, ranges
+from .call import Client, GatewayState, RequestContext, Route, send_error
 
 __all__ = ["PATHS", "Gateway", "send_error"]
-
-
-async def health(call: RequestContext) -> None:
-    """Report the server as healthy if it can read every group."""
-    await call.catch_up()
-    await members.wait_until_founded(call)
-    for replica in list(call.node.replicas.values())[1:]:
-        await replica.read_barrier()
-    call.client.respond(200, b'{"health":"true"}')
 
 
 PATHS: dict[str, Route] = {
@@ -33,14 +22,10 @@ PATHS: dict[str, Route] = {
     for routes in (kv.ROUTES, leases.ROUTES, auth.ROUTES, members.ROUTES, ranges.ROUTES)
     for name, route in routes.items()
     for version in ("v3", "v3beta")
-} | {"/health": health}
+} | health.ROUTES
 
 LONG = (members.stream_backup, ranges.move, ranges.merge)
 LONG_MS = 600_000
-
-
-def send_error(client: Client, failure: RequestError) -> None:
-    client.respond(failure.status, msgspec.json.encode(failure.json_body))
 
 
 class Gateway:
@@ -70,13 +55,17 @@ class Gateway:
         token: str = "",
         certified: str = "",
         address: str = "",
+        requires_leader: bool = False,
     ) -> None:
-        """Admit and start a request. The rate limit applies per client ``address``."""
+        """Admit and start a request. The rate limit applies per client ``address``. If the client
+        ``requires_leader``, it gets an error instead of waiting for one."""
         node, limits, route = self.node, self.node.limits, PATHS.get(path)
         if route is None:
             send_error(client, RequestError(GrpcCode.NOT_FOUND, "Not Found"))
         elif len(body) > limits.request_bytes:
             send_error(client, EtcdError.TOO_LARGE())
+        elif requires_leader and not node.first.has_leader:
+            send_error(client, EtcdError.NO_LEADER())
         elif (
             self.waiting >= limits.waiting_requests
             or self.waiting_bytes >= limits.waiting_bytes
@@ -90,6 +79,7 @@ class Gateway:
             self.waiting += 1
             self.waiting_bytes += len(body)
             call = RequestContext(self.service, node, body, token, certified, client)
+            call.requires_leader = requires_leader
             if node.tracer is not None:
                 call.came = node.tracer.moment
             if route is kv.handle_put and (put := kv.try_fast_put(call)) is not None:
@@ -161,4 +151,7 @@ async def _run_with_retries(route: Route, call: RequestContext) -> Answer | None
             raise RequestError(
                 GrpcCode.INTERNAL, f"internal error in ballotproof: {what}"
             ) from error
-        await call.catch_up()
+        if call.node.first.lacks_leader:  # a serializable read needs none
+            await call.node.pause()
+        else:
+            await call.catch_up()

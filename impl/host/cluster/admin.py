@@ -10,13 +10,24 @@ from copy import copy
 from pathlib import Path
 from typing import Any
 
-from ...cluster.backup import read_backup
+from ...cluster.backup import Backup, read_backup
 from ...cluster.errors import EtcdError
+from ...cluster.spans import ALL, format_key
+from ...cluster.state_machine import StateMachine
 from ..storage.system import explain_unsupported_platform, sync_directory
 from .client import Client, RequestFailed
 from .config import Misconfigured
 
-__all__ = ["back_up", "compact", "delete", "format_ranges", "format_status"]
+__all__ = [
+    "compact",
+    "delete",
+    "describe_backup",
+    "fetch_backup",
+    "format_ranges",
+    "format_status",
+    "validate_new_file",
+    "write_backup",
+]
 
 
 def _format_table(rows: Sequence[Sequence[str]]) -> str:
@@ -25,11 +36,12 @@ def _format_table(rows: Sequence[Sequence[str]]) -> str:
 
 
 def format_status(client: Client) -> str:
-    """Ask each member for its status, and return a table."""
+    """Ask each member for its status, and return a table with their problems below it."""
     rows = [["name", "url", "role", "term", "committed"]]
+    problems: list[str] = []
     for member in client.ask("cluster/member/list")["members"]:
         one = copy(client)
-        one.urls, one.timeout_s = member.get("clientURLs", []), 5.0
+        one.urls, one.timeout_s, one.probes = member.get("clientURLs", []), 3.0, False
         try:
             said = one.ask("maintenance/status")
         except RequestFailed:
@@ -38,14 +50,15 @@ def format_status(client: Client) -> str:
             role = "learner" if said.get("isLearner") else "follower"
             role = "leader" if said.get("leader") == member["ID"] else role
             found = [role, said.get("raftTerm", "0"), said.get("raftIndex", "0")]
+            problems += [f"{member['name']}: {text}" for text in said.get("errors", ())]
         rows.append([member["name"], "".join(one.urls), *found])
-    return _format_table(rows)
+    return "\n".join([_format_table(rows), *problems])
 
 
 def format_ranges(answer: dict[str, Any]) -> str:
     rows = [["from", "group", "leader", ""]]
     for x in answer["ranges"]:
-        start = repr(b64decode(x.get("key", "")).decode(errors="backslashreplace"))
+        start = format_key(b64decode(x.get("key", "")))
         rows.append([start, x.get("group", "0"), f"s{x['leader']}" if "leader" in x else "none"])
         rows[-1].append("split by traffic" if x.get("automatic") else "")
     return _format_table(rows)
@@ -76,20 +89,40 @@ def compact(client: Client, keep: int) -> Iterator[str]:
         yield f"group {group}: nothing is kept from before revision {revision}"
 
 
-def back_up(client: Client, file: Path) -> int:
-    """Write a backup atomically to a new file that only its owner can read, and return its size.
+def fetch_backup(client: Client) -> tuple[bytes, bool]:
+    """Return a backup, and whether it was made without a leader. **Errors** RequestFailed."""
+    blobs, local = list[bytes](), False
+    for part in client.stream("maintenance/snapshot"):
+        blobs.append(b64decode(part["blob"]))
+        local = part.get("local", False)
+    try:
+        read_backup(data := b"".join(blobs))
+    except ValueError as error:
+        raise RequestFailed(str(error)) from None
+    return data, local
 
-    **Errors** Misconfigured, RequestFailed, OSError.
-    """
+
+def describe_backup(backup: Backup) -> str:
+    """Return a table of a backup's groups."""
+    rows = [["cluster", "group", "log index", "revision", "keys", "leases", "bytes"]]
+    for group, (index, data) in sorted(backup.groups.items()):
+        machine = StateMachine(group, index, data)
+        keys, leases = machine.keys, len(machine.state.leases)
+        numbers = group, index, keys.revision, keys.count(ALL), leases, len(data)
+        rows.append([backup.cluster, *map(str, numbers)])
+    return _format_table(rows)
+
+
+def validate_new_file(file: Path) -> None:
+    """Check that a backup can be written there. **Errors** Misconfigured."""
     if file.exists():
         raise Misconfigured(f"{file} already exists; name another file")
     if not file.parent.is_dir():
         raise Misconfigured(f"there is no folder {file.parent}")
-    data = b"".join(b64decode(part["blob"]) for part in client.stream("maintenance/snapshot"))
-    try:
-        read_backup(data)
-    except ValueError as error:
-        raise RequestFailed(str(error)) from None
+
+
+def write_backup(data: bytes, file: Path) -> None:
+    """Write a backup atomically to a file that only its owner can read. **Errors** OSError."""
     handle, draft = tempfile.mkstemp(dir=file.parent, prefix=file.name)
     try:
         with os.fdopen(handle, "wb") as out:
@@ -101,4 +134,3 @@ def back_up(client: Client, file: Path) -> int:
         Path(draft).unlink(missing_ok=True)
     if explain_unsupported_platform() is None:
         sync_directory(file.parent)
-    return len(data)

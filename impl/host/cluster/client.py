@@ -7,6 +7,7 @@ import json
 import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import closing
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -19,6 +20,11 @@ from .config import Misconfigured
 __all__ = ["Client", "RequestFailed"]
 
 CONNECT_S = 5.0
+PROBE_S = (2.0, 15.0)
+"""How long each server gets to report its status: at first, and again if none has."""
+READ_S = 15.0
+"""How long a read waits for a server's answer before it asks the next."""
+READS = ("kv/range", "cluster/member/list", "ranges/list", "auth/authenticate")
 
 
 class RequestFailed(Exception):
@@ -30,7 +36,11 @@ class RequestFailed(Exception):
 
 
 class Client:
-    """Sends each request to the first server that it can reach, and never resends it."""
+    """Sends each request to the first server that answers and has a leader, or else to the first
+    that answers. A read that fails there goes to the next server; a write is never sent twice.
+
+    With a single URL the server is asked for its status first only if ``probes`` is set.
+    """
 
     def __init__(
         self,
@@ -42,6 +52,7 @@ class Client:
     ) -> None:
         """**Errors** Misconfigured."""
         self.urls, self.timeout_s, self.token = list(urls), timeout_s, ""
+        self.probes = False
         try:
             self.context = ssl.create_default_context(cafile=authority)
             if certificate is not None:
@@ -53,14 +64,30 @@ class Client:
     def ask(self, path: str, **request: object) -> dict[str, Any]:
         """Send a request and return the answer. ``path`` is relative to ``/v3/``; bytes are sent as
         base64. **Errors** RequestFailed."""
-        (answer,) = self.stream(path, **request)
-        return answer
+        urls = self.urls
+        while True:
+            url, connection = self._choose_server(urls)
+            urls = [x for x in urls if x != url] if path in READS else []
+            if urls:
+                connection.sock.settimeout(min(READ_S, self.timeout_s))
+            try:
+                (answer,) = self._exchange(connection, path, request)
+            except RequestFailed as error:
+                if not urls or error.status not in (0, HTTPStatus.SERVICE_UNAVAILABLE):
+                    raise
+            else:
+                return answer
 
     def stream(self, path: str, **request: object) -> Iterator[dict[str, Any]]:
         """Send a request and yield the parts of a streamed answer. **Errors** RequestFailed."""
+        yield from self._exchange(self.connect(), path, request)
+
+    def _exchange(
+        self, connection: http.client.HTTPConnection, path: str, request: object
+    ) -> Iterator[dict[str, Any]]:
         headers = {"Authorization": self.token} if self.token else {}
         where = path if path.startswith("/") else f"/v3/{path}"
-        with closing(self.connect()) as connection:
+        with closing(connection):
             try:
                 connection.request("POST", where, msgspec.json.encode(request), headers)
                 with connection.getresponse() as response:
@@ -70,28 +97,56 @@ class Client:
                             raise RequestFailed(str(said["error"]), response.status)
                         yield said.get("result", said)
             except (OSError, ValueError, http.client.HTTPException) as error:
-                at = f"{connection.host}:{connection.port}"
+                text = f"no answer from {connection.host}:{connection.port} ({error})"
                 raise RequestFailed(
-                    f"no answer from {at} ({error}); it may have been done"
+                    text + "; it may have been done" * (path not in READS)
                 ) from None
 
     def connect(self) -> http.client.HTTPConnection:
-        """Connect to the first reachable server. **Errors** RequestFailed, Misconfigured."""
-        failures = []
-        for url in self.urls:
-            connection = self._make_connection(url)
+        """Connect to the best server. **Errors** RequestFailed, Misconfigured."""
+        return self._choose_server(self.urls)[1]
+
+    def _choose_server(self, urls: Sequence[str]) -> tuple[str, http.client.HTTPConnection]:
+        failures: dict[str, str] = {}
+        if self.probes or len(urls) > 1:
+            urls = self._probe_servers(urls, failures)
+        for url in urls:
+            connection = self._make_connection(url, CONNECT_S)
             try:
                 connection.connect()
             except OSError as error:
                 connection.close()
-                failures.append(f"{url}: {error.strerror or error}")
+                failures[url] = str(error.strerror or error)
             else:
                 connection.sock.settimeout(self.timeout_s)
-                return connection
-        raise RequestFailed("no server is reachable: " + "; ".join(failures))
+                return url, connection
+        reasons = "; ".join(f"{url}: {why}" for url, why in failures.items())
+        raise RequestFailed(f"no server is reachable: {reasons}")
 
-    def _make_connection(self, url: str) -> http.client.HTTPConnection:
-        wait = min(CONNECT_S, self.timeout_s)
+    def _probe_servers(self, urls: Sequence[str], failures: dict[str, str]) -> list[str]:
+        """Return the first server that has a leader, followed by those before it that answer. The
+        kernel accepts connections for a paused process, so only an answer shows that it runs."""
+        answering: list[str] = []
+        for wait_s in PROBE_S:
+            silent: list[str] = []
+            for url in urls:
+                try:
+                    with closing(self._make_connection(url, wait_s)) as connection:
+                        connection.request("POST", "/v3/maintenance/status", b"{}")
+                        with connection.getresponse() as response:
+                            if b'"leader":' in response.read():
+                                return [url, *answering]
+                    answering.append(url)
+                except TimeoutError:
+                    silent.append(url)
+                    failures[url] = "it does not answer"
+                except (OSError, http.client.HTTPException) as error:
+                    failures[url] = str(getattr(error, "strerror", None) or error)
+            urls = [] if answering else silent
+        return answering
+
+    def _make_connection(self, url: str, wait_s: float) -> http.client.HTTPConnection:
+        wait = min(wait_s, self.timeout_s)
         try:
             at = urlsplit(url)
             parse_host(url, at.hostname or "")

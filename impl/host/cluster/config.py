@@ -21,6 +21,13 @@ from ..transport.security import Credentials
 __all__ = ["Config", "Misconfigured", "parse_address", "parse_config"]
 
 EVERYWHERE = ("0.0.0.0", "::")
+PATH_SETTINGS = {
+    "data": "/var/lib/ballotproof",
+    "tls.certificate": "s1.pem",
+    "tls.key": "s1.key",
+    "tls.authority": "ca.pem",
+}
+"""The required paths, each with an example. An empty one would mean the configuration's folder."""
 
 
 class Misconfigured(Exception):
@@ -89,6 +96,11 @@ class Config:
         """The empty file that a server creates when it learns that it was removed."""
         return self.data / "removed"
 
+    @property
+    def outdated_marker(self) -> Path:
+        """The file in which a server notes that its data directory is an older copy."""
+        return self.data / "outdated"
+
 
 def parse_address(text: str) -> Address:
     """Parse ``HOST:PORT``. **Errors** ValueError."""
@@ -121,6 +133,9 @@ def _validate_setting_names(said: dict[str, Any], kind: type[Struct], table: str
             raise ValueError(f"there is no setting {table}{name}; {hint}")
         if isinstance(value, str) and any(x < " " for x in value):
             raise ValueError(f"{table}{name} has a control character; in a path, write / for \\")
+        if value == "" and table + name in PATH_SETTINGS:
+            example = f'{name} = "{PATH_SETTINGS[table + name]}"'
+            raise ValueError(f"{table}{name} is empty; give a path, such as {example}")
         if name in TABLES and isinstance(value, dict):
             _validate_setting_names(value, TABLES[name], f"{name}.")
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -11,16 +12,20 @@ from typing import BinaryIO
 
 from msgspec.structs import replace
 
-from ...cluster.backup import read_backup, restore_records
+from ...cluster.backup import Backup, encode_backup, read_backup, restore_records
 from ...cluster.durable_state import DurableState, TurnRecord, apply_record
+from ...cluster.salvage import salvage_machines
 from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
 from ..storage.files import RealFiles
 from ..storage.identity import read_identity
 from ..storage.kept import Format, Kept
+from ..storage.modelled import ModelledFiles
+from ..storage.names import filter_store_names
 from ..storage.owner import Owner
-from ..storage.store import Store
+from ..storage.store import Recovered, Store
+from ..storage.system import share_lock
 from .config import Config, Misconfigured
 
 __all__ = [
@@ -29,10 +34,12 @@ __all__ = [
     "LegacyStoreFound",
     "convert_legacy_store",
     "create_store",
+    "load_backup",
     "open_store",
     "open_trace_file",
     "persist_records",
     "restore_backup",
+    "salvage_backup",
     "validate_trace_path",
 ]
 
@@ -74,12 +81,40 @@ def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
     disk.close()
 
 
-def restore_backup(config: Config, file: Path) -> None:
-    """Create a store from a backup file. **Errors** Misconfigured, StorageFailure, OSError."""
+def load_backup(file: Path) -> Backup:
+    """Read and verify a backup file. **Errors** Misconfigured, OSError."""
     try:
-        backup = read_backup(file.read_bytes())
+        return read_backup(file.read_bytes())
     except ValueError as error:
         raise Misconfigured(f"{file}: {error}") from None
+
+
+def salvage_backup(folder: Path) -> bytes:
+    """Return a backup of all that a stopped server has. Its directory is only read: recovery runs
+    on a copy in memory. **Errors** Misconfigured, StorageFailure, Damaged, OSError."""
+    if not (folder / "identity").is_file():
+        raise Misconfigured(f"there is no store in {folder}; name a server's `data` folder")
+    with share_lock(folder / "lock"):
+        names = filter_store_names(sorted(os.listdir(folder)))
+        files = ModelledFiles(tuple((name, (folder / name).read_bytes()) for name in names))
+    identity, owner = read_identity(files)
+    found = Store.open(files, identity)
+    if owner is None or owner.cluster is None or not _is_cluster_store(identity, found[1]):
+        raise Misconfigured(f"{folder} is not the store of a server of `ballotproof serve`")
+    try:
+        return encode_backup(owner.cluster, salvage_machines(Kept(FORM, *found).state.groups))
+    except ValueError as error:
+        raise StorageFailure(f"{folder}: {error}") from None
+
+
+def _is_cluster_store(identity: bytes, found: Recovered) -> bool:
+    """Whether a store was created by a cluster's server, or was converted by one."""
+    return identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(DurableState())[:1]
+
+
+def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
+    """Create a store from a backup file. **Errors** Misconfigured, StorageFailure, OSError."""
+    backup = load_backup(file)
     if backup.cluster == config.cluster:
         raise Misconfigured(
             f"{file} is of cluster {backup.cluster}. Give the restored cluster another name, so "
@@ -89,17 +124,20 @@ def restore_backup(config: Config, file: Path) -> None:
         raise Misconfigured(
             "a server that joins gets its data from the others; start it with --new"
         )
-    create_store(config, restore_records(backup, config.founders))
+    create_store(config, restore_records(backup, config.founders, bump_revision))
 
 
 def open_store(config: Config) -> Disk:
     """Open an existing store. **Errors** LegacyStoreFound; StorageFailure, Damaged."""
+    if config.outdated_marker.is_file():
+        why = config.outdated_marker.read_text(encoding="utf-8", errors="replace").strip()
+        raise StorageFailure(f"{config.outdated_marker}: {why or 'this store is an older copy'}")
     with _open_directory(config) as files:
         identity = read_identity(files)[0]
         if not identity.startswith(f"raft, {config.name} of ".encode()):
             identity = IDENTITY
         store, found = Store.open(files, identity, owner=Owner(config.name, config.cluster))
-        if identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(DurableState())[:1]:
+        if _is_cluster_store(identity, found):
             disk, store.reserving = Kept(FORM, store, found, SNAPSHOT_BYTES), True
             if not disk.state.disk:
                 raise StorageFailure(

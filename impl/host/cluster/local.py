@@ -153,7 +153,7 @@ def supervise(
 def _is_healthy(client: Client, url: str) -> bool:
     client.urls, client.timeout_s = [url], 2.0
     try:
-        client.ask("/health")
+        client.ask("/readyz")
     except RequestFailed:
         return False
     return True

@@ -11,6 +11,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Histo
 from prometheus_client.registry import Collector
 
 from ...cluster.gateway.routes import Gateway
+from ...cluster.health import ProblemKind
 from ..transport.address import format_server_name
 from ..transport.security import TlsContexts
 from .counters import BOUNDS_S, Counters, DurationHistogram
@@ -46,17 +47,29 @@ class Metrics(Collector):
         phi = GaugeMetricFamily("ballotproof_suspicion", "Phi; dead above 8.", labels=["peer"])
         for peer in sorted(node.detectors.keys() & node.peers.keys()):
             phi.add_metric([format_server_name(peer)], node.detectors[peer].phi(node.now))
-        yield from (answers, sent, phi)
+        problems = GaugeMetricFamily("ballotproof_problems", "As in /health.", labels=["kind"])
+        found = [x.kind for x in node.health.problems]
+        for problem in ProblemKind:
+            problems.add_metric([problem.value], found.count(problem))
+        lag = GaugeMetricFamily(
+            "ballotproof_follower_lag", "Committed entries it lacks.", labels=["group", "peer"]
+        )
+        for group, core in ((g, r.core) for g, r in node.replicas.items() if r.is_leader):
+            for peer in core.others:
+                lacking = max(core.commit - core.progress_of(peer).match, 0)
+                lag.add_metric([str(group), format_server_name(peer)], lacking)
+        yield from (answers, sent, phi, problems, lag)
         yield CounterMetricFamily("ballotproof_sent_bytes", "To servers.", counts.sent_bytes)
         yield CounterMetricFamily("ballotproof_leader_changes", "In all groups.", counts.elections)
         replicas = node.replicas.values()
         for name, text, values in (
-            ("has_leader", "1 if one is known.", [r.core.leader is not None for r in replicas]),
+            ("has_leader", "1 if one is known.", [r.has_leader for r in replicas]),
             ("is_leader", "1 if this server leads.", [r.is_leader for r in replicas]),
             ("term", "Raft's term.", [r.core.term for r in replicas]),
             ("commit_index", "Entries known to be committed.", [r.core.commit for r in replicas]),
             ("revision", "Changes of keys.", [r.machine.keys.revision for r in replicas]),
             ("store_bytes", "Keys with their past.", [r.machine.keys.size for r in replicas]),
+            ("history_bytes", "Old versions.", [r.machine.keys.history_size for r in replicas]),
         ):
             gauge = GaugeMetricFamily(f"ballotproof_{name}", text, labels=["group"])
             for group, value in zip(node.replicas, values, strict=True):

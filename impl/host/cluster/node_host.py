@@ -22,6 +22,7 @@ from typing import BinaryIO
 
 import msgspec
 
+from ...cluster.health import Problem
 from ...cluster.node import Node, TurnOutput
 from ..storage.failures import StorageFailure
 from ..transport.address import format_server_name
@@ -31,7 +32,8 @@ from ..transport.sockets import compute_connection_limit
 from .config import Config
 from .counters import Counters
 from .disk import Disk, persist_records
-from .peers import REMOVED, PeerConnections
+from .hints import HintFile, Hints
+from .peers import OUTDATED, REMOVED, PeerConnections
 
 __all__ = ["NodeHost", "now_ms"]
 
@@ -40,6 +42,8 @@ log = logging.getLogger(__name__)
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
 LOOK_S = 0.1
+HINTS_S = 0.01
+"""The least time between two writes of the hints."""
 CROWD = 16
 """With fewer waiting requests, passing a sync to a thread costs more than it gains."""
 
@@ -62,6 +66,13 @@ class NodeHost(ABC):
     ) -> None:
         self.config, self.disk, self.security, self.trace = config, disk, security, trace
         self.node = node
+        self._hint_file = HintFile(config.data)
+        hints = self._hint_file.load(node.disk)
+        node.witness.seen = hints.seen
+        node.replay_logs(hints.committed)
+        self._hint_timer: asyncio.TimerHandle | None = None
+        self._hints_changed = False
+        self._problems: list[Problem] = []
         self.loop = asyncio.get_running_loop()
         self.ended: asyncio.Future[None] = self.loop.create_future()
         self.counts = Counters()
@@ -99,6 +110,9 @@ class NodeHost(ABC):
         finally:
             self.ended.cancel()
             self._syncer.shutdown()
+            self._hints_changed = True
+            self._save_hints()
+            self._hint_file.close()
             self.node.close()
             await asyncio.gather(listener.close(), self.peers.close())
 
@@ -118,6 +132,13 @@ class NodeHost(ABC):
             self.ended.set_exception(error)
 
     def _on_rejected_by_peers(self, why: str) -> None:
+        if why.startswith(OUTDATED):
+            why += (
+                f". {self.config.data} is an older copy, or its disk has lost writes. Remove "
+                f"{self.config.name} from the cluster, and add a new member"
+            )
+            with suppress(OSError):  # the next start might meet only servers that cannot tell
+                self.config.outdated_marker.write_text(why + "\n", encoding="utf-8")
         log.warning("%s ends: %s", self.config.name, why)
         if why == REMOVED:
             with suppress(OSError):
@@ -176,11 +197,20 @@ class NodeHost(ABC):
         except Exception as error:
             self._finish(error)
             return
-        self._awake = False
+        self._awake, self._hints_changed = False, True
+        if self._hint_timer is None:
+            self._save_hints()
         if self.node.busy:
             self.wake()
         else:
             self._schedule_wakeup(self.node.due)
+
+    def _save_hints(self) -> None:
+        node, self._hint_timer = self.node, None
+        if self._hints_changed:
+            self._hint_file.save(Hints(node.disk, node.list_committed(), node.witness.seen))
+            self._hints_changed = False
+            self._hint_timer = self.loop.call_later(HINTS_S, self._save_hints)
 
     def _schedule_wakeup(self, due: int) -> None:
         if self._alarm is not None:
@@ -197,6 +227,7 @@ class NodeHost(ABC):
         """Update links, log changes, and advance a shutdown."""
         node = self.node
         self.peers.update_links()
+        self._log_problems()
         for group, replica in node.replicas.items():
             core = replica.core
             if core.leader is not None:
@@ -217,6 +248,16 @@ class NodeHost(ABC):
                 self._finish()
             self._draining = not handing
         self.wake()
+
+    def _log_problems(self) -> None:
+        before, self._problems = self._problems, self.node.health.problems
+        for problem in self._problems:
+            if problem not in before:
+                log.warning("%s", problem.text, extra={"fields": {"problem": problem.kind}})
+        for problem in before:
+            if problem not in self._problems:
+                text = problem.text.partition(";")[0]
+                log.info("no longer true: %s", text, extra={"fields": {"resolved": problem.kind}})
 
     def _log_if_changed(self, what: str, group: int, **fields: object) -> bool:
         """Log the fields if they differ from those last logged, and return whether they did."""

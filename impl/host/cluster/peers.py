@@ -2,7 +2,8 @@
 
 After the handshake a server announces its address and its disk ID. A server that missed a
 membership change can thus answer a leader that it does not know. And a server that has lost its
-disk, and its promises with it, is rejected by all who knew the old disk.
+disk, and its promises with it, is rejected by all who knew the old disk. So is one whose logs end
+before what they have seen of it (:mod:`ballotproof.impl.cluster.witness`).
 """
 
 from __future__ import annotations
@@ -13,7 +14,9 @@ from collections.abc import Callable
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
+from ...cluster.durable_state import LogPosition
 from ...cluster.messages import Letter
 from ...cluster.node import Node
 from ...cluster.state_machine import announced_disks
@@ -39,7 +42,7 @@ from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
 from .counters import Counters
 
-__all__ = ["READY", "REMOVED", "VERSION", "PeerConnections"]
+__all__ = ["OUTDATED", "READY", "REMOVED", "VERSION", "PeerConnections"]
 
 READY, VERSION = 3, 4
 """A server that announces version 3 speaks version 2, and waits until all can speak version 4."""
@@ -48,17 +51,20 @@ FRAME_BYTES = 16 << 20
 UNSENT_BYTES = 32 << 20
 """While this much is buffered for a slow server, further messages to it are dropped."""
 
-# Servers match these two texts in a Refusal, so they are part of the wire protocol.
+# Servers match these texts in a Refusal, so they are part of the wire protocol.
 REMOVED = "it was removed from the cluster"
 FORGETFUL = "it had another disk before; remove it from the cluster, and add a new member"
+OUTDATED = "its log lacks what it has acknowledged"
 
 
 class Here(Struct, frozen=True, tag=True):
-    """The first frame after the handshake: the sender's address, disk ID and bootstrap origin."""
+    """The first frame after the handshake: the sender's address, disk ID and bootstrap origin, and
+    the term and last log index of each group. Earlier versions do not send ``ends``."""
 
     peer: str
     disk: int
     began: str = ""
+    ends: dict[int, LogPosition] | None = None
 
 
 def describe_bootstrap(node: Node) -> str:
@@ -96,7 +102,9 @@ class PeerLink(Link):
     ) -> None:
         if version < VERSION:
             raise ConnectionError("it is not upgraded yet")
-        writer.write(encode_batch(self.peers.here))
+        logs = self.peers.node.list_logs()
+        ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
+        writer.write(encode_batch(replace(self.peers.here, ends=ends)))
         self.writer = writer
         try:
             await super().exchange_frames(reader, writer, version)
@@ -104,6 +112,8 @@ class PeerLink(Link):
             for why in (REMOVED, FORGETFUL):
                 if str(error).endswith(why):
                     self.peers.dismissed(why)
+            if OUTDATED in str(error):
+                self.peers.dismissed(OUTDATED + str(error).partition(OUTDATED)[2])
             raise
         finally:
             self.writer = None
@@ -253,6 +263,11 @@ class PeerReceiver(asyncio.Protocol):
         disk = 0 if member is None else member.disk
         if (disk or peers.logged.get(sender, 0)) not in (0, self.here.disk):
             raise MalformedFrame(FORGETFUL)
+        if type(frame) is Here and frame.ends is not None:
+            cores = {group: replica.core for group, replica in node.replicas.items()}
+            if (loss := node.witness.find_loss(sender, frame.ends, cores)) is not None:
+                name, witness = format_server_name(sender), format_server_name(node.me)
+                raise MalformedFrame(f"{OUTDATED}: {witness} says of {name} that {loss}")
         peers.said[sender] = self.here.peer
         if isinstance(frame, list):
             node.inbox.append((sender, frame))

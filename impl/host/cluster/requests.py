@@ -6,6 +6,7 @@ request that arrives in one piece with a cached head is not parsed again.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
 import httptools
@@ -17,12 +18,15 @@ __all__ = ["RequestHead", "RequestParser"]
 
 HEAD_BYTES = 16 << 10
 MOST_KNOWN, KNOWN_BYTES = 4096, 1024
+ABSOLUTE = re.compile(rb"\Ahttps?://[^/]*/?", re.IGNORECASE)
+"""The start of a request target in absolute form (RFC 9112, 3.2.2)."""
 
 
 class RequestHead(Struct, frozen=True, gc=False):
     """The relevant parts of a request line and its headers. ``length`` is that of the body.
     ``origin`` means that a web page sent it, ``last`` that the connection closes after the answer,
-    and ``chunks`` that the client supports chunked encoding."""
+    ``chunks`` that the client supports chunked encoding, and ``requires_leader`` that it would
+    rather fail than wait for a leader."""
 
     method: bytes = b""
     path: str = ""
@@ -31,6 +35,7 @@ class RequestHead(Struct, frozen=True, gc=False):
     origin: bool = False
     last: bool = False
     chunks: bool = True
+    requires_leader: bool = False
 
 
 class RequestParser:
@@ -72,9 +77,8 @@ class RequestParser:
     def _parse(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
         self.unparsed += len(data)  # the parser gathers a header until it ends
         try:
-            self.parser.feed_data(data)
-        except httptools.HttpParserUpgrade:
-            raise RequestError(GrpcCode.UNIMPLEMENTED, "only HTTP/1.1 is spoken here") from None
+            while data:
+                data = self._feed_parser(data)
         except httptools.HttpParserError as error:
             if isinstance(error.__context__, RequestError):
                 raise error.__context__ from None
@@ -85,6 +89,24 @@ class RequestParser:
             self._count_header_bytes(self.unparsed)
         whole, self.whole = self.whole, []
         return whole
+
+    def _feed_parser(self, data: bytes) -> bytes:
+        """Parse data, and return what must be parsed again.
+
+        An offer to switch protocols is ignored (RFC 9110, 7.8). The parser stops before the body of
+        such a request, so a new one gets the request without the offer.
+        """
+        try:
+            self.parser.feed_data(data)
+        except httptools.HttpParserUpgrade as offer:
+            method, version = self.parser.get_method(), self.parser.get_http_version().encode()
+            if method == b"CONNECT":
+                raise RequestError(GrpcCode.UNIMPLEMENTED, "this server is no proxy") from None
+            lines = [b"%b %b HTTP/%b" % (method, self.url, version)]
+            lines += [b"%b: %b" % x for x in self.headers.items() if x[0] != b"upgrade"]
+            self.parser, self.head_bytes = httptools.HttpRequestParser(self), 0
+            return b"\r\n".join([*lines, b"", data[offer.args[0] :]])
+        return b""
 
     def _count_header_bytes(self, size: int) -> None:
         self.head_bytes += size
@@ -105,7 +127,7 @@ class RequestParser:
     def on_headers_complete(self) -> None:
         if int(self.headers.get(b"content-length", 0)) > self.body_bytes:
             raise EtcdError.TOO_LARGE()
-        if b"expect" in self.headers:
+        if b"expect" in self.headers and not self.parser.should_upgrade():
             self.expected()
 
     def on_body(self, part: bytes) -> None:
@@ -116,15 +138,18 @@ class RequestParser:
 
     def on_message_complete(self) -> None:
         parser, headers = self.parser, self.headers
+        if parser.should_upgrade():
+            return
         chunks = parser.get_http_version() == "1.1"
         head = RequestHead(
             parser.get_method(),
-            self.url.decode("latin-1").partition("?")[0],
+            ABSOLUTE.sub(b"/", self.url.partition(b"?")[0]).decode("latin-1"),
             headers.get(b"authorization", b"").decode("latin-1"),
             len(self.body),
             origin=b"origin" in headers,
             last=not (chunks and parser.should_keep_alive()),
             chunks=chunks,
+            requires_leader=headers.get(b"grpc-metadata-hasleader", b"").strip() == b"true",
         )
         self.whole.append((head, bytes(self.body)))
         self.body.clear()

@@ -14,6 +14,7 @@ from typing import BinaryIO
 import msgspec
 
 from ...cluster.errors import EtcdError, GrpcCode, RequestError
+from ...cluster.gateway import health
 from ...cluster.gateway.members import API_VERSION
 from ...cluster.gateway.routes import PATHS, Gateway, send_error
 from ...cluster.node import Node
@@ -95,11 +96,14 @@ class Server(NodeHost):
             send_error(x, EtcdError.STOPPED())
         elif head.origin:  # or any page could use a browser's certificate and network
             send_error(x, RequestError(GrpcCode.DENIED, "requests of web pages are refused"))
-        elif head.method == b"POST" or head.path == "/health":
-            self.gateway.handle_request(head.path, body, x, head.token, who.certified, who.address)
+        elif head.method == b"POST" or head.path in health.ROUTES:
+            self.gateway.handle_request(
+                head.path, body, x, head.token, who.certified, who.address, head.requires_leader
+            )
             self.wake()
         elif head.path == "/":
-            x.respond(200, render_status_page(self.node, self.config.cluster), HEADERS)
+            problems = self.node.health.problems
+            x.respond(200, render_status_page(self.node, self.config.cluster, problems), HEADERS)
         elif head.path == "/metrics":
             x.respond(200, self.metrics.render(), b"Content-Type: text/plain; version=0.0.4\r\n")
         elif head.path == "/version":

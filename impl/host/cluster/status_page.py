@@ -6,8 +6,10 @@ import math
 from collections.abc import Iterable
 from html import escape
 
+from ...cluster.health import Problem
 from ...cluster.node import Node
 from ...cluster.replica import Replica
+from ...cluster.spans import format_key
 from ..transport.address import format_server_name
 
 __all__ = ["HEADERS", "render_status_page"]
@@ -23,7 +25,8 @@ STYLE = """
   :root { --ink:#e6eaf0; --line:#465366; --point:#9cc3f5; --bad:#ef8a80; --ground:#14181e } }
 body { font:16px/1.5 system-ui,sans-serif; color:var(--ink); background:var(--ground);
   max-width:56rem; margin:2rem auto; padding:0 1rem }
-a { color:var(--point) } table { border-collapse:collapse; width:100% }
+a { color:var(--point) } .problem { color:var(--bad) }
+table { border-collapse:collapse; width:100% }
 td,th { text-align:left; padding:.3rem .6rem .3rem 0; border-bottom:1px solid var(--line);
   overflow-wrap:anywhere }
 figure { display:inline-block; width:17rem; margin:0 1rem 1rem 0; text-align:center }
@@ -35,7 +38,7 @@ text { fill:var(--ink); text-anchor:middle; font-size:13px }
 """
 
 
-def render_status_page(node: Node, cluster: str) -> bytes:
+def render_status_page(node: Node, cluster: str, problems: Iterable[Problem] = ()) -> bytes:
     """Return the page. With authentication enabled it shows no keys."""
     directory, title = (
         node.directory,
@@ -52,7 +55,7 @@ def render_status_page(node: Node, cluster: str) -> bytes:
     ]
     ranges = [
         (
-            "(hidden)" if node.state.access.enabled else repr(start)[1:],
+            "(hidden)" if node.state.access.enabled else format_key(start),
             group,
             node.meter.traffic[start],
         )
@@ -63,6 +66,7 @@ def render_status_page(node: Node, cluster: str) -> bytes:
         f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>'
         '<meta name="viewport" content="width=device-width"><meta http-equiv="refresh" content="2">'
         f"<style>{STYLE}</style><main><h1>{title}</h1>"
+        + "".join(f'<p class="problem">Problem: {escape(x.text)}.</p>' for x in problems)
         + "".join(_render_group(node, replica) for replica in node.replicas.values())
         + _render_table("Members", ("name", "for clients", "for servers", "heard"), members)
         + (sharded if len(ranges) > 1 else "")

@@ -19,7 +19,7 @@ from typing import Any
 
 import msgspec
 
-from ...cluster.durable_state import DurableState, TurnRecord, apply_record
+from ...cluster.durable_state import DurableState, LogPosition, TurnRecord, apply_record
 from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
 from ...cluster.node import Node, TurnOutput
@@ -110,6 +110,9 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         founders = {n: f"s{n + 1}.invalid:2380" for n in range(servers)}
         self.disks = {n: DurableState(founders, {}, n + 1) for n in founders}
         self.syncs: dict[NodeId, int] = {}
+        self.hints: dict[NodeId, dict[int, LogPosition]] = {}
+        self.keeps_hints = True
+        """Whether a server's latest commit indices survive a crash. They are never synced."""
         self.pages: dict[NodeId, list[TracePage]] = {}
         self.up: dict[NodeId, SimulatedServer] = {}
         for n in founders:
@@ -146,6 +149,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         tracer = Tracer() if self.traced else None
         now = int(self.now * rate)
         node = Node(n, disk, self.tuning, self.limits, chance, now, tracer, self.create_machine)
+        node.replay_logs(self.hints.get(n, {}))
 
         def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
             self.schedule_after(1, partial(self._run_on_server, process, lambda: done(work())))
@@ -158,6 +162,8 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
     def crash(self, n: NodeId) -> None:
         """Simulate a power failure. A batch that was being synced may or may not survive."""
         process = self.up.pop(n)
+        if self.keeps_hints:
+            self.hints[n] = process.node.list_committed()
         if process.storing is not None and self.chance.random() < 0.5:
             self._write(n, process.storing)
 

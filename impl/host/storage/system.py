@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import errno
 import os
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -24,6 +25,7 @@ __all__ = [
     "explain_unsupported_platform",
     "lock_file",
     "make_directory",
+    "share_lock",
     "sync_directory",
     "sync_to_disk",
 ]
@@ -42,6 +44,21 @@ def explain_unsupported_platform() -> str | None:
             "pwrite). They run on Linux and macOS; on Windows, start them in WSL or a container"
         )
     return None
+
+
+@contextmanager
+def share_lock(path: Path) -> Iterator[None]:
+    """Keep the users of :func:`lock_file` out, without creating or changing the file.
+
+    **Errors** StorageFailure if one of them holds it; OSError.
+    """
+    with ExitStack() as stack:
+        if path.exists() and explain_unsupported_platform() is None:
+            try:
+                fcntl.flock(stack.enter_context(path.open("rb")), fcntl.LOCK_SH | fcntl.LOCK_NB)
+            except BlockingIOError as error:
+                raise StorageFailure(f"{path.parent}: another process is using it") from error
+        yield
 
 
 def lock_file(path: Path) -> tuple[int, bool]:

@@ -51,6 +51,7 @@ class SoakRun:
         )
         world.delay, world.sync = (1, chance.choice((1, 8))), (1, chance.choice((3, 15)))
         world.loss = chance.choice((0.0, 0.0, 0.03))
+        world.keeps_hints = seed % 4 > 0
         self.workload, self.nearby = Workload(chance), LocalReadWorkload(chance)
         self.counts: Counter[str] = Counter()
         self.watches: list[tuple[object, Reply]] = []

@@ -360,6 +360,7 @@ def test_rights_end_also_at_a_server_that_has_not_heard_of_it():
     assert [x.status for x in replies] == [403] * 4
     world.call(late, "kv/put", root, key=b"a")
     assert (events(watch), watch.parts[-1]["result"]["canceled"]) == ([], True)
+    world.keeps_hints = False
     world.crash(late)
     world.start(late)  # with an empty state machine, in which authentication is off
     assert "user name is empty" in world.call(late, "kv/range", **ALL, serializable=True)["error"]
@@ -420,7 +421,7 @@ def test_reads_of_many_keys_take_turns(monkeypatch):
     world, times = started(1), set()
     world.call(0, "kv/txn", success=[{"request_put": {"key": b"%d" % n}} for n in range(5)])
     for _ in range(4):
-        world.ask(0, "kv/range", ALL | {"count_only": True}).then = lambda _: times.add(world.now)
+        world.ask(0, "kv/range", ALL).then = lambda _: times.add(world.now)
     world.run(100)
     assert len(times) == 4
 

@@ -116,7 +116,7 @@ READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
             b"revision",
         ),
         (POST + b"Expect: 100-continue\r\n" + READ, [100, 200], b"revision"),
-        (POST + b"Connection: Upgrade\r\nUpgrade: h2c\r\n" + READ, [501], b"only HTTP/1.1"),
+        (POST + b"Connection: Upgrade\r\nUpgrade: h2c\r\n" + READ, [200], b"revision"),
         (POST + b"Origin: https://example.com\r\n" + READ, [403], b"web pages"),
         (POST + b"Content-Length: 99999999\r\n\r\n", [400], b"too large"),
         (POST + b"A: b\r\n" * 9000, [400], b"headers have more"),

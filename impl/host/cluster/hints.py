@@ -1,0 +1,75 @@
+"""The file ``hints`` in a data directory: what a server would like to remember, but may forget.
+
+It holds the commit indices, with which a server without a leader can serve reads after a restart,
+and how far the other servers have got (:mod:`ballotproof.impl.cluster.witness`). Each statement in
+it stays true for ever, so the file is not synced, and is ignored if it is missing or torn.
+"""
+
+from __future__ import annotations
+
+import os
+import zlib
+from contextlib import suppress
+from pathlib import Path
+
+import msgspec
+from msgspec import Struct, msgpack
+
+from ...cluster.durable_state import LogPosition
+from ...core import NodeId
+
+__all__ = ["HintFile", "Hints"]
+
+MARK = b"ballotproof hints 1\n"
+
+
+class Hints(Struct, frozen=True):
+    """``disk`` is the ID of the store that the hints belong to."""
+
+    disk: int
+    committed: dict[int, LogPosition] = {}
+    seen: dict[NodeId, dict[int, LogPosition]] = {}
+
+
+class HintFile:
+    """Reads and overwrites the file: a mark, a checksum, a length, and the hints. A file of that
+    name with other contents is left alone."""
+
+    def __init__(self, folder: Path) -> None:
+        self.path = folder / "hints"
+        self._descriptor: int | None = None
+        self._written, self._is_ours = b"", False
+
+    def load(self, disk: int) -> Hints:
+        """Return the stored hints for the store with this ID, or empty ones."""
+        try:
+            content = self.path.read_bytes()
+        except OSError as error:
+            self._is_ours = isinstance(error, FileNotFoundError)
+            return Hints(disk)
+        self._is_ours = MARK.startswith(content[: len(MARK)].rstrip(b"\0"))
+        rest = content.removeprefix(MARK)
+        data = rest[8 : 8 + int.from_bytes(rest[4:8])]
+        if self._is_ours and zlib.crc32(data).to_bytes(4) == rest[:4]:
+            with suppress(msgspec.DecodeError):
+                if (hints := msgpack.decode(data, type=Hints)).disk == disk:
+                    return hints
+        return Hints(disk)
+
+    def save(self, hints: Hints) -> None:
+        """Write the hints if they have changed. A failure is ignored: if the disk is full or
+        broken, the store reports it."""
+        data = msgpack.encode(hints)
+        if self._is_ours and data != self._written:
+            with suppress(OSError):
+                if self._descriptor is None:
+                    self._descriptor = os.open(self.path, os.O_WRONLY | os.O_CREAT, 0o600)
+                head = MARK + zlib.crc32(data).to_bytes(4) + len(data).to_bytes(4)
+                os.pwrite(self._descriptor, head + data, 0)
+                self._written = data
+
+    def close(self) -> None:
+        self._is_ours = False
+        if self._descriptor is not None:
+            with suppress(OSError):
+                os.close(self._descriptor)
