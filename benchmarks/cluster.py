@@ -4,6 +4,9 @@
     python -m benchmarks.cluster failover    from kill -9 of the leader to the next answered write
     python -m benchmarks.cluster cost        messages, syncs and bytes of one request
     python -m benchmarks.cluster full        longest wait and memory, with a full store and readers
+    python -m benchmarks.cluster paging      elections while a client pages through 1,000,000 keys
+    python -m benchmarks.cluster writes --baseline CHECKOUT     beside an earlier version instead
+    python -m benchmarks.cluster upgrade --baseline CHECKOUT    from it, one server at a time
 
 Each client has a TLS connection to the leader, and puts 100 bytes at one of 1,000 keys, again and
 again. Servers and clients share the processors and one disk: that of TMPDIR.
@@ -23,6 +26,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from functools import partial
 from http.client import HTTPConnection
 from pathlib import Path
 
@@ -32,8 +36,10 @@ from prometheus_client.parser import text_string_to_metric_families
 from ballotproof.impl.host.storage.system import sync_to_disk
 
 from . import syncobj
+from .baseline import compare_writes, upgrade
 from .full import full
 from .load import BODIES, empty_server, rates
+from .paging import paging
 from .servers import Etcd, Ours, Slowed
 
 STORED_BYTES, PROBE_BYTES = 130, 8 << 20
@@ -193,7 +199,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter,
     )
-    parser.add_argument("what", choices=["writes", "failover", "cost", "full"])
+    parser.add_argument("what", choices=["writes", "failover", "cost", "full", "paging", "upgrade"])
     parser.add_argument("--clients", type=int, nargs="+", default=[1, 64, 512])
     parser.add_argument("--seconds", type=float, default=3.0, help="for each rate")
     parser.add_argument("--alone", action="store_true", help="without PySyncObj and etcd")
@@ -201,7 +207,12 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser.add_argument("--value-bytes", type=int, default=4096, help="of a full store")
     parser.add_argument("--kills", type=int, default=100)
     parser.add_argument("--election-ms", type=int, default=1000)
+    parser.add_argument("--keys", type=int, default=1_000_000, help="to page through")
+    parser.add_argument("--baseline", type=Path, help="a checkout of an earlier version")
+    parser.add_argument("--rounds", type=int, default=5, help="beside the baseline")
     given = parser.parse_args(arguments)
+    if given.what == "upgrade" and given.baseline is None:
+        parser.error("upgrade needs --baseline CHECKOUT")
     with tempfile.TemporaryDirectory(prefix="ballotproof-") as name:
         lines = {
             "writes": writes(
@@ -210,7 +221,14 @@ def main(arguments: Sequence[str] | None = None) -> None:
             "failover": failover(Path(name), given.kills, given.election_ms),
             "cost": cost(Path(name), 300),
             "full": full(Path(name), given.value_bytes),
+            "paging": paging(Path(name), given.keys),
         }
+        if given.baseline is not None:
+            loaded = partial(load, counts=given.clients, seconds=given.seconds)
+            lines["upgrade"] = upgrade(Path(name), given.baseline)
+            lines["writes"] = compare_writes(
+                Path(name), given.baseline, given.clients, given.rounds, loaded
+            )
         for line in lines[given.what]:
             print(line, flush=True)
 

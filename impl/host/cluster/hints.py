@@ -26,7 +26,7 @@ MARK = b"ballotproof hints 1\n"
 class Hints(Struct, frozen=True):
     """``disk`` is the ID of the store that the hints belong to."""
 
-    disk: int
+    disk: int = 0
     committed: dict[int, LogPosition] = {}
     seen: dict[NodeId, dict[int, LogPosition]] = {}
 
@@ -40,21 +40,20 @@ class HintFile:
         self._descriptor: int | None = None
         self._written, self._is_ours = b"", False
 
-    def load(self, disk: int) -> Hints:
-        """Return the stored hints for the store with this ID, or empty ones."""
+    def read(self) -> Hints:
+        """Return the stored hints, or empty ones. Call this before :meth:`save`."""
         try:
             content = self.path.read_bytes()
         except OSError as error:
             self._is_ours = isinstance(error, FileNotFoundError)
-            return Hints(disk)
+            return Hints()
         self._is_ours = MARK.startswith(content[: len(MARK)].rstrip(b"\0"))
         rest = content.removeprefix(MARK)
         data = rest[8 : 8 + int.from_bytes(rest[4:8])]
         if self._is_ours and zlib.crc32(data).to_bytes(4) == rest[:4]:
             with suppress(msgspec.DecodeError):
-                if (hints := msgpack.decode(data, type=Hints)).disk == disk:
-                    return hints
-        return Hints(disk)
+                return msgpack.decode(data, type=Hints)
+        return Hints()
 
     def save(self, hints: Hints) -> None:
         """Write the hints if they have changed. A failure is ignored: if the disk is full or

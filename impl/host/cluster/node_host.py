@@ -67,9 +67,9 @@ class NodeHost(ABC):
         self.config, self.disk, self.security, self.trace = config, disk, security, trace
         self.node = node
         self._hint_file = HintFile(config.data)
-        hints = self._hint_file.load(node.disk)
-        node.witness.seen = hints.seen
-        node.replay_logs(hints.committed)
+        if (hints := self._hint_file.read()).disk == node.disk:
+            node.witness.seen = hints.seen
+            node.replay_logs(hints.committed)
         self._hint_timer: asyncio.TimerHandle | None = None
         self._hints_changed = False
         self._problems: list[Problem] = []

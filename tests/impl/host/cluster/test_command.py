@@ -25,9 +25,12 @@ from tests.docs.pages import DOCS, blocks
 ENDLESS = re.compile("ballotproof serve|ask watch")
 
 
-def code_of(language, *pages):
-    found = [x for page in pages for x in blocks(DOCS / "how_to" / f"{page}.md")]
-    return "\n".join(x.text for x in found if x.language == language and not ENDLESS.search(x.text))
+def code_of(language, page, start="# ", end="## Runbooks"):
+    """The blocks between two headings. ``test_runbooks.py`` runs the rest of the server guide."""
+    file = DOCS / "how_to" / f"{page}.md"
+    first, last = (file.read_text().partition(x)[0].count("\n") for x in (start, end))
+    found = [x for x in blocks(file) if x.language == language and first < x.line <= last]
+    return "".join(f"{x.text}\n" for x in found if not ENDLESS.search(x.text))
 
 
 def served(folder):
@@ -55,7 +58,8 @@ def test_the_commands_of_the_pages_with_one_server_killed(tmp_path):
     try:
         assert "is ready" in process.stdout.readline()
         os.kill(pids[2], signal.SIGKILL)
-        script = code_of("sh", "cluster", "shard", "operate")
+        script = code_of("sh", "cluster", end="## Deploy") + code_of("sh", "shard")
+        script += code_of("sh", "cluster", start="## Deploy")
         done = subprocess.run(
             ["sh", "-ec", script.replace("2379", str(port))],
             cwd=tmp_path,
@@ -86,7 +90,7 @@ def test_the_commands_of_the_pages_with_one_server_killed(tmp_path):
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_the_configuration_of_the_page_as_editors_save_it(tmp_path, encoding):
     file = tmp_path / "node1.toml"
-    file.write_text(code_of("toml", "operate"), encoding, newline="\r\n")
+    file.write_text(code_of("toml", "cluster"), encoding, newline="\r\n")
     config = read_config(file)
     assert (config.url, config.credentials.key) == (
         "https://one.example.com:2379",
@@ -107,6 +111,8 @@ def test_the_reference_has_each_setting_with_its_default():
     ("old", "new", "said"),
     [
         ("certs/s1", r"certs\\new", "tls.certificate has a control character"),
+        ('data = "s1"', 'data = ""', "data is empty; give a path"),
+        ("certs/ca.pem", "", "tls.authority is empty"),
         ("data =", "Data =", "no setting Data; did you mean data?"),
         (r"\Z", "join = true", "join belongs above the first [table]"),
         ('name = "s1"', 'name = "s9"', "[peers] lacks this server"),

@@ -10,6 +10,8 @@ HEADERS = [
     *[b""] * 4,
     b"Authorization: a\r\n",
     b"Origin: b\r\n",
+    b"Connection: Upgrade\r\nUpgrade: h2c\r\n",
+    b"Grpc-Metadata-hasleader: true\r\n",
     b"Connection: close\r\n",
     b"Expect: 100-continue\r\n",
     b"Content-Length: 2\r\n",
@@ -51,6 +53,15 @@ def read(known, parts):
     except RequestError as failure:
         found.append(failure.text)
     return found
+
+
+def test_an_offer_to_upgrade_changes_nothing_wherever_the_request_is_cut():
+    head = b"POST /a HTTP/1.1\r\nGrpc-Metadata-hasleader: true\r\nTransfer-Encoding: chunked\r\n"
+    rest = b"\r\n2\r\n{}\r\n0\r\n\r\nGET / HTTP/1.1\r\n\r\n"
+    plain, data = read({}, [head + rest]), head + b"Connection: Upgrade\r\nUpgrade: h2c\r\n" + rest
+    assert [(x.requires_leader, body) for x, body in plain] == [(True, b"{}"), (False, b"")]
+    for cut in range(1, len(data)):
+        assert read({}, [data[:cut], data[cut:]]) == plain
 
 
 def test_known_heads_change_nothing(monkeypatch):

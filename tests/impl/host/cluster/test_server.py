@@ -103,6 +103,7 @@ def test_etcd3gw_watches_at_one_server_what_is_written_at_others(clients):
 
 
 POST = b"POST /v3/kv/range HTTP/1.1\r\n"
+OFFER = b"Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: \r\n"
 READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
 
 
@@ -116,7 +117,21 @@ READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
             b"revision",
         ),
         (POST + b"Expect: 100-continue\r\n" + READ, [100, 200], b"revision"),
-        (POST + b"Connection: Upgrade\r\nUpgrade: h2c\r\n" + READ, [200], b"revision"),
+        (POST + OFFER + READ, [200], b"revision"),
+        (
+            POST + OFFER + b"Expect: 100-continue\r\n" + READ + POST + READ,
+            [100, 200, 200],
+            b"revision",
+        ),
+        (
+            b"GET /livez HTTP/1.1\r\n" + OFFER + b"\r\n" + POST + OFFER + READ,
+            [200, 200],
+            b"revision",
+        ),
+        (b"CONNECT a:1 HTTP/1.1\r\n\r\n", [501], b"no proxy"),
+        (b"POST https://a:1/v3/kv/range?b/c HTTP/1.1\r\n" + READ, [200], b"revision"),
+        (b"GET HTTP://a HTTP/1.1\r\n\r\n", [200], b"<title>"),
+        (POST + b'Content-Length: 20\r\n\r\n{"key":"YQ\\r\\n==\\n"}', [200], b"revision"),
         (POST + b"Origin: https://example.com\r\n" + READ, [403], b"web pages"),
         (POST + b"Content-Length: 99999999\r\n\r\n", [400], b"too large"),
         (POST + b"A: b\r\n" * 9000, [400], b"headers have more"),
@@ -125,7 +140,7 @@ READ = b'Content-Length: 14\r\n\r\n{"key":"YQ=="}'
         (b"GET /health?x HTTP/1.0\r\n\r\n", [200], b'"true"'),
         (b"hello\r\n\r\n", [400], b"not a valid HTTP"),
     ],
-    ids=range(11),
+    ids=range(17),
 )
 def test_http(cluster, sent, statuses, text):
     with (
@@ -145,9 +160,9 @@ def test_the_dashboard_asks_for_metrics_that_there_are(cluster):
     names = {sample.name for family in families for sample in family.samples}
     panels = json.loads((DOCS / "how_to/deploy/dashboard.json").read_text())["panels"]
     used = set(
-        re.findall(r"ballotproof_\w+", f"{panels} {(DOCS / 'how_to/operate.md').read_text()}")
+        re.findall(r"ballotproof_\w+", f"{panels} {(DOCS / 'how_to/cluster.md').read_text()}")
     )
-    assert len(used) == 13
+    assert len(used) == 15
     assert used <= names
 
 
@@ -174,8 +189,8 @@ def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_pa
     caplog.set_level(logging.INFO)
     with Threaded(tmp_path, 1) as one:
         stranger = one.client(0)
-        typed(one, "split", "<b>hush")
-        assert "&lt;b&gt;hush" in got(one, "/")
+        typed(one, "split", "<b>hush名")
+        assert "&lt;b&gt;hush名" in got(one, "/")
         stranger.ask("auth/user/add", name="root", password="hush")
         stranger.ask("auth/user/add", name="client", options={"no_password": True})
         for name in ("root", "client"):
@@ -448,8 +463,9 @@ def test_a_full_store_gets_room_and_clients_that_hold_too_much_are_let_go(tmp_pa
 
 @pytest.mark.slow
 @pytest.mark.nightly
-def test_real_servers_under_faults():
+@pytest.mark.parametrize("disasters", [False, True])
+def test_real_servers_under_faults(disasters):
     try:
-        assert faults.main(10) == 0
+        assert faults.main(10, disasters=disasters) == 0
     except Impossible as error:
         pytest.skip(str(error))
