@@ -60,8 +60,8 @@ def typed(cluster, *words, code=0):
     return done.output
 
 
-def got(cluster, path):
-    with closing(cluster.client(0).connect()) as connection:
+def got(cluster, path, n=0):
+    with closing(cluster.client(n).connect()) as connection:
         connection.request("GET", path)
         return connection.getresponse().read().decode()
 
@@ -156,7 +156,7 @@ def test_http(cluster, sent, statuses, text):
 
 
 def test_the_dashboard_asks_for_metrics_that_there_are(cluster):
-    families = text_string_to_metric_families(got(cluster, "/metrics"))
+    families = text_string_to_metric_families(got(cluster, "/metrics", cluster.leader()))
     names = {sample.name for family in families for sample in family.samples}
     panels = json.loads((DOCS / "how_to/deploy/dashboard.json").read_text())["panels"]
     used = set(
