@@ -68,12 +68,21 @@ def build_example(module: str) -> Source:
     """Copy a shipped module, with its first quick model selected."""
     source = build_source(find_models(module)[0])
     source["model"] = source["models"][0]
+    source["text"] = re.sub(
+        r"(?m)^(from \S+ import \()\n([\w\s,]+)\)$", _fill_names, source["text"]
+    )
     return source
 
 
 def split_names(option: str | None) -> list[str]:
     """Split the value of a directive's option, such as ``grants, adopt``."""
     return (option or "").replace(",", " ").split()
+
+
+def _fill_names(found: re.Match[str]) -> str:
+    """Rewrite an import of one name a line, which would fill the editor's first screen."""
+    names = textwrap.fill(" ".join(found[2].split()), 76)
+    return f"{found[1]}\n{textwrap.indent(names, ' ' * INDENT)}\n)"
 
 
 def _read_with_absolute_imports(module: ModuleType) -> str:

@@ -30,7 +30,7 @@ async function bundle(name) {
 }
 
 async function packLibrary() {
-  const env = { PYTHONDONTWRITEBYTECODE: "1" };
+  const env = { PYTHONDONTWRITEBYTECODE: "1", PYTHONNODEBUGRANGES: "1" }; // columns compress badly
   const fsInit = async (fs, { sitePackages }) => {
     for (const name of readdirSync(packages, { recursive: true }).sort()) {
       const from = join(packages, name), to = `${sitePackages}/${name.replaceAll("\\", "/")}`;

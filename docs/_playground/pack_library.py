@@ -28,18 +28,21 @@ UNNEEDED = (
 )  # fmt: skip
 """Parts of the standard library that are left out to save bytes, unless a check imports them."""
 
-READ_AS_TEXT = (f"{PACKAGES}/ballotproof/spec/", f"{PACKAGES}/ballotproof/examples/")
-"""The checker reads the source of specifications, so it stays beside their bytecode."""
+SPECIFICATIONS = (f"{PACKAGES}/ballotproof/spec/", f"{PACKAGES}/ballotproof/examples/")
+"""These stay source: the checker reads them, and reports errors in them with their columns."""
+
+LANGUAGE = f"{PACKAGES}/ballotproof/spec/lang/"
+"""This is needed both as source and as bytecode."""
 
 UNCHECKED_HASH = (1).to_bytes(4, "little") + bytes(8)
 """The header of bytecode that is never compared with its source (PEP 552)."""
 
 HOLDS = """
 from ballotproof import Model
-from ballotproof.spec.raft.history import ElectionWithHistory, Server, Term
-MODELS = [Model(name="tiny", protocol=ElectionWithHistory, sizes={Server: 2, Term: 2})]
+from ballotproof.spec.raft.election import Election, Server, Term
+MODELS = [Model(name="tiny", protocol=Election, sizes={Server: 2, Term: 2})]
 """
-"""Imports the landing page's protocol, and what a check needs only when it ends without a bug."""
+"""A check that ends without a violation imports some more modules."""
 
 
 def find_imported_files() -> set[str]:
@@ -66,11 +69,13 @@ def pack_library(output: str) -> None:
         }
     files |= {str(file): file.read_bytes() for file in Path(PACKAGES).rglob("*") if file.is_file()}
     for path in sorted(imported & files.keys()):
+        if path.startswith(SPECIFICATIONS) and not path.startswith(LANGUAGE):
+            continue
         # Docstrings and assertions are removed only from the standard library.
         optimize = 0 if path.startswith(PACKAGES) or "pyodide/" in path else 2
         code = compile(files[path], path, "exec", dont_inherit=True, optimize=optimize)
         bytecode = MAGIC_NUMBER + UNCHECKED_HASH + marshal.dumps(code)
-        if path.startswith(READ_AS_TEXT):
+        if path.startswith(LANGUAGE):
             files[cache_from_source(path)] = bytecode
         else:
             files[f"{path}c"] = bytecode

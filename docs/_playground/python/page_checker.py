@@ -53,6 +53,7 @@ class Answer(TypedDict, total=False):
 
     status: Literal["holds", "violated", "unknown", "error"]
     headline: str
+    bounds: str
     report: str
     warnings: str
     printed: str
@@ -179,7 +180,8 @@ def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
     verdict, found = result.verdict, result.counterexample
     answer: Answer = {
         "status": "violated",
-        "headline": result.headline,
+        "headline": headline(verdict),
+        "bounds": str(verdict.evidence.bounds),
         "report": str(result),
         "diagnostics": [
             diagnostic

@@ -10,8 +10,8 @@ import { WORDS } from "./words.js";
  *   model: string, models: string[], properties: string[], goal: string}} Source */
 
 /** The `Answer` of python/page_checker.py.
- * @typedef {{status: string, headline?: string, report: string, warnings?: string, printed?: string,
- *   diagnostics?: import("../bundled/editor.js").Diagnostic[], trace?: object,
+ * @typedef {{status: string, headline?: string, bounds?: string, report: string, warnings?: string,
+ *   printed?: string, diagnostics?: import("../bundled/editor.js").Diagnostic[], trace?: object,
  *   models?: string[], model?: string, unmet_goal?: string}} Answer */
 
 /** Create an element. Strings among its children are text.
@@ -193,7 +193,8 @@ export class Edit extends HTMLElement {
   }
 
   /** @param {Answer} answer @param {boolean} isCurrent whether it is about the present text */
-  showAnswer({ status, headline, report, warnings, printed, diagnostics, trace, unmet_goal }, isCurrent) {
+  showAnswer(answer, isCurrent) {
+    const { status, headline, bounds, report, warnings, printed, diagnostics, trace, unmet_goal } = answer;
     const parts = [];
     if (unmet_goal !== undefined) {
       const className = unmet_goal ? "mark" : "mark solved";
@@ -210,6 +211,7 @@ export class Edit extends HTMLElement {
     parts.push(isExplained ? folded(WORDS.report, report) : preformatted(report));
     this.showResult(...parts);
     this.say(headline ?? WORDS.invalid, status);
+    if (bounds) this.status.append(element("span", {}, ` for ${bounds}`));
     this.editor?.showDiagnostics(isCurrent ? diagnostics ?? [] : []);
   }
 
