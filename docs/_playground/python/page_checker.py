@@ -22,7 +22,7 @@ from ballotproof.model_check.answers.summary import format_warnings
 from ballotproof.model_check.answers.verdict import Unknown, Verdict, headline, violations_of
 from ballotproof.model_check.check import check, with_options
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.explore.claims import Kind
+from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang import Holds, Model
@@ -142,7 +142,7 @@ def explain_unmet_goal(goal: str, verdict: Verdict) -> str:
         return f"The goal is a run that violates {' or '.join(names) or 'a property'}."
     if not verdict:
         return "The goal is that every property holds."
-    checked = {p.name for p in evidence.properties if p.kind is not Kind.REACHABLE}
+    checked = {p.name for p in evidence.properties if p.kind is not PropertyKind.REACHABLE}
     if missing := [name for name in names if name not in checked]:
         return f"{missing[0]} must still be checked."
     if evidence.dead:
