@@ -15,6 +15,7 @@ from collections.abc import Callable, Sequence
 from .graph import NOT_YET, Concerns, Graph
 from .lasso import Lasso, find_lasso
 from .temporal import Atom, AutomatonTransition, Ltl, automaton_transitions
+from .recurrence import evaluate_proposition, split_recurrences
 
 __all__ = ["find_accepted_lasso"]
 
@@ -50,15 +51,18 @@ class _ProductBuilder:
     """Builds the reachable part of the product.
 
     The fairness conditions of the graph keep their numbers. ``must_move`` is one more, which is
-    enabled at the nodes where a behaviour cannot stutter for ever; each ``<>`` gets one after that.
+    enabled at the nodes where a behaviour cannot stutter for ever. Each recurrence
+    (:mod:`.recurrence`) gets one after that, and then each ``<>`` of the automaton.
     """
 
     def __init__(self, graph: Graph, start: frozenset[Ltl], evaluate: AtomValue) -> None:
         self.graph, self.evaluate = graph, evaluate
+        start, recurrences = split_recurrences(start)
         self.nodes: list[Node] = [(v, start) for v in graph.initial]
         self.numbers = {node: n for n, node in enumerate(self.nodes)}
         self.product = Graph(self.nodes)
         self.must_move = 1 + max((max(each) for each in graph.sets if each), default=0)
+        self._recurrences = dict(enumerate(recurrences, self.must_move + 1))
         self._eventualities: dict[Ltl, int] = {}
         self._moves: dict[
             frozenset[Ltl], tuple[Concerns, list[tuple[AutomatonTransition, Concerns]]]
@@ -67,7 +71,10 @@ class _ProductBuilder:
 
     def build(self, poll: Callable[[], None]) -> Graph:
         product = self.product
-        product.strong = self.graph.strong
+        product.strong = frozenset(
+            {c for c in self.graph.strong if c < self.must_move}  # the others are never enabled
+            | {c for c, each in self._recurrences.items() if each.trigger is not None}
+        )
         product.initial = list(range(len(self.nodes)))
         product.depth.extend([0] * len(self.nodes))
         product.parent.extend([NOT_YET] * len(self.nodes))
@@ -97,10 +104,28 @@ class _ProductBuilder:
                 else:
                     target = self.number_of((w, move.after), number)
                     targets.setdefault(target, set()).update(taken, fulfilled, (self.must_move,))
+        if self._recurrences and possible:
+            self.mark_recurrences(v, pending, targets)
         product.enabled.append(product.intern(graph.sets[graph.enabled[v]] | pending))
         product.targets.extend(targets)
         product.taken.extend(product.intern(frozenset(taken)) for taken in targets.values())
         product.first.append(len(product.targets))
+
+    def mark_recurrences(self, v: int, pending: set[int], targets: dict[int, set[int]]) -> None:
+        """Add the recurrences to the conditions that are enabled at a node of state ``v``, and to
+        those that its edges take. A goal that stuttering there meets counts for all its edges."""
+
+        def is_true(f: Ltl, w: int) -> bool:
+            return evaluate_proposition(f, lambda a: self.holds(a, v, w if a.of_step else v))
+
+        stutters = self.must_move not in pending
+        for number, (goal, trigger) in self._recurrences.items():
+            is_met = stutters and is_true(goal, v)
+            if not is_met and (trigger is None or is_true(trigger, v)):
+                pending.add(number)
+            for target, taken in targets.items():
+                if is_met or is_true(goal, self.nodes[target][0]):
+                    taken.add(number)
 
     def number_of(self, node: Node, parent: int) -> int:
         number = self.numbers.get(node)
@@ -130,5 +155,5 @@ class _ProductBuilder:
         return self._moves[formulas]
 
     def number_eventualities(self, formulas: frozenset[Ltl]) -> Concerns:
-        known = self._eventualities
-        return frozenset(known.setdefault(f, self.must_move + 1 + len(known)) for f in formulas)
+        known, first = self._eventualities, self.must_move + 1 + len(self._recurrences)
+        return frozenset(known.setdefault(f, first + len(known)) for f in formulas)
