@@ -2,7 +2,7 @@
 
 ``python -m benchmarks.paired OLD [NEW] --examples FOLDER`` takes about four minutes. OLD and NEW
 are checkouts of this project, and FOLDER is a copy of tlaplus/Examples. The models are those of
-``tla``, ``ten-short`` and ``ten-long``, and the public ones of ``benchmarks.tla`` that take seconds.
+``tla``, ``ten-short`` and ``ten-long``, and the shorter public ones of ``benchmarks.tla``.
 
 Each model is a whole ``check`` command, with the options of its benchmark. The checkouts run it in
 alternating order, and must count the same states. *Speed* is the CPU time of OLD divided by that of
@@ -34,7 +34,9 @@ MODEL_S, MOST_PAIRS = 5.0, 7
 MEDIAN_BAR, WORST_BAR = 0.95, 0.80
 STATES = re.compile(r"^  ([\d,]+) states?, depth", re.MULTILINE)
 MAIN = "import sys; from ballotproof.model_check.cli import main; sys.exit(main())"
-WARM_UP = "from ballotproof.model_check.tla.native import library as x; x.optimise(); x.packed_engine()"
+WARM_UP = (
+    "from ballotproof.model_check.tla.native import library as x; x.optimise(); x.packed_engine()"
+)
 
 
 @dataclass(frozen=True)
@@ -61,7 +63,12 @@ class Checkout:
             BYTECODE: "",
         }
         command = [sys.executable, "-P", "-c", code, *arguments]
-        return run(command, folder=folder, variables=variables, accepted=(0, ExitCode.INCONCLUSIVE, ExitCode.LIMIT))
+        return run(
+            command,
+            folder=folder,
+            variables=variables,
+            accepted=(0, ExitCode.INCONCLUSIVE, ExitCode.LIMIT),
+        )
 
     def check(self, command: Command) -> Took:
         return self.run_python(MAIN, "check", *command.arguments, folder=command.folder)
@@ -98,7 +105,9 @@ def compare(old: Checkout, new: Checkout, command: Command, most_s: float) -> tu
         pairs.append((took[old], took[new]))
     counts = [STATES.findall(took.output) for took in pairs[0]]
     if not counts[0] or counts[0] != counts[1]:
-        raise Failed(f"{command.name}: the old checkout has {counts[0]} states, the new {counts[1]}")
+        raise Failed(
+            f"{command.name}: the old checkout has {counts[0]} states, the new {counts[1]}"
+        )
     speed = statistics.median(a.cpu_s / b.cpu_s for a, b in pairs)
     old_s, new_s = (statistics.median(pair[i].cpu_s for pair in pairs) for i in (0, 1))
     old_mib, new_mib = (min(pair[i].peak_bytes for pair in pairs) >> 20 for i in (0, 1))
@@ -106,7 +115,9 @@ def compare(old: Checkout, new: Checkout, command: Command, most_s: float) -> tu
     return speed, f"{figures}  {command.name}"
 
 
-def measure(old: Checkout, new: Checkout, commands: Sequence[Command], most_s: float) -> list[float]:
+def measure(
+    old: Checkout, new: Checkout, commands: Sequence[Command], most_s: float
+) -> list[float]:
     """Print a line for each model, and return the speeds. **Errors** Failed."""
     for checkout in (old, new):
         checkout.run_python(WARM_UP)

@@ -14,8 +14,8 @@ from collections.abc import Callable, Sequence
 
 from .graph import NOT_YET, Concerns, Graph
 from .lasso import Lasso, find_lasso
-from .temporal import Atom, AutomatonTransition, Ltl, automaton_transitions
 from .recurrence import evaluate_proposition, split_recurrences
+from .temporal import Atom, AutomatonTransition, Ltl, automaton_transitions
 
 __all__ = ["find_accepted_lasso"]
 

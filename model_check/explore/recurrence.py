@@ -14,9 +14,20 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from .temporal import Always, Atom, Both, Either, Eventually, Ltl, negated, together
+from .temporal import (
+    Always,
+    Atom,
+    Conjunction,
+    Disjunction,
+    Eventually,
+    Ltl,
+    flatten_conjunction,
+    negated,
+)
 
-__all__ = ["Recurrence", "evaluate_proposition", "split_recurrences"]
+__all__ = ["TRUE", "Recurrence", "evaluate_proposition", "split_recurrences"]
+
+TRUE = Conjunction(())
 
 
 class Recurrence(NamedTuple):
@@ -45,19 +56,16 @@ def split_recurrences(formulas: frozenset[Ltl]) -> tuple[frozenset[Ltl], list[Re
             found.append(recurrence)
             return TRUE
         match f:
-            case Both(parts):
-                return Both(tuple(p for p in map(remove_recurrences, parts) if p != TRUE))
+            case Conjunction(parts):
+                return Conjunction(tuple(p for p in map(remove_recurrences, parts) if p != TRUE))
             case Always(of) | Eventually(of):
                 rest = remove_recurrences(of)
                 return TRUE if rest == TRUE else type(f)(rest)
             case _:
                 return f
 
-    rest = together([remove_recurrences(f) for f in formulas])
+    rest = flatten_conjunction([remove_recurrences(f) for f in formulas])
     return rest, [*dict.fromkeys(found)]
-
-
-TRUE = Both(())
 
 
 def _match_recurrence(f: Ltl) -> Recurrence | None:
@@ -75,11 +83,11 @@ def _match_recurrence(f: Ltl) -> Recurrence | None:
                 return None
     if not goals or len(triggers) > 1:
         return None
-    return Recurrence(goals[0] if len(goals) == 1 else Either(tuple(goals)), *triggers)
+    return Recurrence(goals[0] if len(goals) == 1 else Disjunction(tuple(goals)), *triggers)
 
 
 def _list_disjuncts(f: Ltl) -> Iterator[Ltl]:
-    if isinstance(f, Either):
+    if isinstance(f, Disjunction):
         for part in f.parts:
             yield from _list_disjuncts(part)
     else:
@@ -88,7 +96,7 @@ def _list_disjuncts(f: Ltl) -> Iterator[Ltl]:
 
 def _is_proposition(f: Ltl, *, of_step: bool) -> bool:
     """Whether a formula has no temporal operator and, unless ``of_step``, no action."""
-    if isinstance(f, Both | Either):
+    if isinstance(f, Conjunction | Disjunction):
         return all(_is_proposition(part, of_step=of_step) for part in f.parts)
     return isinstance(f, Atom) and (of_step or not f.of_step)
 
@@ -97,6 +105,6 @@ def evaluate_proposition(f: Ltl, holds: Callable[[Atom], bool]) -> bool:
     """Return the value of a formula without temporal operators."""
     if isinstance(f, Atom):
         return holds(f)
-    assert isinstance(f, Both | Either)
-    combine = all if isinstance(f, Both) else any
+    assert isinstance(f, Conjunction | Disjunction)
+    combine = all if isinstance(f, Conjunction) else any
     return combine(evaluate_proposition(part, holds) for part in f.parts)

@@ -11,13 +11,21 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from .expansion import start_thin_level
     from .generated import (
         BEFORE,
         COUNT,
         DEEPER,
         DUPLICATE,
+        END,
         FRESH,
+        FROM,
         HASH,
+        HOOK_ACTIONS,
+        HOOK_CHECK,
+        HOOK_CONTEXT,
+        HOOK_EXPAND,
+        HOOK_INSERTED,
         INSIDE,
         IS_DEPTH,
         IS_EDGE,
@@ -26,7 +34,12 @@ if TYPE_CHECKING:
         KEY,
         KEY_WORDS,
         LIMIT,
+        LOOKAHEAD,
+        LOW_HALF,
+        MOST_VERDICTS,
         NA,
+        NEXT,
+        ROOM,
         SETTLED,
         SIZE,
         SOURCE,
@@ -35,22 +48,25 @@ if TYPE_CHECKING:
         VERDICT_UNDECIDED,
         Memory,
         R,
+        call_hook,
         hash_record,
+        store_key,
         stored_key_equals,
     )
-    from .hash_table import find_state, home_bucket
-    from .hashing import hash_key, mix_bits
-    from .insertion import receive_records
-    from .intrinsics import equal, ld, ld8, ld32, prefetch, st8, sto, sto32, transfer
+    from .hash_table import find_state, home_bucket, insert_number, matching_slots
+    from .hashing import hash_key
+    from .intrinsics import ctz, equal, ld, ld8, ld32, prefetch, sto, sto32, transfer
 
 
-def mix_key_words(q: Memory, j: int, h: int) -> int:
-    """Mix the key of the row at ``q[j:]`` into a hash."""
-    k = 0
-    while k < KEY_WORDS:
-        h = mix_bits(h ^ ld(q, j + k))
-        k = k + 1
-    return h
+def credited_action(actions: Memory, i: int) -> int:
+    """Return the action that discovered state ``i`` of the level being built. It takes half a word,
+    because a module can have any number of actions."""
+    return ld32(actions, i)
+
+
+def credit_action(actions: Memory, i: int, a: int) -> int:
+    """Record the action that discovered state ``i`` of the level being built."""
+    return sto32(actions, i, a)
 
 
 def fetch_key(keys: Memory, b: int, q: Memory, j: int) -> int:
@@ -84,6 +100,16 @@ def hash_records(records: Memory, total: int, tmp: Memory) -> int:
     return 0
 
 
+def prefetch_match(keys: Memory, actions: Memory, table: Memory, meta: Memory, h: int) -> int:
+    """Start loading the first state whose tag matches a hash, and its credited action."""
+    b = home_bucket(h, ld(meta, SIZE))
+    m = matching_slots(table, b, h)
+    n = ld32(table, 16 * b + 4 + ctz(m | 2048)) & -(m != 0)
+    prefetch(keys, n * STRIDE >> 3)
+    prefetch(keys, n * STRIDE + min(STRIDE, 8 * KEY_WORDS) - 1 >> 3)
+    return prefetch(actions, max(n - ld(meta, FRESH), 0) >> 1)
+
+
 def insert_batch(
     keys: Memory,
     parents: Memory,
@@ -94,20 +120,53 @@ def insert_batch(
     records: Memory,
     total: int,
     extra: Memory,
-    tmp: Memory,
 ) -> int:
-    """Store the new states among some records as candidates."""
-    return receive_records(
-        keys, parents, actions, table, meta, counts, records, 0, total, extra, tmp
-    )
+    """Store the new states among some records as candidates, and replace the hash of each record by
+    the number of its state in memory. Buckets and keys are prefetched some records ahead.
+
+    A state is credited to the first action that leads to it from the previous level."""
+    size = ld(meta, SIZE)
+    fresh = ld(meta, FRESH)
+    shift = ld(meta, BEFORE) - fresh
+    count = ld(meta, COUNT)
+    end = total * R
+    k = -min(LOOKAHEAD, total) * R
+    ahead = -k
+    half = (min(LOOKAHEAD, total) >> 1) * R
+    while k < end:
+        prefetch(table, 8 * home_bucket(ld(records, min(k + ahead, end - R) + HASH), size))
+        prefetch_match(
+            keys, actions, table, meta, ld(records, max(min(k + half, end - R), 0) + HASH)
+        )
+        if k >= 0:
+            h = ld(records, k + HASH)
+            a = ld(records, k + HASH + 1) >> 32
+            n = find_state(keys, parents, extra, table, size, records, k, h)
+            if n < 0:
+                n = count
+                count = count + 1
+                store_key(records, k, keys, n, extra, fresh)
+                credit_action(actions, n + shift, a)
+                sto32(parents, n, ld(records, k + HASH + 1) & LOW_HALF)
+                insert_number(table, size, h, n)
+            elif (n >= fresh) & (a < credited_action(actions, max(n, fresh) + shift)):
+                if n < ld(meta, SETTLED) and ld32(parents, n) >= 0:
+                    o = 2 * NA + credited_action(actions, n + shift)
+                    sto(counts, o, ld(counts, o) - 1)
+                    sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
+                credit_action(actions, n + shift, a)
+            sto(records, k + HASH, n)
+        k = k + R
+    return sto(meta, COUNT, count)
 
 
-def add_step_counts(counts: Memory, batch_counts: Memory, total: int) -> int:
-    """Add, for each of ``total`` actions, the steps and the enabling states of a batch."""
+def add_step_counts(counts: Memory, batch_counts: Memory, total: int, sign: int) -> int:
+    """Add, for each of ``total`` actions, the steps and the enabling states of a batch. With a
+    ``sign`` of -1, subtract them."""
     a = 0
     while a < total:
-        sto(counts, a, ld(counts, a) + ld(batch_counts, 3 * a))
-        sto(counts, NA + a, ld(counts, NA + a) + ld(batch_counts, 3 * a + 1))
+        sto(counts, a, ld(counts, a) + sign * ld(batch_counts, 3 * a))
+        sto(counts, NA + a, ld(counts, NA + a) + sign * ld(batch_counts, 3 * a + 1))
         a = a + 1
     return 0
 
@@ -155,7 +214,7 @@ def admit_checked(
                 sto(meta, SOURCE, ld32(parents, n))
                 break
             inside = inside + 1
-            a = 2 * NA + ld8(actions, n + shift)
+            a = 2 * NA + credited_action(actions, n + shift)
             sto(counts, a, ld(counts, a) + 1)
         else:
             sto32(parents, n, ld32(parents, n) - 2147483648)
@@ -163,6 +222,57 @@ def admit_checked(
     sto(meta, SETTLED, n)
     sto(meta, INSIDE, inside)
     return status
+
+
+def takes_new_action(counts: Memory, batch_counts: Memory, total: int) -> int:
+    """Test whether a batch has the first step of one of ``total`` actions."""
+    a = 0
+    while a < total:
+        if ld(counts, a) == 0 and ld(batch_counts, 3 * a):
+            return 1
+        a = a + 1
+    return 0
+
+
+def expand_thin_levels(
+    keys: Memory,
+    parents: Memory,
+    actions: Memory,
+    table: Memory,
+    meta: Memory,
+    counts: Memory,
+    records: Memory,
+    batch_counts: Memory,
+    verdicts: Memory,
+    hooks: Memory,
+    extra: Memory,
+    tmp: Memory,
+) -> int:
+    """Expand the frontier as one batch, and then further levels while they are thin; see
+    :class:`..search.batch.Hooks`. Anything unusual is left to Python: the last level is either
+    untouched, or expanded with some of its new states still candidates."""
+    context = ld(hooks, HOOK_CONTEXT)
+    while 1:
+        first = ld(meta, FROM)
+        end = first + ld(meta, END)
+        total = call_hook(ld(hooks, HOOK_EXPAND), context, keys, parents, first, end)
+        if total < 0 or total > MOST_VERDICTS or end + total > ld(meta, ROOM):
+            break
+        if takes_new_action(counts, batch_counts, ld(hooks, HOOK_ACTIONS)):
+            break
+        hash_records(records, total, tmp)
+        insert_batch(keys, parents, actions, table, meta, counts, records, total, extra)
+        add_step_counts(counts, batch_counts, ld(hooks, HOOK_ACTIONS), 1)
+        sto(meta, NEXT, end - first)
+        if ld(hooks, HOOK_INSERTED):
+            call_hook(ld(hooks, HOOK_INSERTED), context, keys, total, first, end)
+        total = ld(meta, COUNT) - end
+        call_hook(ld(hooks, HOOK_CHECK), context, keys, end, total, verdicts)
+        if admit_checked(parents, actions, meta, counts, verdicts, total) != IS_EDGE:
+            break
+        if not start_thin_level(meta):
+            break
+    return 0
 
 
 def drop_duplicates(keys: Memory, parents: Memory, actions: Memory, meta: Memory) -> int:
@@ -175,7 +285,7 @@ def drop_duplicates(keys: Memory, parents: Memory, actions: Memory, meta: Memory
             if n < x:
                 transfer(keys, x * HASH, keys, n * HASH, HASH)
                 sto32(parents, n, ld32(parents, x))
-                st8(actions, n + shift, ld8(actions, x + shift))
+                credit_action(actions, n + shift, credited_action(actions, x + shift))
             n = n + 1
         x = x + 1
     return sto(meta, COUNT, n)

@@ -52,6 +52,16 @@ if TYPE_CHECKING:
     from .intrinsics import ld, ld8, ld32, prefetch, st8, sto, sto32
 
 
+def credited_action(actions: Memory, i: int) -> int:
+    """Return the action that discovered state ``i`` of the level being built."""
+    return ld8(actions, i)
+
+
+def credit_action(actions: Memory, i: int, a: int) -> int:
+    """Record the action that discovered state ``i`` of the level being built."""
+    return st8(actions, i, a)
+
+
 def mark_candidates(keys: Memory, bits: Memory, bit_count: int, meta: Memory, tmp: Memory) -> int:
     """Set one bit for each candidate in a Bloom filter of ``bit_count`` bits."""
     n = ld(meta, SETTLED)
@@ -112,10 +122,10 @@ def strike_duplicates(
             n = find_state(keys, parents, extra, table, size, tmp, KEY, h)
             if n >= settled:
                 if first_place >= 0:
-                    a = ld8(actions, n + shift)
-                    o = ld8(actions, first_place + j)
+                    a = credited_action(actions, n + shift)
+                    o = credited_action(actions, first_place + j)
                     if a < o:
-                        st8(actions, first_place + j, a)
+                        credit_action(actions, first_place + j, a)
                         if ld32(disk_parents, j) >= 0:
                             sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
                             sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)

@@ -17,6 +17,13 @@ HASH: int
 KEY_WORDS: int
 VERDICT_INSIDE: int
 VERDICT_UNDECIDED: int
+MOST_VERDICTS: int
+# Also there: the indices of the fields of Hooks.
+HOOK_ACTIONS: int
+HOOK_CHECK: int
+HOOK_CONTEXT: int
+HOOK_EXPAND: int
+HOOK_INSERTED: int
 # Other sizes and limits: see ..program.builder, .scratch_layout and .compression.
 APART: int
 BATCH_STEPS: int
@@ -188,6 +195,9 @@ def mix_partition_bits(q: Memory, j: int, tmp: Memory, /) -> int: ...
 def partition_parity_bits(q: Memory, j: int, tmp: Memory, /) -> int: ...
 def sort_digit(st: Memory, n: int, /) -> int: ...
 def widen_state(st: Memory, s: int, out: Memory, o: int, tmp: Memory, /) -> int: ...
+
+# Call the native function at an address with five arguments: see ..machine.compiler.
+def call_hook(function: int, /, *arguments: int | Memory) -> int: ...
 
 # State storage: either .full_keys with .compression, or .fingerprints.
 def hash_record(q: Memory, j: int, tmp: Memory, /) -> int: ...

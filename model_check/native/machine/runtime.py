@@ -344,6 +344,12 @@ class Compiled:
 
         return call_native
 
+    def optimise(self) -> None:
+        """Switch to the best tier now."""
+        with self._lock:
+            if self.tier is not Tier.BEST:
+                self._load_or_compile(self._compile_request(Tier.BEST))
+
     def expect_more_work(self, times: float) -> None:
         self._ahead = min(times, MOST_AHEAD)
 

@@ -6,29 +6,58 @@ The program depends only on the size of a state, so one compiled copy serves man
 from __future__ import annotations
 
 from enum import IntEnum
+from hashlib import sha256
 from typing import NamedTuple
 
 from ..kernels import kernel_functions, kernel_text
 from ..lower import fingerprints
 from ..lower.packing import Packing
-from ..machine.interface import BUCKET, LOOKAHEAD, NEVER, Meta, Status
-from .scratch_layout import insertion_constants
+from ..machine.interface import BUCKET, LOOKAHEAD, Meta, Status
 
-__all__ = ["ACTIONS", "STORE_FUNCTIONS", "StoreProgram", "Verdict", "build_store_program"]
+__all__ = [
+    "MOST_VERDICTS",
+    "STORE_FUNCTIONS",
+    "THIN",
+    "Hooks",
+    "StoreProgram",
+    "Verdict",
+    "build_store_program",
+]
 
-ACTIONS = 256
-"""The most actions: the store keeps the action that discovered a state in one byte."""
+USUAL_ACTIONS = 256
+"""A program counts the steps of this many actions, or of a multiple."""
+THIN = 511
+"""A level with at most this many states is one batch, and is started without Python."""
+MOST_VERDICTS = 1 << 17
+"""The most candidates that are checked at once."""
 
 STORE_FUNCTIONS = (
-    "add_step_counts", "admit_checked", "checksum_keys", "drop_duplicates", "hash_records",
-    "insert_batch", "locate_records", "mark_candidates", "match_rows", "rehash",
+    "add_step_counts", "admit_checked", "checksum_keys", "drop_duplicates", "expand_thin_levels",
+    "hash_records", "insert_batch", "locate_records", "mark_candidates", "match_rows", "rehash",
     "strike_duplicates",
 )  # fmt: skip
-"""The functions that Python calls. Those for the disk are absent if fingerprints are stored."""
+"""The functions that Python calls."""
 
-ONLY_FOR_KEYS = ("drop_duplicates", "match_rows", "state_has_key")
-NEVER_CALLED = {"try_admit_batch": 6, "admit_one_by_one": 6, "match_compressed": 6}
-"""Insertion mentions these, but this store has only candidates and compresses nothing."""
+ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "match_rows", "state_has_key")
+"""These, and the functions for the disk, are absent if fingerprints are stored."""
+
+
+class Hooks(NamedTuple):
+    """The native functions of a successor generator, by which the store searches thin levels on its
+    own. Each gets ``context`` and the address of all rows, and then:
+
+    * ``expand``: the address of all parents, and the numbers of the first state of the next level
+      to expand and of the state after its last. It fills the first thread's batch and returns its
+      size, or -1 if the level needs the reference implementation.
+    * ``inserted``, unless it is 0: the size of that batch, and the same two numbers.
+    * ``check``: the number of the first candidate, their count, and the address for their verdicts.
+    """
+
+    context: int
+    expand: int
+    inserted: int
+    check: int
+    actions: int
 
 
 class Verdict(IntEnum):
@@ -53,15 +82,18 @@ class StoreProgram(NamedTuple):
     record: int
     scratch: int
     factors: int | None
-    actions: int = ACTIONS
+    actions: int
     batch: int = 1
     successors: int = 1024  # an estimate, which the shard raises as it sees larger batches
 
 
-def build_store_program(row_words: int, key_words: int, fingerprint_bytes: int = 0) -> StoreProgram:
+def build_store_program(
+    row_words: int, key_words: int, actions: int, fingerprint_bytes: int = 0
+) -> StoreProgram:
     """Return the program for rows whose first ``key_words`` words are their key. It stores
     fingerprints instead if ``fingerprint_bytes`` is given and is less than the size of a row."""
     packing, key_packing = (Packing.dense((32,) * 2 * words) for words in (row_words, key_words))
+    actions += -actions % USUAL_ACTIONS if actions else USUAL_ACTIONS
     scratch = 0
 
     def allocate(words: int) -> int:
@@ -79,35 +111,31 @@ def build_store_program(row_words: int, key_words: int, fingerprint_bytes: int =
         "WIDTH": packing.size,
         "STRIDE": stride,
         "R": record,
-        "NA": ACTIONS,
+        "NA": actions,
         "FACTORS": factors or 0,
         "KEY": allocate(row_words),
         "HASHES": allocate(LOOKAHEAD),
         "NUMBERS": allocate(LOOKAHEAD),
-        **insertion_constants(allocate, 0, record),
         "LOOKAHEAD": LOOKAHEAD,
         "LOW_HALF": (1 << 32) - 1,
         "BUCKET": BUCKET,
-        "NEVER": NEVER,
         "DUPLICATE": -1,
-        "TUNED": 1,
-        "CONSTRAINED": 1,
+        "THIN": THIN,
+        "MOST_VERDICTS": MOST_VERDICTS,
+        **{f"HOOK_{name.upper()}": i for i, name in enumerate(Hooks._fields)},
         **{x.name: x.value for x in Meta},
         **{f"IS_{x.name}": x.value for x in Status},
         **{f"VERDICT_{x.name}": x.value for x in Verdict},
     }
     functions = {
         **_select("hashing", "mix_bits", "hash_key"),
-        **_select("copying", "copy_record"),
+        "mix_key_words": _generate_key_sum(key_words),
         **kernel_functions("hash_table"),
-        **_select("insertion", "probe_table", "filter_duplicates", "store_new_states"),
-        **_select("insertion", "insert_records", "receive_records"),
+        **_select("expansion", "start_thin_level"),
         **kernel_functions("batch_store"),
     }
-    for name, size in NEVER_CALLED.items():
-        functions[name] = f"def {name}({', '.join(f'p{i}' for i in range(size))}):\n    return 0"
     if hashed:
-        for name in (*ONLY_FOR_KEYS, "match_compressed"):
+        for name in ONLY_FOR_KEYS:
             del functions[name]
         storage = fingerprints.fingerprint_text(key_packing, fingerprint_bytes)
     else:
@@ -115,7 +143,17 @@ def build_store_program(row_words: int, key_words: int, fingerprint_bytes: int =
         functions |= _select("disk", "mark_candidates", "strike_duplicates", "checksum_keys")
     head = [f"{name} = {value}" for name, value in constants.items()]
     text = "\n".join([*head, *functions.values(), storage])
-    return StoreProgram(text, packing, key_packing, stride, record, scratch, factors)
+    return StoreProgram(text, packing, key_packing, stride, record, scratch, factors, actions)
+
+
+def _generate_key_sum(key_words: int) -> str:
+    """Return ``mix_key_words``: the sum of the words of a key, each times an odd constant. The
+    products do not depend on each other, so the processor computes one in each cycle."""
+    lines = ["def mix_key_words(q, j, h):"]
+    for k in range(key_words):
+        factor = int.from_bytes(sha256(str(k).encode()).digest()[:8], "little", signed=True) | 1
+        lines.append(f"    h = h + wmul(ld(q, j + {k}), {factor})")
+    return "\n".join([*lines, "    return h"])
 
 
 def _select(module: str, *names: str) -> dict[str, str]:

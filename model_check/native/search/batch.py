@@ -24,20 +24,22 @@ from typing import NamedTuple, Protocol
 
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
-from ..machine.runtime import Code
-from ..program.batch_store import StoreProgram, Verdict
+from ..machine.runtime import Compiled
+from ..program.batch_store import MOST_VERDICTS, THIN, Hooks, StoreProgram, Verdict
 from .store import STATES, Shard, StateFiles
 
-__all__ = ["Batch", "BatchShard", "Reference", "SuccessorGenerator"]
+__all__ = ["Batch", "BatchShard", "BatchStore", "Reference", "SuccessorGenerator"]
 
 ROUND_S = 0.05
 """A round ends after this time, so that limits, progress reports and checkpoints stay timely."""
-ROUND_CANDIDATES = 1 << 17
+ROUND_CANDIDATES = MOST_VERDICTS
 """It also ends after this many new states, which are then still in the processor's cache."""
 BATCH_RECORDS = 1 << 14
 """A batch should have about this many records."""
 LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 """The states of a batch, unless the generator has just failed on one of them."""
+WORTH_OPTIMISING = 1 << 14
+"""The store's own code is optimised once it holds this many states. Other models reuse that."""
 
 
 class Batch(NamedTuple):
@@ -93,34 +95,28 @@ class Reference(Protocol):
         ...
 
     def on_inserted(self, batch: Batch) -> None:
-        """Called after each batch of the frontier is inserted, in order."""
+        """Called after each batch of the frontier is inserted, in order. The hash of each record
+        has been replaced by the number of its state."""
         ...
 
 
-class BatchShard(Shard):
-    """The only shard of a search whose successors come from a :class:`SuccessorGenerator`."""
+class BatchStore(Shard):
+    """A set of states that takes records in batches. It expands nothing by itself."""
 
+    ACTION_BYTES = 4
+    code: Compiled
     source: StoreProgram
 
     def __init__(
         self,
-        code: Code,
+        code: Compiled,
         program: StoreProgram,
         marks: Fingerprinter | None,
-        generator: SuccessorGenerator,
-        reference: Reference,
     ) -> None:
         super().__init__(code, program, marks=marks)
-        self.generator, self._reference = generator, reference
         self.hash_records = code.function("hash_records")
         self._insert_batch = code.function("insert_batch")
-        self._add_step_counts = code.function("add_step_counts")
         self._admit_checked = code.function("admit_checked")
-        self._verdicts = code.allocate(ROUND_CANDIDATES // 8 + 1)
-        self.batch_states = LEAST_BATCH
-        self.blocked = False  # whether the next state needs the reference implementation
-        self._round_start = 0  # the position at which the last round began
-        self._counts_before = code.allocate(2 * program.actions)  # the step counts at that time
         self.meta[Meta.SETTLED] = 0
 
     def _place_level(self) -> None:
@@ -138,25 +134,37 @@ class BatchShard(Shard):
         return bool(self.resident_count + records <= self.meta[Meta.ROOM])
 
     def insert(self, batch: Batch, *, hashed: bool = False) -> None:
-        """Store the new states of a batch as candidates. There must be room for all records."""
+        """Store the new states of a batch as candidates, and replace the hash of each record by the
+        number of its state in memory. There must be room for all records."""
+        if self.resident_count > WORTH_OPTIMISING:
+            self.code.optimise()
         if not hashed:
             self.hash_records(batch.records, batch.size, self.scratch)
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
-            batch.size, self.auxiliary_memory, self.scratch,
+            batch.size, self.auxiliary_memory,
         )  # fmt: skip
 
-    def admit_unchecked(self, verdict: Verdict) -> None:
-        """Count all candidates, which are known to be new and to have this verdict."""
-        self.meta[Meta.LIMIT], self.meta[Meta.DEEPER] = NEVER, 1
-        while count := min(self.candidates, ROUND_CANDIDATES):
-            memset(self._verdicts.address, verdict, count)
-            self._admit(0, count)
+    def candidate_parents(self) -> list[int]:
+        """Return what the records of the candidates had in the place of a parent."""
+        with self.code.view(self.parents, 4 * self.meta[Meta.SETTLED], 4 * self.candidates) as view:
+            return view.cast("i").tolist()
 
-    def locate(self, batch: Batch, *, hashed: bool = False) -> None:
+    def admit_all(self, verdicts: bytes) -> None:
+        """Count all candidates, which are known to be new and to have these verdicts."""
+        assert len(verdicts) == self.candidates
+        self.meta[Meta.LIMIT], self.meta[Meta.DEEPER] = NEVER, 1
+        memory = array("B", verdicts)
+        self._admit(memory.buffer_info()[0], len(memory))
+
+    def _admit(self, verdicts: int, count: int) -> Status:
+        return Status(
+            self._admit_checked(self.parents, self.acts, self.meta, self.counts, verdicts, count)
+        )
+
+    def _locate(self, batch: Batch) -> None:
         """Replace the hash of each record by the number of its state in memory, or by -1."""
-        if not hashed:
-            self.hash_records(batch.records, batch.size, self.scratch)
+        self.hash_records(batch.records, batch.size, self.scratch)
         self.code.function("locate_records")(
             self.keys,
             self.parents,
@@ -176,14 +184,14 @@ class BatchShard(Shard):
         for i, row in enumerate(rows):
             memmove(records.address + 8 * source.record * i, row, len(row))
 
-        def numbers_in(shard: BatchShard) -> list[int]:
-            shard.locate(batch)
+        def numbers_in(shard: BatchStore) -> list[int]:
+            shard._locate(batch)
             return [records[source.record * i + source.packing.words] for i in range(len(rows))]
 
         found = [n + self.base if 0 <= n < self.count - self.base else -1 for n in numbers_in(self)]
         if not self.base:
             return found
-        wanted = BatchShard(self.code, source, None, self.generator, self._reference)
+        wanted = BatchStore(self.code, source, None)
         wanted.reserve(len(rows))
         wanted.insert(batch)
         on_disk = array("q", [-1]) * wanted.resident_count
@@ -197,7 +205,44 @@ class BatchShard(Shard):
     def _windows(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
         return zip(range(0, self.base, self.window), self.read_chunks(0, self.base), strict=True)
 
+
+class BatchShard(BatchStore):
+    """The only shard of a search whose successors come from a :class:`SuccessorGenerator`."""
+
+    def __init__(
+        self,
+        code: Compiled,
+        program: StoreProgram,
+        marks: Fingerprinter | None,
+        generator: SuccessorGenerator,
+        reference: Reference,
+    ) -> None:
+        super().__init__(code, program, marks)
+        self.generator, self._reference = generator, reference
+        self._add_step_counts = code.function("add_step_counts")
+        self._verdicts = code.allocate(MOST_VERDICTS // 8 + 1)
+        self.batch_states = LEAST_BATCH
+        self.blocked = False  # whether the next state needs the reference implementation
+        self._round_start = 0  # the position at which the last round began
+
     # ---------------------------------------------------------------------------- expansion
+    @property
+    def is_at_thin_level(self) -> bool:
+        """Whether the frontier is small and untouched, and the generator has not failed on it."""
+        untouched = not (self.meta[Meta.NEXT] or self.blocked)
+        return untouched and self.size <= THIN and self.batch_states >= LEAST_BATCH
+
+    def expand_thin_levels(self, hooks: Hooks, batch: Batch) -> None:
+        """Search as many levels as :mod:`.thin_levels` has allowed in one native call. ``batch`` is
+        the memory that the hooks fill. :meth:`expand` must follow, to do what is left."""
+        words = array("q", hooks)
+        self._round_start = 0
+        self.code.function("expand_thin_levels")(
+            self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
+            batch.counts, self._verdicts, words.buffer_info()[0], self.auxiliary_memory,
+            self.scratch,
+        )  # fmt: skip
+
     def expand(self, *, freezing: bool = True) -> Status:
         """Run one round: expand some states of the frontier, and check the new states unless they
         have to be compared with the disk first."""
@@ -205,7 +250,6 @@ class BatchShard(Shard):
             self._expand_with_reference()
         elif self.unexpanded_count:
             self._round_start = self.meta[Meta.NEXT]
-            memmove(self._counts_before.address, self.counts.address, 16 * self.source.actions)
             _Round(self, *self._frontier()).run()
         return Status.EDGE if self.base else self.admit_candidates()
 
@@ -225,7 +269,7 @@ class BatchShard(Shard):
     def commit(self, batch: Batch) -> None:
         """Insert the next batch of the frontier, whose records are hashed, and count its steps."""
         self.insert(batch, hashed=True)
-        self._add_step_counts(self.counts, batch.counts, self.generator.action_count)
+        self._add_step_counts(self.counts, batch.counts, self.generator.action_count, 1)
         self._reference.on_inserted(batch)
         self.meta[Meta.NEXT] = batch.end
 
@@ -234,14 +278,14 @@ class BatchShard(Shard):
         if not self._round_start < end < self.meta[Meta.NEXT]:
             return
         rows, parents = self._frontier()
-        counts, first = self.code.allocate(2 * self.source.actions), self._round_start
-        memmove(counts.address, self._counts_before.address, 16 * self.source.actions)
-        while first < end:
-            stop = min(end, first + LEAST_BATCH)
+        counts, first = self.code.allocate(2 * self.source.actions), end
+        memmove(counts.address, self.counts.address, 16 * self.source.actions)
+        while first < self.meta[Meta.NEXT]:
+            stop = min(self.meta[Meta.NEXT], first + LEAST_BATCH)
             batch = self.generator.expand(0, rows, parents, first, stop)
             if batch.end == first:
                 return  # the generator needed smaller batches here: keep the count of the round
-            self._add_step_counts(counts, batch.counts, self.generator.action_count)
+            self._add_step_counts(counts, batch.counts, self.generator.action_count, -1)
             first = batch.end
         memmove(self.counts.address, counts.address, 16 * self.source.actions)
         self.meta[Meta.NEXT] = end
@@ -282,21 +326,15 @@ class BatchShard(Shard):
         first = self.count
         while True:
             done = self.count - first
-            status = self._admit(done, count - done)
+            status = self._admit(self._verdicts.address + done, count - done)
             if status is not Status.FAILED:
                 return status
             number = self.count
             verdict = Verdict.INSIDE if self._reference.is_within(number) else Verdict.OUTSIDE
             memset(self._verdicts.address + number - first, verdict, 1)
-            status = self._admit(number - first, 1)
+            status = self._admit(self._verdicts.address + number - first, 1)
             if status is not Status.EDGE or self._reference.check_state(number):
                 return status
-
-    def _admit(self, offset: int, count: int) -> Status:
-        verdicts = self._verdicts.address + offset
-        return Status(
-            self._admit_checked(self.parents, self.acts, self.meta, self.counts, verdicts, count)
-        )
 
 
 class _Round:

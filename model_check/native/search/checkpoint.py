@@ -24,7 +24,6 @@ from typing import Any, BinaryIO, Literal
 import msgspec
 
 from ....spec.lang.errors import CheckpointError, UsageError
-from ...explore.resources import Resources
 from ..machine.runtime import Code
 from .store import Shard
 
@@ -34,7 +33,6 @@ __all__ = [
     "StateChunk",
     "discard",
     "has_checkpoint",
-    "prepare_directories",
     "read_header",
     "read_values",
 ]
@@ -150,25 +148,6 @@ def read_header(folder: Path) -> Header:
             f"version {VERSION}; start the search anew in another directory"
         )
     return header
-
-
-def prepare_directories(resources: Resources) -> float:
-    """Check the directories of a search before it starts, and create that for the disk. Return the
-    seconds that a resumed search has run before. **Errors** UsageError, CheckpointError."""
-    folder = resources.checkpoint
-    if folder is not None and resources.resume:
-        return read_header(folder).seconds
-    if folder is not None and has_checkpoint(folder):
-        raise UsageError(
-            f"{folder} holds the checkpoint of a search already: `ballotproof resume {folder}` "
-            "continues it; or name another directory"
-        )
-    if resources.disk is not None:
-        try:
-            resources.disk.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            raise UsageError(f"{resources.disk}: {error.strerror}") from None
-    return 0.0
 
 
 def damaged_file_error(path: Path) -> CheckpointError:
@@ -331,7 +310,7 @@ class CheckpointFiles:
         digests = []
         for shard, first in zip(shards, fresh, strict=True):
             states = shard.count - first
-            with self.code.view(shard.acts, 0, states) as data:
+            with self.code.view(shard.acts, 0, states * shard.ACTION_BYTES) as data:
                 actions = bytes(data)
             path = self._tail_path(shard.number, self.serial)
             with open(path, "wb", buffering=0) as file:
@@ -416,7 +395,7 @@ class CheckpointFiles:
             if hashlib.sha256(actions).hexdigest() != kept.tail:
                 raise damaged_file_error(tail)
             shard.begin_level(header.starts[-2][shard.number], fresh, kept.next)
-            with self.code.view(shard.acts, 0, at - fresh) as view:
+            with self.code.view(shard.acts, 0, (at - fresh) * shard.ACTION_BYTES) as view:
                 view[:] = actions
 
 

@@ -7,15 +7,17 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ...explore.resources import Resources
 from ...explore.search import Search
 from ..machine.interface import Meta
-from .checkpoint import Header
 from .disk import DiskStore, fits_in_memory
 from .memory import MemoryBudget
 from .stored_levels import StoredLevels
+
+if TYPE_CHECKING:
+    from .checkpoint import Header
 
 __all__ = ["Checkpointer"]
 
@@ -66,6 +68,8 @@ class Checkpointer:
 
         **Errors** Stopped if it cannot be written; the previous checkpoint is then intact.
         """
+        from .checkpoint import Header  # noqa: PLC0415  # few searches save one
+
         archive, stored, result = self._archive, self._stored, self._search.result
         assert archive is not None
         with self._disk.stop_on_os_error():

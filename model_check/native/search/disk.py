@@ -5,16 +5,41 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import TYPE_CHECKING
 
+from ....spec.lang.errors import UsageError
 from ...explore.resources import Resources
 from ...explore.search import Stopped, StopReason
 from ..machine.runtime import Code
 from . import store
-from .checkpoint import CheckpointFiles, Header
 from .memory import MemoryBudget
 from .store import Shard
 
-__all__ = ["DiskStore", "fits_in_memory"]
+if TYPE_CHECKING:  # importing it takes as long as a small search, which needs no files
+    from .checkpoint import CheckpointFiles, Header
+
+__all__ = ["DiskStore", "fits_in_memory", "prepare_directories"]
+
+
+def prepare_directories(resources: Resources) -> float:
+    """Check the directories of a search before it starts, and create that for the disk. Return the
+    seconds that a resumed search has run before. **Errors** UsageError, CheckpointError."""
+    if (folder := resources.checkpoint) is not None:
+        from .checkpoint import has_checkpoint, read_header  # noqa: PLC0415  # see above
+
+        if resources.resume:
+            return read_header(folder).seconds
+        if has_checkpoint(folder):
+            raise UsageError(
+                f"{folder} holds the checkpoint of a search already: `ballotproof resume {folder}` "
+                "continues it; or name another directory"
+            )
+    if resources.disk is not None:
+        try:
+            resources.disk.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise UsageError(f"{resources.disk}: {error.strerror}") from None
+    return 0.0
 
 
 def fits_in_memory(header: Header, shards: Sequence[Shard], budget: MemoryBudget) -> bool:
@@ -35,8 +60,13 @@ class DiskStore:
         self._beside = resources.disk
         self.archive: CheckpointFiles | None = None
         if resources.checkpoint is not None:
-            self.archive = CheckpointFiles(resources.checkpoint, code, stride)
+            self.archive = self._open_files(resources.checkpoint)
         self._passing: CheckpointFiles | None = None
+
+    def _open_files(self, folder: Path, *, passing: bool = False) -> CheckpointFiles:
+        from .checkpoint import CheckpointFiles  # noqa: PLC0415  # see above
+
+        return CheckpointFiles(folder, self._code, self._stride, passing=passing)
 
     @contextmanager
     def stop_on_os_error(self) -> Iterator[None]:
@@ -65,7 +95,7 @@ class DiskStore:
             import tempfile  # noqa: PLC0415  # few searches need a disk
 
             folder = Path(tempfile.mkdtemp(prefix="ballotproof-", dir=self._beside))
-            self._passing = CheckpointFiles(folder, self._code, self._stride, passing=True)
+            self._passing = self._open_files(folder, passing=True)
             self._passing.begin_generation(shards)
         return self._passing
 

@@ -19,7 +19,6 @@ from ...explore.resources import Resources
 from ...explore.search import Search, Stopped, StopReason
 from ..machine.interface import Meta, Status
 from . import rounds
-from .checkpoint import Header, read_header
 from .checkpointer import Checkpointer
 from .disk import DiskStore
 from .memory import MemoryBudget, process_bytes
@@ -30,6 +29,7 @@ from .thread_pool import ShardThreads
 if TYPE_CHECKING:
     from ..lower.fingerprints import Fingerprinter
     from ..machine.runtime import Code
+    from .checkpoint import Header
 
 __all__ = ["LevelSearch"]
 
@@ -273,6 +273,8 @@ class LevelSearch(Search, Generic[S]):
 
     def _resume(self) -> None:
         """Continue from the checkpoint. **Errors** CheckpointError."""
+        from .checkpoint import read_header  # noqa: PLC0415  # few searches need files
+
         assert self.archive is not None
         header = read_header(self.archive.folder)
         self._load_checkpoint(header)

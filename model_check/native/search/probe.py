@@ -60,7 +60,7 @@ class SearchProbe:
         source, code = self._stored.source, self._stored.code
         if (key := self._stored.key(state)) is None:
             return ()
-        words, scratch = code.allocate(source.words), code.memory(source.scratch)
+        words, scratch = code.allocate(source.words), code.allocate(source.scratch)
         for i, word in enumerate(source.packing.unpack(key)):
             words[i] = word
         return [a for a in actions if code.function("check_state")(words, a, scratch) == 1]

@@ -31,7 +31,8 @@ from ..machine.runtime import Code, Compiled
 from ..program.programs import NO_CACHE, ProgramCache, selected_properties
 from .bound_estimation import BoundExceeded, estimate_bounds
 from .carry_over import PartialSearch
-from .checkpoint import prepare_directories, read_header
+from .checkpoint import read_header
+from .disk import prepare_directories
 from .memory import peak_bytes
 from .program_search import ProgramSearch
 

@@ -92,6 +92,9 @@ class ShardLayout(Protocol):
 class Shard:
     """One shard of ``shards``, with ``box`` records at most waiting for each of the others."""
 
+    ACTION_BYTES = 1
+    """The size of the action that is credited with a state of the level being built."""
+
     def __init__(
         self,
         code: Code,
@@ -134,7 +137,7 @@ class Shard:
             self.reached = memory(self._next_level_words())
         self.freezer = CompressedStates(code, source.stride)
         self.freezes = False
-        self.acts = memory(self.room // 8 + 1)
+        self.acts = memory(self.room * self.ACTION_BYTES // 8 + 1)
         self.table = memory(self._table_words())
         self.meta = memory(Meta.TRAIL + 1 + 2 * TRAILED)
         self.counts = memory(5 * source.actions)
@@ -228,7 +231,7 @@ class Shard:
             windows = max(0, self.count - self.first) * source.packing.size
             windows += 0 if self.front_parents is None else 4 * self.size
         states = self.resident_count * each - self.freezer.saved_bytes()
-        return states + acts + int(SLOT * self.places) + 8 * fixed + windows
+        return states + acts * self.ACTION_BYTES + int(SLOT * self.places) + 8 * fixed + windows
 
     # ----------------------------------------------------------------------------- memory
     def try_grow(self, most: int, *, early: bool = False) -> bool:
@@ -376,7 +379,7 @@ class Shard:
         self._grow_next_level()
 
     def _grow_action_labels(self) -> None:
-        words = (self.meta[Meta.BEFORE] + self.room) // 8 + 1
+        words = (self.meta[Meta.BEFORE] + self.room) * self.ACTION_BYTES // 8 + 1
         if words > len(self.acts):
             self.acts = self.code.grow(self.acts, words)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ...explore.search import Exploration
 from ..machine.interface import TRAILED, Meta
-from .states import DecodedStates
+from .stored_levels import StoredLevels
 
 __all__ = ["allow_several_levels", "record_passed_levels"]
 
@@ -15,7 +15,7 @@ DEEP = 100
 """From this level on."""
 
 
-def allow_several_levels(stored: DecodedStates, depth: int, limit: int | None, inside: int) -> None:
+def allow_several_levels(stored: StoredLevels, depth: int, limit: int | None, inside: int) -> None:
     """Let the next round go beyond this level, at whose start there were so many states."""
     shard, *others = stored.shards
     plain = not (others or shard.base or shard.meta[Meta.RANK]) and shard.marks is None
@@ -24,7 +24,7 @@ def allow_several_levels(stored: DecodedStates, depth: int, limit: int | None, i
         shard.meta[Meta.TRAIL] = inside
 
 
-def record_passed_levels(stored: DecodedStates, result: Exploration, inside: int) -> int:
+def record_passed_levels(stored: StoredLevels, result: Exploration, inside: int) -> int:
     """Note the levels that the round has begun; the states that there were at the last start."""
     shard = stored.shards[0]
     meta = shard.meta
@@ -37,5 +37,7 @@ def record_passed_levels(stored: DecodedStates, result: Exploration, inside: int
             inside += result.levels[-1]
         result.depth = len(result.levels)
         (start,), (end,) = stored.starts[-2:]
+        settled = meta[Meta.SETTLED]  # candidates of the last level stay candidates
         shard.begin_level(start, end, meta[Meta.NEXT])
+        meta[Meta.SETTLED] = settled
     return inside

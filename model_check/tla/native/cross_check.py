@@ -169,6 +169,8 @@ class CrossCheck:
     def _require_same_steps(self, state: State, steps: Steps, native: Steps) -> None:
         for who, ours, theirs in (("the evaluator", steps, native), ("native code", native, steps)):
             known = set(theirs)
+            if ours is native and len(known) == len(native):
+                break  # each of them has just been matched
             for step in ours:
                 if not contains(known, step) and not any(values_equal(step, x) for x in theirs):
                     name = self.kernel.actions[step[0]]
@@ -192,6 +194,23 @@ class CrossCheck:
                 yield row
             elif self.checks_every_target or not allowed:
                 self.require_true(self.kernel.invariants, target)
+
+    def compare_drawn_step(
+        self, state: TlaState, steps: NativeSteps, drawn: tuple[int, Row] | None
+    ) -> None:
+        """Compare what a random walk has done in a state with these steps: it has taken the step
+        ``drawn``, or else has ended because the constraints admit none."""
+        what = ""
+        if drawn is None:
+            if any(True for _ in self.compare_steps(state, steps)):
+                what = "native code ends a walk that can continue"
+        elif drawn not in steps or not [*self.compare_steps(state, [drawn])]:
+            target = self.format_state(self.kernel.decode(drawn[1]))
+            what = f"only native code draws a step of {self.kernel.actions[drawn[0]]} to {target}"
+        else:
+            self.require_true(self.kernel.invariants, self.kernel.decode(drawn[1]))
+        if what:
+            raise self.disagreement(what, state.values, self.next_span)
 
 
 class _Lookup(NamedTuple):

@@ -21,7 +21,7 @@ from ...explore.search import (
     Stopped,
 )
 from ...explore.temporal import Ltl
-from ...native.search.checkpoint import prepare_directories
+from ...native.search.disk import prepare_directories
 from ...native.search.memory import machine_bytes
 from ..evaluate.evaluator import Evaluator
 from ..evaluate.work_budget import check_deadline

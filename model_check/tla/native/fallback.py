@@ -105,14 +105,14 @@ class Fallback:
             self._report(broken, trail)
         return steps
 
-    def append_steps(self, state: TlaState, position: int, trail: Trail, weight: int = 1) -> None:
+    def append_steps(self, state: TlaState, position: int, trail: Trail) -> None:
         """Do for one state what the kernel does for a batch: check it for a deadlock, check its
         steps, count them, and append those that are allowed to the first thread's batch."""
         kernel = self.kernel
         steps = self.list_steps(state, trail, stuck=kernel.words[at.STUCK] == position + 1)
         allowed: list[tuple[int, Row]] = []
         for name, target in steps:
-            if (target != state or kernel.words[at.STUTTERS]) and self._allows(
+            if (target != state or kernel.words[at.STUTTERS]) and self.check_step(
                 state, target, trail
             ):
                 allowed.append((kernel.actions.index(name), kernel.encode(target.values)))
@@ -122,10 +122,10 @@ class Fallback:
         for name in set(names):
             totals = kernel.words[at.TOTALS] + 24 * kernel.actions.index(name)
             sto(totals, 0, ld(totals, 0) + names.count(name))
-            sto(totals, 1, ld(totals, 1) + weight)
+            sto(totals, 1, ld(totals, 1) + 1)
             sto(totals, 2, position)
 
-    def _allows(self, state: TlaState, target: TlaState, trail: Trail) -> bool:
+    def check_step(self, state: TlaState, target: TlaState, trail: Trail) -> bool:
         """Check one step, and return whether the search takes it."""
         self.trail = extended = extend_trail(trail, target)
         if broken := self.claims.check_step(state, target):

@@ -26,13 +26,11 @@ class StateGraph:
 
     def add_edges(self, batch: Batch) -> None:
         """Add the steps of a batch of the frontier that has just been inserted."""
-        self.shard.locate(batch, hashed=True)
         self._add(batch.records, batch.size, self.shard.first + batch.end)
 
     def _add(self, records: int, count: int, end: int) -> None:
-        if not native_function("add_edges")(
-            self.kernel.heap.m, records, count, self.shard.first, end
-        ):
+        native_function("add_edges")(self.kernel.heap.m, records, count, self.shard.first, end)
+        if self._words[at.FULL] and self.kernel.runner.error is None:
             raise MemoryError
 
     def complete(self) -> None:

@@ -22,7 +22,7 @@ FILES = [
     KERNEL / f"{name}.py"
     for name in (
         "threads", "values", "operators", "columns", "control", "loops", "memoisation", "steps",
-        "batch", "graph", "walks",
+        "batch", "graph", "random_steps", "walks",
     )
 ]  # fmt: skip
 FOR_PACKED = [
@@ -34,10 +34,11 @@ OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "to_llvm.py"))
 CALLED = {
     "intern_if_draft": 3, "index_values": 2, "evaluate_constant": 2,
     "generate_steps": 3, "generate_initial_states": 2,
-    "begin_batch": 1, "expand_batch": 5, "expand_rows": 5, "append_buffered": 3, "check_rows": 5,
+    "begin_batch": 1, "expand_batch": 5, "tally_rows": 5, "append_buffered": 3, "check_rows": 5,
+    "expand_stored_level": 5, "check_stored_rows": 5, "add_batch_edges": 5,
     "add_edges": 5, "drop_outside_edges": 2, "mark_action": 6, "mark_state_atom": 5,
     "mark_step_atom": 5, "build_product": 3,
-    "digest_records": 2, "draw_steps": 3, "take_drawn": 5, "note_first_visits": 3,
+    "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
 }  # fmt: skip
 """What Python calls or names, with the number of arguments."""
 CALLED_PACKED = {

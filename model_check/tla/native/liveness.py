@@ -18,12 +18,13 @@ from typing import Any
 
 from ....spec.lang.errors import Span
 from ...explore.search import CycleCandidates
-from ...explore.temporal import Ltl, automaton_transitions
+from ...explore.temporal import Ltl
 from ...native.machine.interface import ROWS, GraphCounter
 from ...native.machine.runtime import Code
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.evaluator import State
 from ..evaluate.values import Value, values_equal
+from .automaton import BITS, Automaton
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld
@@ -34,9 +35,6 @@ from .stored_states import LazyStates
 
 __all__ = ["NativeLiveness"]
 
-BITS = 63
-"""The most fair actions, atoms and eventualities; each has a bit of a word."""
-MOST_MOVES = 20_000
 NODE_BYTES = 64
 """The memory of a node of the product, without its edges."""
 LEAST_LABELS = 1 << 16
@@ -123,23 +121,27 @@ class NativeLiveness:
     def _find_fair_behaviour(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> list[int]:
         """Return the states of an accepted fair behaviour near the initial states, if there is one.
         **Errors** NotCompilable."""
-        atoms, first_moves, table = build_automaton(formulas)
+        automaton = Automaton(formulas)
+        first_moves = automaton.first_moves
         shift = (len(first_moves) - 2).bit_length()
         nodes = self.words[at.LINKED] << shift
         if nodes > min(MOST_NUMBERS, self.heap.room // 2 // NODE_BYTES):
             raise NotCompilable("so little memory")
-        self._mark_atoms(atoms)
+        self._mark_atoms(automaton.atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
         finder = FairCycleFinder(self._cycle_kernel, nodes, arcs, poll)
         memory, labels = self._cycle_kernel.allocate, max(LEAST_LABELS, 1 << nodes.bit_length())
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
-        finder.concerns[0] = self._strong
+        finder.concerns[0], finder.concerns[1] = self._strong, automaton.strong
         finder.meta[GraphCounter.WIDE], finder.meta[GraphCounter.SELF_LOOPS] = 2, 1
         product = {
             at.SHIFT: shift,
-            at.MOVES: self.kernel.program.store_words(table),
+            at.MOVES: self.kernel.program.store_words(automaton.moves),
             at.FIRST_MOVE: self.kernel.program.store_words(first_moves),
+            at.RECURRENCES: automaton.recurrences,
+            at.GOALS: self.kernel.program.store_words([*automaton.goals, 0, 0, 0]),
+            at.TRIGGERS: self.kernel.program.store_words([*automaton.triggers, 0, 0, 0]),
             at.PAIR_NODES: pair_nodes.address,
             at.NODE_PAIRS: node_pairs.address,
             at.NODE_ORDER: finder.order.address,
@@ -199,26 +201,3 @@ class NativeLiveness:
 
 def matches_value(wanted: Value, value: Value) -> bool:
     return wanted is None or values_equal(wanted, value)
-
-
-def build_automaton(start: frozenset[Ltl]) -> tuple[dict[int, int], list[int], list[int]]:
-    """Return the tableau of some formulas: the bit of each atom, the first transition of each
-    state, and the words of all transitions. **Errors** NotCompilable."""
-    atoms: dict[int, int] = {}
-    eventualities: dict[Ltl, int] = {}
-    states, numbers = [start], {start: 0}
-    first, table = [0], list[int]()
-    for obliged in states:  # grows while it is read
-        for move in automaton_transitions(obliged):
-            if numbers.setdefault(move.after, len(states)) == len(states):
-                states.append(move.after)
-            table += [
-                sum(atoms.setdefault(a.number, 1 << len(atoms)) for a in move.atoms),
-                sum(atoms[a.number] for a in move.atoms if a.true),
-                numbers[move.after],
-                sum(eventualities.setdefault(f, 1 << len(eventualities)) for f in move.postponed),
-            ]
-        first.append(len(table) // 4)
-        if max(len(atoms), len(eventualities)) > BITS or first[-1] > MOST_MOVES:
-            raise NotCompilable("a property with too many parts")
-    return atoms, first, table

@@ -9,7 +9,7 @@ from ctypes import memmove, string_at
 from functools import cached_property
 from typing import Any
 
-from ...native.program.batch_store import ACTIONS
+from ...native.program.batch_store import Hooks
 from ...native.search.batch import Batch
 from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
@@ -21,7 +21,7 @@ from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld
 from .keys import canonical_key, view_components
-from .library import native_function
+from .library import function_address, native_function
 from .runner import KernelRunner
 from .terms import Term
 from .thread_pool import ThreadPool
@@ -58,9 +58,8 @@ class ModelKernel:
         self.words, self.width = self.heap.words, len(self.machine.names)
         self.pool = ThreadPool(runner, threads, self._equip)
         self.actions = tuple(dict.fromkeys(system.actions))
+        self._terms: dict[Callable[..., Any] | None, Term] = {}
         self.action_count = len(self.actions)
-        if self.action_count > ACTIONS:
-            raise NotCompilable(f"more than {ACTIONS} actions")
         self.program.action_numbers = [*map(self.actions.index, system.actions)] or [0]
         self.invariants: Sequence[NamedFormula] = ()
         self.step_claims: Sequence[NamedFormula] = ()
@@ -74,7 +73,9 @@ class ModelKernel:
         """Return the term for a function of the evaluator; TRUE for None."""
         if self.machine.x.impure:
             raise NotCompilable(self.machine.x.impure)
-        return self.specialiser.translate_function(of, labelled=labelled)
+        if of not in self._terms:
+            self._terms[of] = self.specialiser.translate_function(of, labelled=labelled)
+        return self._terms[of]
 
     @property
     def next_term(self) -> Term:
@@ -128,6 +129,7 @@ class ModelKernel:
     def unroll_if_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
         if self.runner.work_done > LONG_WORK and self.specialiser.unroll_more():
+            self._terms.clear()
             with suppress(NotCompilable):  # the terms so far will do
                 self._lay_out_terms()
 
@@ -203,6 +205,13 @@ class ModelKernel:
         m = self.heap.m + thread * at.THREAD
         native_function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
 
+    def prepare_hooks(self, level: int, *, adds_edges: bool) -> Hooks:
+        """Return the functions by which the store searches the levels from this one on."""
+        self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0
+        expand, check = map(function_address, ("expand_stored_level", "check_stored_rows"))
+        inserted = function_address("add_batch_edges") if adds_edges else 0
+        return Hooks(self.heap.m, expand, inserted, check, self.action_count)
+
     def batch(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""
         own = self.runner.threads[thread]
@@ -226,6 +235,19 @@ class ModelKernel:
         if not self.runner.call("generate_steps", self.words[at.NEXT], 1):
             return None
         return [*map(self._buffered_step, range(self.words[at.STEPS_USED]))]
+
+    def count_enabling(self, rows: int, parents: int, end: int) -> tuple[int, list[int]]:
+        """Return for how many of the first stored rows the kernel computes all steps, and how many
+        of those enable each action. Nothing is checked."""
+        words, expanded, enabling = self.words, 0, [0] * self.action_count
+        ranges = [range(first, min(first + at.LANES, end)) for first in range(0, end, at.LANES)]
+        for part in ranges:  # grows while it is read
+            if self.runner.call("tally_rows", rows, parents, part.start, part.stop):
+                expanded += words[at.PARENT_COUNT]
+                enabling = [n + ld(words[at.TALLY], 3 * i + 1) for i, n in enumerate(enabling)]
+            elif len(part) > 1:
+                ranges += [part[: len(part) // 2], part[len(part) // 2 :]]
+        return expanded, enabling
 
     def _buffered_step(self, number: int) -> tuple[int, Row]:
         size = self.words[at.STEP_BYTES]

@@ -207,4 +207,4 @@ class PackingSearch(TlaSearch):
         self.shard.has_room_for(batch.size)
         self._make_room()
         self.shard.insert(batch)
-        self.shard.admit_unchecked(verdict)
+        self.shard.admit_all(bytes([verdict]) * self.shard.candidates)

@@ -22,9 +22,10 @@ from .model_kernel import ModelKernel, Row
 
 __all__ = ["SavedTables"]
 
-TLA_PACKAGE = Path(__file__).parents[1]
-LAYOUT_SOURCES = ("native/keys.py", "native/heap.py", "native/kernel/values.py")
-"""If one of these changes, so may the meaning of a stored state."""
+FORMAT = "tla-1"
+"""The version of what the numbers in a checkpoint mean. Raise it with any change to the layout of
+the heap or of a row, to the hash of a row, or to the choice of keys. The tests resume a stored
+checkpoint, and so notice such a change."""
 
 
 class SavedTables:
@@ -33,7 +34,6 @@ class SavedTables:
     def __init__(self, kernel: ModelKernel, claims: PropertyChecker, folder: Path) -> None:
         self._kernel, self._folder = kernel, folder
         self._model = _identify_model(kernel, claims)
-        self._layout = key([(TLA_PACKAGE / name).read_text("utf-8") for name in LAYOUT_SOURCES])
         self._constants: list[int] = []
 
     def note_constants(self) -> None:
@@ -60,7 +60,7 @@ class SavedTables:
             "order_dependent": sorted(kernel.formulas.arbitrary()) if kernel.formulas.group else [],
         }
         return {
-            "program": self._layout,
+            "program": FORMAT,
             "model": self._model,
             "values": archive.append_values(values),
             "generator": generator,
@@ -70,8 +70,8 @@ class SavedTables:
         """Fill the empty heap of the kernel from a checkpoint of the same search."""
         if not header.generator or header.model != self._model:
             raise self.other_search("the module, its configuration or what is checked has changed")
-        if header.program != self._layout:
-            raise self.other_search("another release of ballotproof wrote it")
+        if header.program != FORMAT:
+            raise self.other_search("a release of ballotproof with another format wrote it")
         kernel = self._kernel
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
         if end + at.SLACK > heap.words[at.HEAP_ROOM]:
@@ -112,13 +112,18 @@ def _identify_model(kernel: ModelKernel, claims: PropertyChecker) -> str:
     """Return a hash of the text of all modules, the configuration, and what is checked."""
     model = kernel.machine.model
     configuration = model.configuration
-    named = (f.name for f in fields(configuration) if f.name not in ("constants", "places"))
     return key(
         [
             *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
-            repr([(c.name, c.text, c.replaces, c.module) for c in configuration.constants]),
-            repr([getattr(configuration, name) for name in named]),
+            repr([_given_fields(constant, "at") for constant in configuration.constants]),
+            repr(_given_fields(configuration, "constants", "places")),
             repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),
             repr(len(kernel.formulas.group)),
         ]
     )
+
+
+def _given_fields(record: Any, *ignored: str) -> list[tuple[str, object]]:
+    """Return the fields that are not empty, so that a release with a new field has the same."""
+    values = ((field.name, getattr(record, field.name)) for field in fields(record))
+    return [(name, x) for name, x in values if name not in ignored and x not in (None, [], ())]

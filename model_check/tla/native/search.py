@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ....spec.lang.errors import CheckpointError
 from ...explore.property_checks import PropertyChecker, ViolatedProperty
@@ -19,8 +19,8 @@ from ...native.lower.fingerprints import Fingerprinter
 from ...native.machine.interface import NEVER, Meta, Status
 from ...native.machine.runtime import Compiled
 from ...native.program.batch_store import STORE_FUNCTIONS, build_store_program
+from ...native.search import thin_levels
 from ...native.search.batch import Batch, BatchShard
-from ...native.search.checkpoint import Header, read_header
 from ...native.search.level_loop import LevelSearch
 from ...native.search.memory import process_bytes
 from ...native.search.store import Shard
@@ -34,8 +34,11 @@ from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
 from .probes import Probe
 from .sample import choose_sample
-from .saved_tables import SavedTables
 from .stored_states import LazyStates, StoredStates
+
+if TYPE_CHECKING:
+    from ...native.search.checkpoint import Header
+    from .saved_tables import SavedTables
 
 __all__ = ["TlaSearch"]
 
@@ -94,6 +97,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         folder = resources.checkpoint
         if folder is None:
             return None
+        from ...native.search.checkpoint import read_header  # noqa: PLC0415  # few searches save
+        from .saved_tables import SavedTables  # noqa: PLC0415  # likewise
+
         tables = SavedTables(self.kernel, self.claims, folder)
         if resources.resume:
             tables.load(read_header(folder))
@@ -102,7 +108,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _create_store(self, resources: Resources) -> BatchShard:
         kernel, seed = self.kernel, resources.fingerprint
         size = 0 if seed is None else resources.fingerprint_bits // 8
-        program = build_store_program(kernel.row_words, kernel.key_words, size)
+        program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count, size)
         marks = None
         if seed is not None and program.factors is not None:
             marks = Fingerprinter(program.key_packing, seed, size)
@@ -175,9 +181,24 @@ class TlaSearch(LevelSearch[StoredStates]):
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
+        if self.archive is None and self.shard.is_at_thin_level:
+            self._expand_thin_levels()
         with self.disk.stop_on_os_error():
             status = self.shard.expand()
         return None if status is Status.EDGE else (self.shard, status)
+
+    def _expand_thin_levels(self) -> None:
+        """Search without Python for as long as levels are thin, and nothing unusual happens."""
+        kernel, result, stored = self.kernel, self.result, self.stored
+        thin_levels.allow_several_levels(stored, result.depth, self.limits.depth, self._inside)
+        if self.shard.meta[Meta.ONWARD] <= 0:
+            return
+        hooks = kernel.prepare_hooks(result.depth, adds_edges=self.graph is not None)
+        self.shard.expand_thin_levels(hooks, kernel.batch())
+        self._inside = thin_levels.record_passed_levels(stored, result, self._inside)
+        self.expanded_end = self.shard.first
+        kernel.set_levels(result.depth, result.depth + 1)
+        kernel.runner.finish_call()
 
     def _after_level(self) -> None:
         self.expanded_end = self.starts[-1][0]

@@ -13,6 +13,7 @@ from .kernel import layout
 __all__ = ["generate_assembly"]
 
 APART = (
+    "digest_items", "try_elements_in_band", "list_branches_in_band", "check_drawn_steps",
     "grow_values", "intern_queue", "sort", "sort_many", "finish_set_draft", "draft_interval",
     "set_union", "permute_or_order", "compare_values", "apply_permutation", "evaluate_node",
     "evaluate_into", "evaluate_operands", "lanes_equal_to", "evaluate_bodies", "collect_results",

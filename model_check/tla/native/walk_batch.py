@@ -1,18 +1,22 @@
-"""Up to 1,024 random walks of a TLA+ model that advance in lockstep; see :mod:`.kernel.walks`."""
+"""Random walks that advance in lockstep, on all threads; see :mod:`.kernel.walks`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from ctypes import memmove, memset, string_at
+from array import array
+from collections.abc import Iterator, Sequence
 from functools import partial
+from random import Random
+from typing import NamedTuple
 
 from ...native.program.batch_store import Verdict
 from ...native.search.batch import Batch
 from ..system import TlaState
 from .fallback import Fallback, Trail, extend_trail
 from .kernel import layout as at
-from .kernel.words import ld, ld8, ld32, st8, sto, sto32
+from .kernel.words import sto
+from .library import native_function
 from .model_kernel import Row
+from .random_steps import compile_random_step
 
 __all__ = ["WalkAbandoned", "WalkBatch"]
 
@@ -21,141 +25,137 @@ class WalkAbandoned(Exception):
     """Raised by the fallback's ``report`` to end the current walk and those after it."""
 
 
+class _Moment(NamedTuple):
+    """Where the walks are after some steps: the half words of a row for each, and the outcome of
+    its last step. A walk with a negative outcome has ended."""
+
+    rows: array[int]
+    outcomes: array[int]
+
+
 class WalkBatch:
-    """The walks are the *lanes* of the kernel. ``history`` has, for each step so far, the rows of
-    all lanes and whether each was still walking. ``current`` is the lane that the evaluator is
-    looking at. ``visit`` gets the steps that were drawn, with their verdict.
-    """
+    """``size`` walks, which have taken ``steps`` steps. ``current`` is the walk that the evaluator
+    is looking at. **Errors** NotCompilable and MemoryError."""
 
-    def __init__(
-        self, fallback: Fallback, visit: Callable[[Batch, Verdict], None], most_states: int
-    ) -> None:
-        self.fallback, self.kernel, self._visit = fallback, fallback.kernel, visit
-        kernel = self.kernel
-        self._words, allocate = kernel.words, kernel.heap.allocate
-        self._row_bytes, self._record_bytes = 8 * kernel.row_words, self._words[at.RECORD_BYTES]
-        sizes = {
-            at.DIGESTS: self._words[at.HEAP_ROOM] // 2,
-            at.SEEDS: at.LANES,
-            at.FLOORS: at.LANES,
-            at.WAITING: at.LANES // 8,
-            at.DRAWN: at.LANES * self._record_bytes // 8,
-            at.DRAWN_VERDICTS: at.LANES // 8,
-            at.REJECTED: at.LANES * self._record_bytes // 8,
-            at.STEP_COUNTS: kernel.action_count,
-            at.EXPANDED: most_states // 8,
-        }
-        self._at = {word: allocate(size + at.SLACK) for word, size in sizes.items()}
-        self._walks = kernel.program.store_words([self._at.get(i, 0) for i in range(at.WALKS)])
-        self._rows = allocate(at.LANES * kernel.row_words + at.SLACK)
-        self._alive = allocate(at.LANES // 2)  # 0 or -1, as the parent of a stored row
-        self._words[at.WEIGHTS], self._words[at.STUTTERS] = allocate(at.LANES // 8), True
-        self.lanes = self.current = 0
-        self.history: list[tuple[bytes, bytes]] = []
+    def __init__(self, fallback: Fallback) -> None:
+        self.fallback, self.kernel = fallback, fallback.kernel
+        self._draw = compile_random_step(self.kernel.program, self.kernel.next_term)
+        self._halves = 2 * self.kernel.row_words
+        self._words = self.kernel.program.reserve_words(at.WALKS)
+        self._seeds = array("q")
+        self._history: list[_Moment] = []  # later moments are left from earlier batches
+        self.size = self.steps = self.current = 0
 
-    def digest_records(self) -> None:
-        """Write a digest of its contents in the place of the hash of each record."""
-        self.kernel.runner.call("digest_records", self._walks)
+    def start(self, seeds: Sequence[int], rows: bytes) -> None:
+        """Begin a walk for each random word, at these rows."""
+        if len(seeds) > len(self._seeds):
+            self._history = []
+        self._seeds = array("q", seeds)
+        self.size, self.steps = len(seeds), 0
+        first = self._moment(0)
+        first.rows[: len(rows) // 4] = array("i", rows)
 
-    def start(self, walks: Sequence[tuple[int, int, bytes]]) -> None:
-        """Begin walks, each with a random word, and the number and the row of an initial state."""
-        self.lanes, self.history = len(walks), []
-        expanded = self._at[at.EXPANDED]
-        for lane, (seed, number, row) in enumerate(walks):
-            sto(self._at[at.SEEDS], lane, seed)
-            sto32(self._alive, lane, 0)
-            memmove(self._rows + lane * self._row_bytes, row, len(row))
-            st8(self._words[at.WEIGHTS], lane, 1 - ld8(expanded, number))
-            st8(expanded, number, 1)
+    def _moment(self, steps: int) -> _Moment:
+        if steps == len(self._history):
+            sizes = len(self._seeds) * self._halves + at.SLACK, len(self._seeds)
+            self._history.append(_Moment(*(array("i", [0]) * size for size in sizes)))
+        return self._history[steps]
 
-    def steps_taken(self, action: int) -> int:
-        return ld(self._at[at.STEP_COUNTS], action)
+    def outcome(self, walk: int, steps: int) -> int:
+        """Return the action of the step with this number; it is negative if there was none."""
+        return self._history[steps].outcomes[walk]
 
-    def was_alive(self, lane: int, step: int) -> bool:
-        return not self.history[step][1][4 * lane]
+    def row(self, walk: int, steps: int) -> Row:
+        first = walk * self._halves
+        return tuple(self._history[steps].rows[first : first + self.kernel.width])
 
-    def rows_up_to(self, lane: int, step: int) -> list[Row]:
-        """Return the states of a walk, up to the one from which it takes this step."""
-        start, end = lane * self._row_bytes, (lane + 1) * self._row_bytes
-        return [self.kernel.state_in(rows[start:end]) for rows, _ in self.history[: step + 1]]
+    def rows_up_to(self, walk: int, steps: int) -> list[Row]:
+        """Return the states of a walk, up to the one after so many steps."""
+        return [self.row(walk, i) for i in range(steps + 1)]
 
-    def _trail(self, lane: int) -> Trail:
-        return partial(self.states_of, partial(self.rows_up_to, lane, len(self.history) - 1))
+    def states_of(self, rows: Sequence[Row]) -> list[TlaState]:
+        return [TlaState(self.kernel.decode(row), level) for level, row in enumerate(rows, 1)]
 
-    def states_of(self, rows: Callable[[], list[Row]]) -> list[TlaState]:
-        return [TlaState(self.kernel.decode(row), level) for level, row in enumerate(rows(), 1)]
+    def _states_up_to(self, walk: int, steps: int) -> list[TlaState]:
+        return self.states_of(self.rows_up_to(walk, steps))
+
+    @property
+    def has_ended(self) -> bool:
+        outcomes = self._history[self.steps].outcomes
+        return not any(outcomes[walk] >= 0 for walk in range(self.size))
 
     # -------------------------------------------------------------------------------- a step
-    def advance(self, *, counts_states: bool, is_last: bool) -> bool:
-        """Let each walk take one step, and return whether any could."""
-        rows = string_at(self._rows, self.lanes * self._row_bytes)
-        self.history.append((rows, string_at(self._alive, 4 * self.lanes)))
-        self.kernel.set_levels(len(self.history), len(self.history) + 1)
-        self._expand()
-        self.digest_records()
-        memset(self._alive, 255, 4 * at.LANES)
-        memset(self._words[at.WEIGHTS], 0, at.LANES)
-        memset(self._at[at.FLOORS], 0, 8 * at.LANES)
-        memset(self._at[at.WAITING], 1, at.LANES)
-        moved = 0
-        while drawn := self.kernel.runner.call("draw_steps", self._walks, len(self.history)):
-            taken = self._take(drawn)
-            if counts_states:
-                self._visit(Batch(self._at[at.REJECTED], drawn - taken, 0, 0), Verdict.OUTSIDE)
-                self._visit(Batch(self._at[at.DRAWN], taken, 0, 0), Verdict.INSIDE)
-                if not is_last:
-                    self.kernel.runner.call("note_first_visits", self._walks, taken)
-            moved += taken
-            if taken == drawn:
-                break
-        return bool(moved and self.lanes)
+    def advance(self) -> Iterator[Batch]:
+        """Let each walk take one step. Yield the states that are reached and the steps of each
+        action, as batches in an order that does not depend on the threads."""
+        kernel, size = self.kernel, self.size
+        before, after = self._moment(self.steps), self._moment(self.steps + 1)
+        addresses = [memory.buffer_info()[0] for memory in (self._seeds, *before, *after)]
+        for word, value in enumerate([addresses[0], self.steps, self._draw, *addresses[1:]]):
+            sto(self._words, word, value)
+        kernel.set_levels(self.steps + 1, self.steps + 2)
+        parts = -(-size // at.LANES)
+        threads = min(kernel.pool.count_threads(size), parts) if self._is_worth_threads else 1
+        starts = [min(size, parts * i // threads * at.LANES) for i in range(threads + 1)]
+        least = [0] * threads
 
-    def _expand(self) -> None:
-        """Collect the records of all lanes. Narrow down those that need the evaluator."""
-        call = self.kernel.runner.call
-        self._words[at.RECORDS_USED] = 0
-        first, span = 0, at.LANES
-        while first < self.lanes:
-            end = min(self.lanes, first + span)
-            first = call("expand_rows", self._rows, self._alive, first, end)
-            if first == end:
-                span *= 2
-            elif first + 1 < end:
-                span = max(1, (end - first) >> 3)
-            else:
-                self._expand_with_evaluator(first)
-                first = end
+        def advance_share(thread: int) -> None:
+            m, share = kernel.heap.m + thread * at.THREAD, starts[thread : thread + 2]
+            least[thread] = native_function("advance_walks")(m, self._words, *share)
 
-    def _expand_with_evaluator(self, lane: int) -> None:
-        self.current = lane
-        row = string_at(self._rows + lane * self._row_bytes, self._row_bytes)
-        state = TlaState(self.kernel.decode(self.kernel.state_in(row)), len(self.history))
-        weight = ld8(self._words[at.WEIGHTS], lane)
-        try:
-            self.fallback.append_steps(state, lane, self._trail(lane), weight)
-        except WalkAbandoned:
-            self.lanes = lane
+        kernel.pool.run(advance_share, threads)
+        self.steps += 1
+        yield from (kernel.batch(thread=thread) for thread in range(threads))
+        if min(least) < at.ENDED:
+            kernel.runner.call("begin_batch")
+            self._advance_with_evaluator(after.outcomes)
+            yield kernel.batch()
 
-    def _take(self, drawn: int) -> int:
-        """Check the targets of the drawn steps, and return how many are within the constraints."""
-        call, records = self.kernel.runner.call, self._at[at.DRAWN]
-        verdicts = self._at[at.DRAWN_VERDICTS]
-        call("check_rows", records, self._record_bytes, drawn, verdicts)
-        found, i = string_at(verdicts, drawn), -1
-        while (i := found.find(Verdict.UNDECIDED, i + 1)) >= 0:
-            st8(verdicts, i, self._check_with_evaluator(records + i * self._record_bytes))
-        return call("take_drawn", self._walks, drawn, self._rows, self._alive)
+    @property
+    def _is_worth_threads(self) -> bool:
+        return self.size > at.LANES and self.kernel.pool.is_worth_using(self.size)
 
-    def _check_with_evaluator(self, record: int) -> Verdict:
-        lane = self.current = ld32(record + self._row_bytes, 2)
-        if lane >= self.lanes:
-            return Verdict.INSIDE  # the walk is abandoned
-        row = self.kernel.state_in(string_at(record, self._row_bytes))
-        state = TlaState(self.kernel.decode(row), len(self.history) + 1)
-        trail = extend_trail(self._trail(lane), state)
-        inside = self.fallback.is_within(state, trail)
-        try:
-            self.fallback.check_state(state, trail)
-        except WalkAbandoned:
-            self.lanes = lane
-        return Verdict.INSIDE if inside else Verdict.OUTSIDE
+    def _advance_with_evaluator(self, outcomes: array[int]) -> None:
+        """Take the steps that the kernel could not compute, or has found suspicious."""
+        for walk in [walk for walk in range(self.size) if outcomes[walk] < at.ENDED]:
+            self.current, outcome, outcomes[walk] = walk, outcomes[walk], at.ENDED
+            try:
+                self._take_step(walk, outcome)
+            except WalkAbandoned:
+                self.size = walk
+                return
+
+    def _take_step(self, walk: int, outcome: int) -> None:
+        kernel = self.kernel
+        state = TlaState(kernel.decode(self.row(walk, self.steps - 1)), self.steps)
+        trail: Trail = partial(self._states_up_to, walk, self.steps - 1)
+        if outcome <= at.SUSPECT:
+            target = TlaState(kernel.decode(self.row(walk, self.steps)), self.steps + 1)
+            if self._try_step(walk, at.SUSPECT - outcome, state, target, trail):
+                return
+        steps = self.fallback.list_steps(state, trail, stuck=outcome == at.DEADLOCKED)
+        Random(f"{self._seeds[walk]}/{self.steps}").shuffle(steps)
+        for name, target in steps:
+            if self._try_step(walk, kernel.actions.index(name), state, target, trail):
+                return
+
+    def _try_step(
+        self, walk: int, action: int, state: TlaState, target: TlaState, trail: Trail
+    ) -> bool:
+        """Check a step and its target. Move the walk if the constraints admit it, and return
+        whether they do."""
+        fallback, call = self.fallback, self.kernel.runner.call
+        call("count_walk_step", walk, action)
+        if not fallback.check_step(state, target, trail):
+            return False
+        trail = extend_trail(trail, target)
+        is_within = fallback.is_within(target, trail)
+        row = array("i", self.kernel.encode(target.values))
+        padded = row + array("i", bytes(at.SLACK))
+        verdict = Verdict.INSIDE if is_within else Verdict.OUTSIDE
+        call("record_visit", padded.buffer_info()[0], action, verdict)
+        fallback.check_state(target, trail)
+        if is_within:
+            after, first = self._history[self.steps], walk * self._halves
+            after.rows[first : first + len(row)], after.outcomes[walk] = row, action
+        return is_within

@@ -1,9 +1,9 @@
 """Random walks through a TLA+ model in native code; compare :mod:`...explore.random_walk`.
 
-All initial states are checked first. Each distinct step out of a state is equally likely. A state
-outside the constraints is checked, and the walk takes another step instead. The properties of steps
-are checked on all steps out of a visited state, not only on the one that is taken. VIEW and
-SYMMETRY are ignored.
+All initial states are checked first. As in TLC's simulator, a walk chooses among the enabled
+branches of each disjunction and each ``\\E``, and only the step that it draws is computed and
+checked. A state outside the constraints is checked, and the walk draws another step instead. VIEW
+and SYMMETRY are ignored.
 
 Walk ``k`` of a seed depends only on these two numbers, but is not the evaluator's walk ``k``.
 """
@@ -11,16 +11,17 @@ Walk ``k`` of a seed depends only on these two numbers, but is not the evaluator
 from __future__ import annotations
 
 import hashlib
-from ctypes import string_at
+from array import array
 from functools import partial
 from random import Random
-from typing import NoReturn
+from typing import NamedTuple, NoReturn
 
 from ...explore.property_checks import PropertyChecker, ViolatedProperty
+from ...explore.resources import count_processors
 from ...explore.search import Limits, Path, Report, Search, SimulationSettings, Stopped, StopReason
 from ...native.machine.runtime import Compiled
 from ...native.program.batch_store import STORE_FUNCTIONS, Verdict, build_store_program
-from ...native.search.batch import Batch, BatchShard
+from ...native.search.batch import Batch, BatchStore
 from ..evaluate.work_budget import DeadlineReached
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
@@ -35,18 +36,28 @@ __all__ = ["NativeWalks"]
 
 MOST_KEPT = 1 << 22
 """Distinct states are counted up to this number; further ones are checked and not counted."""
+MOST_EXPANDED = 1 << 12
+"""All steps are computed only of this many states, to count the states that enable each action."""
 MOST_VALUE_BYTES = 1 << 29
 """Values are never freed, so a kernel that has made this many is replaced."""
 HISTORY_BYTES = 1 << 26
 """Long walks are taken fewer at a time, so that their states fit into this memory."""
+LEAST_PARTS = 4
+"""A batch fills all lanes of the kernel this many times, or once for each thread."""
+
+
+class _SampledStep(NamedTuple):
+    """The states of a walk so far, and the action and target of its next step; None if it ends."""
+
+    rows: list[Row]
+    step: tuple[int, Row] | None
 
 
 class NativeWalks(Search):
-    """``room`` is the kernel's memory in bytes. It implements the part of
-    :class:`...native.search.batch.Reference` that checking initial states needs.
+    """``room`` is the kernel's memory in bytes.
 
     **Errors** NotCompilable, also from ``run``; InternalError from ``run`` if the evaluator
-    disagrees on a sample of states.
+    disagrees on a sample of steps.
     """
 
     system: TlaSystem
@@ -67,26 +78,24 @@ class NativeWalks(Search):
         self._violation: tuple[int, list[ViolatedProperty], Path] | None = (
             None  # of the earliest walk
         )
-        self._never_enabled = set(range(len(self.result.actions)))
         self._create_kernel()
 
     def _create_kernel(self) -> None:
-        self.kernel = kernel = ModelKernel(self.system, self._room, 1, self.report_progress)
+        self.kernel = kernel = ModelKernel(
+            self.system, self._room, count_processors(), self.report_progress
+        )
         self.fallback = Fallback(kernel, self.claims, self._report_violation)
         kernel.lay_out(reduced=False)
         self.fallback.select_properties()
+        self.batch = WalkBatch(self.fallback)
         self.fallback.drop_properties(
             [ViolatedProperty(f.kind, f.name) for f in self.result.findings]
         )
-        program = build_store_program(kernel.row_words, kernel.key_words)
+        program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count)
         kernel.connect(program.record)
-        code = Compiled(program.text, exported=STORE_FUNCTIONS)
-        self._visited = BatchShard(code, program, None, kernel, self)
-        most_states = MOST_KEPT + kernel.words[at.STEPS_ROOM] + 2 * at.LANES
-        self.batch = WalkBatch(self.fallback, self._visit, most_states)
-        self._initial: list[int] = []  # numbers of states, in the order of their digests
-        self._sample: list[list[Row]] = []  # paths to the states to cross-check
-        self._steps_before = [count.transitions for count in self.result.actions.values()]
+        self._visited = BatchStore(Compiled(program.text, exported=STORE_FUNCTIONS), program, None)
+        self._initial: list[bytes] = []  # rows, in the order of their digests
+        self._sample: list[_SampledStep] = []
 
     def current_path(self) -> Path | None:
         return self.fallback.here()
@@ -100,6 +109,8 @@ class NativeWalks(Search):
                 self._take_all_walks()
         except DeadlineReached:
             raise Stopped(StopReason.TIME) from None
+        finally:
+            self.kernel.pool.close()
 
     def _take_all_walks(self) -> NoReturn:
         try:
@@ -113,94 +124,98 @@ class NativeWalks(Search):
             self._validate()
             raise
         finally:
-            self._update_statistics()
+            self._count_enabling_states()
         self._validate()
         raise Stopped(StopReason.SAMPLED)
 
     def _replace_kernel(self) -> None:
+        self._count_enabling_states()
         self._validate()
         self.finish()
+        self.kernel.pool.close()
         self._counts_states, self.result.at_least = False, True
         self._create_kernel()
         self._store_initial_states()
 
     # ----------------------------------------------------------------------- initial states
     def _store_initial_states(self) -> None:
-        kernel, visited, digests = self.kernel, self._visited, dict[int, int]()
+        kernel, visited = self.kernel, self._visited
         kernel.buffer_initial_states()
         total = kernel.words[at.STEPS_USED]
         for first in range(0, total, BUFFERED):
             self.report_progress()
             batch = kernel.batch_buffered(first, min(BUFFERED, total - first))
             assert batch is not None  # there are no keys
-            self.batch.digest_records()
-            of_batch = self._hash_words(batch)
             visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
-            visited.admit_candidates()
-            visited.locate(batch, hashed=True)
-            digests.update(zip(self._hash_words(batch), of_batch, strict=True))
-        inside = (
-            n for n in digests if visited.inside_count == visited.count or not visited.is_outside(n)
+            self._check_initial_candidates()
+        digests = array("q", [0]) * visited.count
+        kernel.runner.call(
+            "digest_rows", visited.keys.address, len(digests), digests.buffer_info()[0]
         )
-        self._initial = sorted(inside, key=digests.__getitem__)
-        kernel.runner.call("begin_batch")
-        self.result.initial = len(self._initial)
+        inside = (n for n in range(visited.count) if not visited.is_outside(n))
+        self._initial = [*map(visited.key, sorted(inside, key=digests.__getitem__))]
 
-    def _hash_words(self, batch: Batch) -> list[int]:
-        record = self._visited.source.record
-        words = memoryview(string_at(batch.records, 8 * record * batch.size)).cast("q")
-        return words[self.kernel.row_words :: record].tolist()
-
-    def _initial_state(self, number: int) -> TlaState:
-        return TlaState(self.kernel.decode(self.kernel.state_in(self._visited.key(number))))
-
-    def is_within(self, number: int) -> bool:
-        state = self._initial_state(number)
-        return self.fallback.is_within(state, lambda: [state])
-
-    def check_state(self, number: int) -> bool:
-        state = self._initial_state(number)
-        return self.fallback.check_state(state, lambda: [state])
-
-    def expand_state(self, number: int) -> Batch:
-        raise NotImplementedError  # the store of visited states is never expanded
-
-    def on_inserted(self, batch: Batch) -> None:
-        raise NotImplementedError  # likewise
+    def _check_initial_candidates(self) -> None:
+        kernel, visited, first = self.kernel, self._visited, self._visited.count
+        verdicts = array("B", bytes(visited.candidates))
+        rows = visited.keys.address + 8 * kernel.row_words * first
+        kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
+        kernel.runner.finish_call()
+        for i in [i for i, verdict in enumerate(verdicts) if verdict == Verdict.UNDECIDED]:
+            state = TlaState(kernel.decode(kernel.state_in(visited.key(first + i))))
+            is_within = self.fallback.is_within(state, [state].copy)
+            verdicts[i] = Verdict.INSIDE if is_within else Verdict.OUTSIDE
+            self.fallback.check_state(state, [state].copy)
+        visited.admit_all(verdicts.tobytes())
+        self.result.initial = visited.inside_count
+        self._count_states()
 
     # -------------------------------------------------------------------------------- walks
     def _take_batch(self) -> None:
         result, walks, batch = self.result, self.walks, self.batch
         fitting = HISTORY_BYTES // (max(walks.steps, 1) * (8 * self.kernel.row_words + 4))
-        count = max(1, min(at.LANES, walks.number - result.walks, fitting))
-        batch.start([self._choose_start(walks.first + result.walks + i) for i in range(count)])
-        for step in range(walks.steps):
+        most = at.LANES * max(LEAST_PARTS, self.kernel.pool.wanted)
+        count = max(1, min(most, walks.number - result.walks, fitting))
+        starts = [self._choose_start(walks.first + result.walks + i) for i in range(count)]
+        batch.start([seed for seed, _ in starts], b"".join(row for _, row in starts))
+        while batch.steps < walks.steps and not batch.has_ended:
             self.report_progress()
-            moved = batch.advance(
-                counts_states=self._counts_states, is_last=step + 1 == walks.steps
-            )
-            self._note_witnesses(step)
+            first_steps = [walk for part in batch.advance() for walk in self._count_steps(part)]
+            for walk in first_steps:
+                self._add_to_sample(walk, batch.steps - 1)
             self._enforce_state_limit()
-            if not moved:
-                break
         self._raise_violation()
         self._draw_sample()
         result.walks += count
-        self._update_statistics()
 
-    def _choose_start(self, walk: int) -> tuple[int, int, bytes]:
+    def _choose_start(self, walk: int) -> tuple[int, bytes]:
+        """Return the random word of a walk, and its initial state."""
         drawn = hashlib.blake2b(f"{self.walks.seed}/{walk}".encode(), digest_size=16).digest()
-        number = self._initial[int.from_bytes(drawn[8:], "little") % len(self._initial)]
-        return int.from_bytes(drawn[:8], "little", signed=True), number, self._visited.key(number)
+        row = self._initial[int.from_bytes(drawn[8:], "little") % len(self._initial)]
+        return int.from_bytes(drawn[:8], "little", signed=True), row
 
-    def _visit(self, batch: Batch, verdict: Verdict) -> None:
-        """Count the new states among the targets of some steps."""
-        if batch.size:
-            self._visited.reserve(self._visited.resident_count + batch.size)
-            self._visited.insert(batch)
-            self._visited.admit_unchecked(verdict)
-            self._visited.locate(batch, hashed=True)
+    def _count_steps(self, batch: Batch) -> list[int]:
+        """Count some steps and their new targets. Return a walk for each action that is taken for
+        the first time."""
+        result, visited, first_steps = self.result, self._visited, list[int]()
+        for i, count in enumerate(result.actions.values()):
+            steps = ld(batch.counts, 3 * i)
+            if steps and not count.transitions:
+                first_steps.append(ld(batch.counts, 3 * i + 2))
+            count.transitions += steps
+            result.transitions += steps
+        if self._counts_states:
+            visited.reserve(visited.resident_count + batch.size)
+            visited.insert(batch)
+            visited.admit_all(bytes(visited.candidate_parents()))
+            self._count_states()
+        return first_steps
+
+    def _count_states(self) -> None:
+        if self._counts_states:
+            inside = self.result.states = self._visited.inside_count
+            self.result.outside = self._visited.count - inside
 
     def _enforce_state_limit(self) -> None:
         if not self._counts_states:
@@ -208,27 +223,24 @@ class NativeWalks(Search):
         if self.limits.states is not None and self._visited.inside_count > self.limits.states:
             raise Stopped(StopReason.STATES)
         if self._visited.count > MOST_KEPT:
-            self._update_statistics()
             self._counts_states, self.result.at_least = False, True
 
-    def _update_statistics(self) -> None:
-        result, visited = self.result, self._visited
-        if self._counts_states:
-            result.states, result.outside = (
-                visited.inside_count,
-                visited.count - visited.inside_count,
-            )
+    def _count_enabling_states(self) -> None:
+        """Complete the statistics of the actions from the visited states. The states whose steps
+        are not all computed for that count as the frontier."""
+        result, visited, kernel = self.result, self._visited, self.kernel
+        kernel.runner.stop_polling()
+        end = 0 if kernel.machine.x.asks_level else min(visited.count, MOST_EXPANDED)
+        expanded, enabling = kernel.count_enabling(
+            visited.keys.address, visited.parents.address, end
+        )
+        discovered = visited.action_counts()[2 * visited.source.actions :]
+        discovered[0] -= result.initial
         for i, count in enumerate(result.actions.values()):
-            count.transitions = self._steps_before[i] + self.batch.steps_taken(i)
-            if self._counts_states:
-                count.enabled_in = self._enabled_in(i)
-                initial = (result.initial if self._initial else visited.inside_count) * (i == 0)
-                count.discovered = visited.counts[2 * visited.source.actions + i] - initial
-            count.enabled_in = max(count.enabled_in, i not in self._never_enabled)
-        result.transitions = sum(count.transitions for count in result.actions.values())
-
-    def _enabled_in(self, action: int) -> int:
-        return ld(self.kernel.words[at.TOTALS], 3 * action + 1)
+            count.enabled_in = max(count.enabled_in, enabling[i], min(count.transitions, 1))
+            count.discovered = max(count.discovered, discovered[i])
+        result.frontier = max(0, result.states - expanded)
+        result.at_least |= result.frontier > 0
 
     # --------------------------------------------------------------------------- violations
     def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
@@ -243,51 +255,50 @@ class NativeWalks(Search):
 
     def _raise_violation(self) -> None:
         if self._violation is not None:
-            lane, broken, path = self._violation
-            self.result.walks += lane
+            walk, broken, path = self._violation
+            self.result.walks += walk
             self.record_violations(broken, lambda: path)
 
     # ----------------------------------------------------------------- translation validation
-    def _note_witnesses(self, step: int) -> None:
-        """Add a state to the sample for each action that is enabled for the first time."""
-        totals = self.kernel.words[at.TOTALS]
-        for action in [a for a in self._never_enabled if ld(totals, 3 * a)]:
-            self._never_enabled.remove(action)
-            self._sample.append(self.batch.rows_up_to(ld(totals, 3 * action + 2), step))
+    def _add_to_sample(self, walk: int, steps: int) -> None:
+        """Remember what a walk has done after so many steps."""
+        batch = self.batch
+        if walk < batch.size:
+            action = batch.outcome(walk, steps + 1)
+            step = None if action < 0 else (action, batch.row(walk, steps + 1))
+            self._sample.append(_SampledStep(batch.rows_up_to(walk, steps), step))
 
     def _draw_sample(self) -> None:
         batch, random = self.batch, Random(self.result.walks)
-        for _ in range(MOST if batch.history and len(self._sample) < 2 * MOST else 0):
-            lane, step = random.randrange(batch.lanes), random.randrange(len(batch.history))
-            while not batch.was_alive(lane, step):
-                step //= 2
-            self._sample.append(batch.rows_up_to(lane, step))
+        for _ in range(MOST if batch.steps and len(self._sample) < 2 * MOST else 0):
+            walk, steps = random.randrange(batch.size), random.randrange(batch.steps)
+            while batch.outcome(walk, steps) < 0:
+                steps -= 1
+            self._add_to_sample(walk, steps)
 
     def _validate(self) -> None:
         result, kernel = self.result, self.kernel
         if result.findings:
             return
         kernel.runner.stop_polling()
-        self._update_statistics()
         check, checked = CrossCheck(self.fallback, result.transitions), set[Row]()
 
-        def compare(rows: list[Row]) -> None:
-            state = TlaState(kernel.decode(rows[-1]), len(rows))
-            steps = check.compare_state(
-                state, partial(kernel.compute_steps, rows[-1]), expanded=True
-            )
-            list(check.compare_steps(state, steps))
-            checked.add(rows[-1])
+        def compare(sampled: _SampledStep) -> None:
+            row = sampled.rows[-1]
+            state = TlaState(kernel.decode(row), len(sampled.rows))
+            steps = check.compare_state(state, partial(kernel.compute_steps, row), expanded=True)
+            check.compare_drawn_step(state, steps, sampled.step)
+            checked.add(row)
 
         size = sample_size(kernel, result.states, len(result.actions)) + len(result.actions)
-        paths = [*{rows[-1]: rows for rows in self._sample}.values()][:size]
+        sample = [*{each.rows[-1]: each for each in self._sample}.values()][:size]
         check.compare_each(
             (
-                kernel.decode(rows[-1]),
-                partial(self.batch.states_of, rows.copy),
-                partial(compare, rows),
+                kernel.decode(each.rows[-1]),
+                partial(self.batch.states_of, each.rows),
+                partial(compare, each),
             )
-            for rows in paths
+            for each in sample
         )
         result.cross_checked += len(checked)
         result.not_cross_checked = [*dict.fromkeys([*result.not_cross_checked, *check.left_out])]

@@ -10,11 +10,11 @@ from ballotproof.model_check.explore.recurrence import split_recurrences
 from ballotproof.model_check.explore.temporal import (
     Always,
     Atom,
-    Both,
-    Either,
+    Conjunction,
+    Disjunction,
     Eventually,
-    moves,
-    together,
+    automaton_transitions,
+    flatten_conjunction,
 )
 
 STATES, ATOMS = 5, 3
@@ -44,11 +44,11 @@ def draw_conjunct(random):
     return random.choice(
         [
             often,
-            Either((often, Always(Eventually(atom())))),
-            Either((often, Eventually(Always(atom())))),
-            Either((often, Eventually(Always(atom(of_step=True))))),
-            Eventually(Both((atom(), often))),
-            Always(Both((Either((atom(), Eventually(atom()))), often))),
+            Disjunction((often, Always(Eventually(atom())))),
+            Disjunction((often, Eventually(Always(atom())))),
+            Disjunction((often, Eventually(Always(atom(of_step=True))))),
+            Eventually(Conjunction((atom(), often))),
+            Always(Conjunction((Disjunction((atom(), Eventually(atom()))), often))),
             Eventually(Always(atom())),
         ]
     )
@@ -59,7 +59,7 @@ def test_the_tableau_finds_a_lasso_for_the_same_random_formulas(seed, monkeypatc
     random, answers = Random(seed), []
     for _ in range(40):
         graph = draw_graph(random)
-        formulas = together(draw_conjunct(random) for _ in range(random.randint(1, 3)))
+        formulas = flatten_conjunction(draw_conjunct(random) for _ in range(random.randint(1, 3)))
         true = {
             (atom, v, w)
             for atom in range(2 * ATOMS)
@@ -69,7 +69,9 @@ def test_the_tableau_finds_a_lasso_for_the_same_random_formulas(seed, monkeypatc
         }
 
         def is_satisfiable(graph=graph, formulas=formulas, true=true):
-            lasso = product.find_accepted_lasso(graph, formulas, lambda *at: at in true, lambda: None)
+            lasso = product.find_accepted_lasso(
+                graph, formulas, lambda *at: at in true, lambda: None
+            )
             return lasso is not None
 
         answers.append(is_satisfiable())
@@ -81,10 +83,10 @@ def test_the_tableau_finds_a_lasso_for_the_same_random_formulas(seed, monkeypatc
 
 def test_fairness_conditions_need_no_automaton():
     def fairness(i, shape):
-        return Either((shape(Atom(i, False, False)), Always(Eventually(Atom(100 + i, True)))))
+        return Disjunction((shape(Atom(i, False, False)), Always(Eventually(Atom(100 + i, True)))))
 
     weak = [fairness(i, lambda f: Always(Eventually(f))) for i in range(40)]
     strong = [fairness(i, lambda f: Eventually(Always(f))) for i in range(40)]
-    rest, recurrences = split_recurrences(together([*weak, *strong]))
-    assert len(moves(rest)) == 1
+    rest, recurrences = split_recurrences(flatten_conjunction([*weak, *strong]))
+    assert len(automaton_transitions(rest)) == 1
     assert sorted(each.trigger is None for each in recurrences) == [False] * 40 + [True] * 40

@@ -73,7 +73,7 @@ def test_random_walks() -> None:
     stuck = run("simulate", f"{MODULES}/Ferry.tla", "--seed", "3", "--json")
     assert stuck.exit_code == 11
     (model,) = json.loads(stuck.stdout)["models"]
-    assert 10 <= model["violations"][0]["steps"] <= model["states"] - 1
+    assert model["violations"][0]["steps"] == model["states"] - 1 == 12
 
 
 def test_a_module_without_configuration_does_not_hold(tmp_path: Path) -> None:

@@ -16,6 +16,7 @@ from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.breadth_first import BreadthFirst
 from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import Limits, Stopped, StopReason
+from ballotproof.model_check.explore.system import key_function
 from ballotproof.model_check.languages.tla import LoadedModule
 from ballotproof.model_check.tla.native import library, liveness, model_kernel, runner, specialise
 from ballotproof.model_check.tla.native.packing import PackingSearch
@@ -38,12 +39,27 @@ def checked(path, engine, memory=None, threads=None, **settings):
     return verdict, run.call_args and run.call_args.args[0]
 
 
+def credit_first_actions(system, found):
+    """For each action, the states that it reaches from the level before and no earlier one does.
+    Native code counts these as discovered; the evaluator credits the step that it meets first."""
+    key, names, first = key_function(system), list(found.actions), {}
+    levels = {key(state): state.level for state in found.expanded}
+    for state in found.expanded:
+        for name, _, target in (
+            system.successor_tuples(state) if state.level < len(found.levels) else ()
+        ):
+            if levels.get(key(target)) == state.level + 1 and system.allows(state, target):
+                first[key(target)] = min(first.get(key(target), len(names)), names.index(name))
+    return [list(first.values()).count(i) for i in range(len(names))]
+
+
 def outcome(path, engine, *, states=True, **settings):
     """All that does not depend on the order within a level."""
-    searches, search, expand = [], LoadedModule.search, BreadthFirst._expand
+    searches, systems, search, expand = [], [], LoadedModule.search, BreadthFirst._expand
 
     def recorded(loaded):
         searches.append(search(loaded))
+        systems.append(loaded.system)
         return searches[-1]
 
     def expand_above_the_last_level(bfs, number):
@@ -72,12 +88,16 @@ def outcome(path, engine, *, states=True, **settings):
         v.name: v.counterexample.steps if v.kind.value != "liveness" else 0
         for v in violations_of(verdict)
     }
+    discovered = [action.discovered for action in evidence.actions]
+    if engine == "interpret":
+        total, discovered = sum(discovered), credit_first_actions(systems[0], searches[0])
+        assert total == sum(discovered)
     return (
         broken,
         list(evidence.levels),
         [action.transitions for action in evidence.actions],
         [action.enabled_in for action in evidence.actions],
-        sum(action.discovered for action in evidence.actions),
+        discovered,
         evidence.outside,
         states and set(searches[0].expanded),
     )
@@ -125,6 +145,26 @@ def test_random_claims_about_the_long_run(seed, tmp_path):
     assert asked.call_count == len(slow[0])  # the kernel has ruled out all the others
     with patch.object(liveness, "FEW_STATES", 0):
         assert outcome(path, "native") == slow
+
+
+FAIR = r"""EXTENDS Naturals
+VARIABLE h
+Tick(k) == h = k /\ h' = (h % 20) + 1
+Skip(k) == h = k /\ h' = ((h + 1) % 20) + 1
+Spec == h = 1 /\ [][\E k \in 1..20 : Tick(k) \/ Skip(k)]_h
+Settles == \E k \in 1..20 : <>[](h = k)
+Weak == (\A k \in 1..20 : WF_h(Tick(k))) => []<>(h = 8)
+Moves == (\A k \in 1..20 : WF_h(Tick(k))) => []<>(h < 3)
+Strong == (\A k \in 1..20 : SF_h(Tick(k))) => []<>(h = 8)"""
+
+
+@pytest.mark.parametrize(("engine", "searches"), [("interpret", 4), ("native", 2)])
+def test_many_fairness_conditions_in_a_property(engine, searches, tmp_path):
+    """A tableau would have a million states for each of them."""
+    path = put(tmp_path, FAIR, "SPECIFICATION Spec PROPERTIES Settles Weak Moves Strong")
+    with counting_liveness_searches() as asked:
+        assert set(outcome(path, engine)[0]) == {"Settles", "Weak"}
+    assert asked.call_count == searches
 
 
 def test_a_lasso_is_looked_for_where_the_kernel_has_seen_one(tmp_path):
@@ -381,7 +421,7 @@ def test_enabled_speaks_of_the_variables_of_its_own_module(tmp_path):
     inner = """---- MODULE Two ----
 VARIABLES u, v
 Can(A) == ENABLED A
-Apart == LET Both == u' = 0 /\\ v' = 1 IN Can(Both)
+Apart == LET Conjunction == u' = 0 /\\ v' = 1 IN Can(Both)
 Direct == ENABLED (u' = 0 /\\ v' = 1)
 ====
 I == INSTANCE Two WITH u <- x, v <- x

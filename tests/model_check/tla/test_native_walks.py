@@ -10,14 +10,15 @@ from ballotproof.model_check.check import RuntimeErrorReport, SimulationSettings
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.tla.native import operators, walks
+from ballotproof.model_check.tla.native import operators, walk_batch, walks
 from ballotproof.spec.lang.errors import InternalError
 
 from .checking import traces_of
+from .drawn import of_processes
 from .test_command import run
 from .test_native import put
 from .test_resources import model_with
-from .test_threads import AMISS
+from .test_threads import AMISS, eager
 
 MANY = SimulationSettings(seed=1, number=6000, steps=40)
 
@@ -70,18 +71,47 @@ def test_the_walk_that_finds_a_violation_can_be_taken_alone(tmp_path):
     assert not violations_of(natively(model, SimulationSettings(seed=5, number=number, steps=6)))
 
 
-def test_each_step_is_equally_likely(tmp_path):
+def test_each_enabled_branch_and_element_is_about_equally_likely(tmp_path):
+    """Of the steps of Some, a third lead to 7, where Seven is one of three enabled branches. The
+    order of branches is only pairwise independent."""
     module = r"""EXTENDS Naturals VARIABLE x
+Never(i) == x = 100 + i /\ x' = 0
 One == x' = 0
-Three == x' \in 1..3
+Some == \E i \in 1..(200 + x) : i \in {7, 8, 150} /\ x' = i
+Seven == x = 7 /\ x' = 0
 Init == x = 0
-Next == One \/ Three"""
+Next == One \/ Some \/ Seven \/ \E i \in 1..9 : Never(i)"""
     model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next"))
-    one, three = natively(
-        model, SimulationSettings(seed=2, number=1000, steps=100)
-    ).evidence.actions
-    assert one.transitions + three.transitions == 100_000
-    assert abs(one.transitions - 25_000) < 600
+    actions = natively(model, SimulationSettings(seed=2, number=36_000, steps=2)).evidence.actions
+    steps = {action.name: action.transitions for action in actions}
+    assert sum(steps.values()) == 72_000
+    assert abs(steps["Seven"] - 2000) < 300
+    assert abs(steps["One"] - steps["Some"]) < 900
+
+
+def test_threads_take_the_same_walks(tmp_path):
+    model = model_with(tmp_path, "CONSTRAINT Within ACTION_CONSTRAINT Allowed INVARIANT Safe")
+    found = []
+    for threads in (1, 3):
+        with eager(), patch.object(walks, "count_processors", lambda threads=threads: threads):
+            evidence = natively(model, SimulationSettings(seed=3, number=5000, steps=8)).evidence
+        found.append((evidence.states, evidence.outside, evidence.actions))
+    assert found[0] == found[1]
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_walks_reach_the_second_level_of_random_modules(seed, tmp_path):
+    """Every step of the evaluator can be drawn, and no other."""
+    module, given = of_processes(seed)
+    module = module.replace("Init == /\\ w \\in P", "Init == /\\ w = (CHOOSE p \\in P : TRUE)")
+    model = TlaModel(put(tmp_path, module, given.replace("SYMMETRY All", "")))
+    options = {"keep_going": True}
+    levels = check(
+        model, engine=Engine.INTERPRET, limits=Limits(depth=2), **options
+    ).evidence.levels
+    assert natively(
+        model, SimulationSettings(seed=1, number=12_000, steps=1), **options
+    ).evidence.states == sum(levels)
 
 
 def test_an_error_comes_with_its_walk_and_levels_count_steps(tmp_path):
@@ -95,10 +125,10 @@ Next == x' = x + 0 \div (TLCGet("level") - 4)"""
 
 def test_a_kernel_with_too_many_values_is_replaced(tmp_path):
     model = TlaModel(put(tmp_path, RARE, "INIT Init NEXT Next"))
-    plan = SimulationSettings(seed=1, number=3000, steps=9)
+    plan = SimulationSettings(seed=1, number=5000, steps=9)
     with patch.object(walks, "MOST_VALUE_BYTES", 100_000):
         replaced = natively(model, plan).evidence
-    assert (replaced.at_least, replaced.transitions) == (True, 27_000)
+    assert (replaced.at_least, replaced.transitions) == (True, 45_000)
     assert 0 < replaced.states < natively(model, plan).evidence.states
     assert natively(model, plan, limits=Limits(states=99)).why is StopReason.STATES
 
@@ -107,6 +137,21 @@ def test_walks_are_validated(tmp_path):
     with (
         patch.dict(operators.DIRECT, {operator.add: "times"}),
         pytest.raises(InternalError, match="only the evaluator has a step of Tick"),
+    ):
+        natively(model_with(tmp_path, ""))
+
+
+def test_a_step_that_is_drawn_wrongly_is_noticed(tmp_path):
+    """Only the nodes that draw are wrong: they ignore a guard."""
+    compile_step = walk_batch.compile_random_step
+
+    def without_guard(program, action):
+        tick = next(x for x in action.args if x.op == "and" and x.args[0].op == "less")
+        return compile_step(program, program.t.conjunction(*tick.args[1:]))
+
+    with (
+        patch.object(walk_batch, "compile_random_step", without_guard),
+        pytest.raises(InternalError, match="only native code draws a step of Tick"),
     ):
         natively(model_with(tmp_path, ""))
 

@@ -7,10 +7,12 @@ are forced to disk by pretending that memory is full after every 50 of them.
 import json
 import operator
 import os
+import shutil
 import subprocess
 import sys
 import threading
 from contextlib import contextmanager
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
@@ -22,14 +24,15 @@ from ballotproof.model_check.explore.interruption import defer_interrupt
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.tla.native import operators
+from ballotproof.model_check.tla.native import operators, saved_tables
 from ballotproof.model_check.tla.native.search import TlaSearch
 from ballotproof.spec.lang.errors import CheckpointError, InternalError
 
 from .test_command import run
-from .test_native import put
+from .test_native import outcome, put
 from .test_threads import eager
 
+STORED = Path(__file__).parents[2] / "data" / "tla_checkpoint"
 MODULE = r"""EXTENDS Naturals, TLC, FiniteSets
 CONSTANT P
 VARIABLES knows, last, count, a, b
@@ -221,6 +224,41 @@ def test_ctrl_c_waits_for_a_checkpoint(tmp_path):
         assert natively(model, checkpoint=tmp_path / "run").why is StopReason.INTERRUPTED
     resumed = natively(model, checkpoint=tmp_path / "run", resume=True)
     assert answer(resumed) == answer(natively(model))
+
+
+def test_a_stored_checkpoint_is_resumed(tmp_path):
+    """If this fails, the meaning of a stored state has changed: raise ``saved_tables.FORMAT``, say
+    so in the changelog, and write the sample again with UPDATE_GOLDEN=1."""
+    model = model_with(tmp_path, "SYMMETRY All VIEW View CONSTRAINT Within INVARIANT Safe")
+    given = tmp_path / "It.cfg"  # with model values that no other test has numbered
+    given.write_text(given.read_text().replace("p1, p2, p3", "kept1, kept2, kept3"))
+    if os.environ.get("UPDATE_GOLDEN"):
+        shutil.rmtree(STORED, ignore_errors=True)
+        stopped_early(model, STORED)
+    folder = shutil.copytree(STORED, tmp_path / "run")
+    assert answer(natively(model, checkpoint=folder, resume=True)) == answer(natively(model))
+
+
+def test_another_format_is_refused(tmp_path):
+    model = model_with(tmp_path, "")
+    with patch.object(saved_tables, "FORMAT", "tla-0"):
+        stopped_early(model, tmp_path / "run")
+    with pytest.raises(CheckpointError, match="with another format wrote it"):
+        natively(model, checkpoint=tmp_path / "run", resume=True)
+
+
+def test_more_actions_than_fit_into_a_byte(tmp_path):
+    numbers = range(300)
+    lines = [f"A{i} == x % 3 = {i % 3} /\\ x < 400 /\\ x' = x + {300 - i}" for i in numbers]
+    lines += ["Init == x = 0", "Next == " + r" \/ ".join(f"A{i}" for i in numbers)]
+    module = "\n".join(["EXTENDS Naturals VARIABLE x", *lines])
+    path = put(tmp_path, module, "INIT Init NEXT Next CHECK_DEADLOCK FALSE")
+    expected = outcome(path, "interpret")
+    assert any(expected[4][256:])
+    assert outcome(path, "native") == expected
+    with little_memory():
+        verdict, _ = in_several_runs(TlaModel(path), tmp_path / "run")
+    assert [action.discovered for action in verdict.evidence.actions] == expected[4]
 
 
 def test_another_process_resumes(tmp_path):

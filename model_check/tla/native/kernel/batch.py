@@ -15,7 +15,7 @@ from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
 from .threads import main_thread
 from .values import copy, fill, items_equal
-from .words import div, ld, ld8, ld32, st8, sto, sto32
+from .words import div, ld, ld32, st8, sto, sto32
 
 
 def count_batches(count: int) -> int:
@@ -29,10 +29,9 @@ def holds_in_all(m: int, register: int, lanes: int, count: int, free: int) -> in
     return lanes_equal_to(found, TRUE, lanes, count, free + COLUMN) == count
 
 
-def list_changing_steps(m: int, count: int) -> int:
+def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     """Count the steps out of the PARENTS in TALLY, and list those that change the state in ORDER,
-    by parent. Return how many are listed, or -1 for a deadlock. If there are WEIGHTS, a parent
-    counts as enabling an action only if the byte at its position is 1."""
+    by parent. Return how many are listed, or -1 for a ``deadlock`` if that is checked."""
     tally = ld(m, at.TALLY)
     order = ld(m, at.ORDER)
     rows = step_at(m, 0)
@@ -45,19 +44,16 @@ def list_changing_steps(m: int, count: int) -> int:
     changing = 0
     done = 0
     for lane in range(count):
-        if ld32(ends, lane) == done and ld(m, at.DEADLOCK):
+        if ld32(ends, lane) == done and deadlock:
             sto(m, at.STUCK, ld32(ld(m, at.POSITIONS), lane) + 1)
             return -1
-        weight = 1
-        if ld(m, at.WEIGHTS):
-            weight = ld8(ld(m, at.WEIGHTS), ld32(ld(m, at.POSITIONS), lane))
         parent = ld(m, at.PARENTS) + 4 * width * lane
         for i in range(done, ld32(ends, lane)):
             step = ld32(order, i)
             row = rows + stride * step
             own = tally + 24 * ld32(row, -1)
             sto(own, 0, ld(own, 0) + 1)
-            sto(own, 1, ld(own, 1) + (weight & (ld(own, 2) != lane + 1)))
+            sto(own, 1, ld(own, 1) + (ld(own, 2) != lane + 1))
             sto(own, 2, lane + 1)
             sto32(order, changing, step)
             changing += keeps_all | 1 - items_equal(row, parent, width)
@@ -145,7 +141,7 @@ def expand_parents(m: int) -> int:
     if ld(m, at.RECORDS_USED) + ld(m, at.STEPS_USED) > ld(m, at.RECORDS_ROOM):
         return 0
     sto(m, at.WORK, ld(m, at.WORK) + 20 * ld(m, at.STEPS_USED))
-    listed = list_changing_steps(m, count)
+    listed = list_changing_steps(m, count, ld(m, at.DEADLOCK))
     if listed > 0 and ld(m, at.STEP_HOLDS):
         listed = filter_allowed_steps(m, listed)
     if listed < 0 or not compute_keys(m, listed):
@@ -185,6 +181,15 @@ def expand_batch(m: int, rows: int, parents: int, first: int, end: int) -> int:
     return expand_rows(m, rows, parents, first, end)
 
 
+def tally_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
+    """Count the steps of up to LANES stored rows in TALLY. Return whether all could be computed."""
+    load_parents(m, rows, parents, first, end)
+    if not generate_steps(m, ld(m, at.NEXT), ld(m, at.PARENT_COUNT)):
+        return 0
+    list_changing_steps(m, ld(m, at.PARENT_COUNT), 0)
+    return 1
+
+
 def append_buffered(m: int, first: int, count: int) -> int:
     """Append the records of some steps in the buffer, which have positions as their parents. Return
     whether all have a key."""
@@ -215,3 +220,23 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
             verdict = at.IS_INSIDE if ld32(within, i) == TRUE else at.IS_OUTSIDE
             undecided = (ld32(holds, i) != TRUE) | (ld32(within, i) == at.BAD)
             st8(verdicts, first + i, at.IS_UNDECIDED if undecided else verdict)
+
+
+# ------------------------------------------- the hooks of native.program.batch_store.Hooks
+def expand_stored_level(m: int, rows: int, parents: int, first: int, end: int) -> int:
+    """Make the records of the stored states from number ``first`` to ``end`` a batch. Return its
+    size, or -1 if one of them needs the evaluator."""
+    level = ld(m, at.NEXT_LEVEL)
+    if level:
+        fill(ld(m, at.LEVELS), 2 * level + 1, LANES)
+        fill(ld(m, at.LEVELS) + COLUMN, 2 * level + 3, LANES)
+        sto(m, at.NEXT_LEVEL, level + 1)
+    rows += ld(m, at.ROW_BYTES) * first
+    if expand_batch(m, rows, parents + 4 * first, 0, end - first) < end - first:
+        return -1
+    return ld(m, at.RECORDS_USED)
+
+
+def check_stored_rows(m: int, rows: int, first: int, total: int, verdicts: int) -> None:
+    """Write the verdicts of the stored states from number ``first`` on."""
+    check_rows(m, rows + ld(m, at.ROW_BYTES) * first, ld(m, at.ROW_BYTES), total, verdicts)

@@ -9,6 +9,10 @@ of the automaton is four words: the atoms that it tests, their required values, 
 eventualities that it postpones. The product is written in the format of the cycle detection that
 both languages share, :mod:`....native.kernels.cycles`. There each eventuality is a weak fairness
 condition that is enabled everywhere, and taken by each edge that does not postpone it.
+
+The RECURRENCES (:mod:`....explore.recurrence`) are further conditions, one bit each, which are
+enabled where their TRIGGERS hold and taken where their GOALS do. Both are lists of conjunctions of
+three words: the atoms that one tests, their required values, and its bit. A bit of 0 ends the list.
 """
 
 from __future__ import annotations
@@ -36,13 +40,18 @@ def open_nodes(m: int, end: int) -> None:
     sto(m, at.LINKED, max(ld(m, at.LINKED), end))
 
 
-def add_edges(m: int, records: int, count: int, first: int, end: int) -> int:
+def add_batch_edges(m: int, rows: int, count: int, first: int, end: int) -> None:
+    """Add the edges of the first thread's batch. This is a hook of the store."""
+    add_edges(m, ld(m, at.RECORDS), count, first, end)
+
+
+def add_edges(m: int, records: int, count: int, first: int, end: int) -> None:
     """Add the edges of some records, whose hashes have been replaced by the numbers of their
-    states. The frontier begins at node ``first``, and is expanded up to node ``end``. Return
-    whether there was room."""
+    states. The frontier begins at node ``first``, and is expanded up to node ``end``."""
     edges = ld(m, at.EDGES)
     if ld(m, at.EDGES_USED) + count + end - ld(m, at.LINKED) >= ld(m, at.EDGES_ROOM):
-        return 0
+        sto(m, at.FULL, 1)
+        return
     for i in range(count):
         tail = records + ld(m, at.RECORD_BYTES) * i + ld(m, at.ROW_BYTES)
         v = first + ld32(tail, 2)
@@ -57,7 +66,6 @@ def add_edges(m: int, records: int, count: int, first: int, end: int) -> int:
         sto(m, at.EDGES_USED, used + new)
         sto(ld(m, at.FIRST_EDGE), v + 1, used + new)
     open_nodes(m, end)
-    return 1
 
 
 def drop_outside_edges(m: int, parents: int) -> None:
@@ -185,6 +193,15 @@ def number_pair(p: int, pair: int, parent: int) -> int:
     return node
 
 
+def match_recurrences(p: int, conjunctions: int, truths: int) -> int:
+    """Return a word of conditions that lacks only the recurrences without a true conjunction."""
+    found = ~ld(p, at.RECURRENCES)
+    while ld(conjunctions, 2):
+        found |= ld(conjunctions, 2) * (truths & ld(conjunctions, 0) == ld(conjunctions, 1))
+        conjunctions += 24
+    return found
+
+
 def add_product_edges(m: int, p: int, node: int) -> int:
     """Add the edges of a node, and return whether there was room. The first edge leads nowhere,
     and only carries the concerns that are enabled."""
@@ -195,7 +212,8 @@ def add_product_edges(m: int, p: int, node: int) -> int:
     edges = ld(p, at.ARCS)
     used = ld(ld(p, at.FIRST_ARC), node)
     most = (first_edge(m, v + 1) - first_edge(m, v)) * (ld(moves, 1) - ld(moves, 0)) + 1
-    label = intern_label(p, ld(ld(m, at.ENABLED), v), -1)
+    triggered = match_recurrences(p, ld(p, at.TRIGGERS), ld(ld(m, at.TRUTHS), first_edge(m, v)))
+    label = intern_label(p, ld(ld(m, at.ENABLED), v), triggered)
     if label < 0 or used + most > ld(p, at.ARCS_ROOM):
         return 0
     sto(edges, used, label << 32 | 0xFFFFFFFF)
@@ -204,7 +222,8 @@ def add_product_edges(m: int, p: int, node: int) -> int:
         words = ld(p, at.MOVES) + 32 * move
         for e in range(first_edge(m, v), first_edge(m, v + 1)):
             if ld(ld(m, at.TRUTHS), e) & ld(words, 0) == ld(words, 1):
-                label = intern_label(p, ld(ld(m, at.TAKEN), e), ~ld(words, 3))
+                met = match_recurrences(p, ld(p, at.GOALS), ld(ld(m, at.TRUTHS), e))
+                label = intern_label(p, ld(ld(m, at.TAKEN), e), met & ~ld(words, 3))
                 if label < 0:
                     return 0
                 to = number_pair(p, ld32(ld(m, at.EDGES), e) << shift | ld(words, 2), node)

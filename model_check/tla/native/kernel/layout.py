@@ -30,7 +30,8 @@ COMPARABLE = sum(
 COUNT, COST, X, Y, Z, OPERANDS = range(1, 7)
 MOST_OPERANDS = 4096
 
-LANES = 1024
+LANE_BITS = 10
+LANES = 1 << LANE_BITS
 SLACK = 64  # bytes after a list that instructions for several items may touch
 COLUMN = 4 * LANES + SLACK
 
@@ -40,6 +41,7 @@ VALUES = 0
 
 # Registers that only the first thread has. STATES and OUTSIDE count packed states.
 VALUES_USED, HEAP_USED = 8, 9  # a cache line away from VALUES
+NEXT_LEVEL = 24  # of the states that a hook expands next; 0 if TLCGet does not ask for it
 STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
 EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)
 
@@ -56,10 +58,10 @@ COPIED = range(48, 80)
 # Registers of each thread. TALLY and TOTALS have three words for each action.
 (
     OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
-    FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS, WEIGHTS,
+    FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
     STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
     TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED,
-) = range(88, 121)  # fmt: skip
+) = range(88, 120)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)
@@ -98,15 +100,19 @@ IS_INSIDE, IS_OUTSIDE, IS_UNDECIDED = range(3)
 # and the layout of a node, which is that of native.machine.interface.Node.
 (
     SHIFT, MOVES, FIRST_MOVE, PAIR_NODES, NODE_PAIRS, NODE_ORDER, NODE_FIELDS, NODE_COUNT,
-    FIRST_ARC, ARCS, ARCS_ROOM, LABEL_INDEX, LABEL_ROWS, LABEL_MASK, LABEL_COUNT, PRODUCT,
-) = range(16)  # fmt: skip
+    FIRST_ARC, ARCS, ARCS_ROOM, LABEL_INDEX, LABEL_ROWS, LABEL_MASK, LABEL_COUNT,
+    RECURRENCES, GOALS, TRIGGERS, PRODUCT,
+) = range(19)  # fmt: skip
 FIELDS, PARENT_FIELD, RANK_FIELD = 8, 0, 4
 
-# The words that describe random WALKS.
-(
-    DIGESTS, DIGESTED, SEEDS, FLOORS, WAITING, DRAWN, DRAWN_VERDICTS, REJECTED, STEP_COUNTS,
-    EXPANDED, WALKS,
-) = range(11)  # fmt: skip
+# The words that describe one step of many random WALKS: the seed of each walk, the number of the
+# step, the node that draws a step, and the rows and outcomes before the step and after it.
+SEEDS, STEP_NUMBER, DRAW, ROWS_BEFORE, OUTCOMES_BEFORE, ROWS_AFTER, OUTCOMES_AFTER, WALKS = range(8)
+# The outcome of a step is its action, or one of these. SUSPECT less the action is for a step that
+# may violate a property.
+ENDED, NOT_COMPUTED, DEADLOCKED, SUSPECT = range(-1, -5, -1)
+# Where the stack has, for each walk, its random word and the last step that it has rejected.
+SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
 
 # What a loop makes of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)

@@ -1,115 +1,142 @@
-"""Choose the steps of many random walks at once.
+"""Let many random walks take one step; :mod:`.random_steps` draws it.
 
-A walk must depend only on its seed and its number. The numbers of values depend on all that was
-computed before, so a step is drawn by a *digest* of its contents: the walk takes the step whose
-digest, mixed with the walk's own random number, is least.
-
-``w`` is the address of the words that describe the walks: see WALKS in the layout.
+``w`` is the address of the words that describe the step: see WALKS in the layout. The target of
+each step that ACTION_CONSTRAINT allows becomes a record, with its verdict in place of the parent.
+TOTALS counts the steps of each action, and has the number of a walk that took one.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .layout import WIDTH
+from .batch import begin_batch, count_batches
+from .control import evaluate_into
+from .layout import BAD, COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
+from .random_steps import scramble
+from .steps import bind_inputs, load_parents, set_level, step_at
 from .threads import main_thread
-from .values import copy, item, mix_hash, shape, size
-from .words import ld, ld8, ld32, lshr, st8, sto, sto32
+from .values import copy, fill, items_equal
+from .words import ld, ld32, sto, sto32
 
 
-def scramble(h: int, x: int) -> int:
-    h = mix_hash(h, x)
-    h = mix_hash(0, h ^ lshr(h, 32))
-    return h ^ lshr(h, 29)
-
-
-def digest_of(w: int, v: int) -> int:
-    return v if v & 1 or v < at.FIRST_VALUE else ld(ld(w, at.DIGESTS), v >> 1)
-
-
-def digest_new_values(m: int, w: int) -> None:
-    """Compute the digests of the values made since the last call. The parts of a value are older
-    than the value. The order within a set or a function follows their numbers, so it is ignored."""
-    v = max(ld(w, at.DIGESTED), at.FIRST_VALUE)
-    while v < ld(main_thread(m), at.HEAP_USED):
-        of = shape(m, v)
-        total = min(of, at.FUNCTION)
-        for i in range(size(m, v)):
-            place = 0 if of == at.SET else i + 1
-            if of > at.FUNCTION:
-                place = digest_of(w, item(m, of, i))
-            total += scramble(scramble(1, place), digest_of(w, item(m, v, i)))
-        sto(ld(w, at.DIGESTS), v >> 1, scramble(2, total))
-        v = v + size(m, v) + 3 & -2
-    sto(w, at.DIGESTED, v)
-
-
-def digest_records(m: int, w: int) -> None:
-    """Write the digest of each record's state and action in the place of its hash."""
-    digest_new_values(m, w)
-    for i in range(ld(m, at.RECORDS_USED)):
-        record = ld(m, at.RECORDS) + ld(m, at.RECORD_BYTES) * i
-        tail = record + ld(m, at.ROW_BYTES)
-        h = ld32(tail, 3)
-        for j in range(ld(m, WIDTH)):
-            h = scramble(h, digest_of(w, ld32(record, j)))
-        sto(tail, 0, h)
-
-
-def draw_steps(m: int, w: int, step: int) -> int:
-    """For each walk that is WAITING, copy the record to DRAWN that has the least priority above the
-    one that it drew last. Records are sorted by walk. Return how many are drawn."""
-    record_bytes = ld(m, at.RECORD_BYTES)
-    tails = ld(m, at.RECORDS) + ld(m, at.ROW_BYTES)
+def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
+    """Write the number of a step for each lane that has one. Leave only those in the list, and
+    return how many they are. The walks of the others end, or need the evaluator."""
+    set_level(m, 0)
+    bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.EVERY), lanes, count)
+    evaluate_into(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
     drawn = 0
-    i = 0
-    while i < ld(m, at.RECORDS_USED):
-        walk = ld32(tails + record_bytes * i, 2)
-        salt = scramble(ld(ld(w, at.SEEDS), walk), step)
-        floor = ld(ld(w, at.FLOORS), walk)
-        best = -1
-        least = 1 << 62
-        while i < ld(m, at.RECORDS_USED) and ld32(tails + record_bytes * i, 2) == walk:
-            priority = lshr(scramble(salt, ld(tails + record_bytes * i, 0)), 3) + 1
-            if floor < priority < least:
-                best = i
-                least = priority
-            i += 1
-        if best >= 0 and ld8(ld(w, at.WAITING), walk):
-            sto(ld(w, at.FLOORS), walk, least)
-            record = ld(m, at.RECORDS) + record_bytes * best
-            copy(ld(w, at.DRAWN) + record_bytes * drawn, record, record_bytes >> 2)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        v = ld32(steps, lane)
+        walk = ld32(ld(m, at.POSITIONS), lane)
+        if v & 1:
+            sto32(steps, lane, v >> 1)
+            sto32(lanes, drawn, lane)
             drawn += 1
+        elif v == BAD:
+            sto32(ld(w, at.OUTCOMES_AFTER), walk, at.NOT_COMPUTED)
+        elif ld(m, at.DEADLOCK) and not ld32(ld(m, at.STACK) + at.REJECTED, lane):
+            sto32(ld(w, at.OUTCOMES_AFTER), walk, at.DEADLOCKED)
     return drawn
 
 
-def take_drawn(m: int, w: int, count: int, rows: int, alive: int) -> int:
-    """Count the DRAWN steps, and move each walk whose VERDICT is inside the constraints to its new
-    row. Those records stay in DRAWN, and the others go to REJECTED. Return how many stay."""
-    record_bytes = ld(m, at.RECORD_BYTES)
-    row_bytes = ld(m, at.ROW_BYTES)
-    taken = 0
-    for i in range(count):
-        record = ld(w, at.DRAWN) + record_bytes * i
-        walk = ld32(record + row_bytes, 2)
-        action = ld32(record + row_bytes, 3)
-        sto(ld(w, at.STEP_COUNTS), action, ld(ld(w, at.STEP_COUNTS), action) + 1)
-        to = ld(w, at.REJECTED) + record_bytes * (i - taken)
-        if ld8(ld(w, at.DRAWN_VERDICTS), i) == at.IS_INSIDE:
-            to = ld(w, at.DRAWN) + record_bytes * taken
-            taken += 1
-            st8(ld(w, at.WAITING), walk, 0)
-            sto32(alive, walk, 0)
-            for j in range(row_bytes >> 3):
-                sto(rows + row_bytes * walk, j, ld(record, j))
-        for j in range(record_bytes >> 3):
-            sto(to, j, ld(record, j))
-    return taken
+def check_drawn_steps(m: int, lanes: int, count: int, steps: int, out: int) -> None:
+    """Fill four columns: whether the properties of each step hold, whether it is allowed, whether
+    the invariants of its target hold, and whether that is within the constraints."""
+    free = out + 4 * COLUMN
+    if ld(m, at.STEP_HOLDS):
+        bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
+        evaluate_into(m, ld(m, at.STEP_HOLDS), lanes, count, out, free)
+        evaluate_into(m, ld(m, at.ALLOWED), lanes, count, out + COLUMN, free)
+    else:
+        fill(out, TRUE, 2 * COLUMN >> 2)
+    set_level(m, 1)
+    bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
+    evaluate_into(m, ld(m, at.HOLDS), lanes, count, out + 2 * COLUMN, free)
+    evaluate_into(m, ld(m, at.WITHIN), lanes, count, out + 3 * COLUMN, free)
 
 
-def note_first_visits(m: int, w: int, count: int) -> None:
-    """The hashes of the DRAWN records have been replaced by the numbers of their states. Give a
-    walk the weight 1 if it is the first to expand its state, and note that it is EXPANDED."""
+def move_walk(m: int, w: int, walk: int, row: int, outcome: int) -> None:
+    """Give a walk its next state. The rows beside it may belong to another thread."""
+    sto32(ld(w, at.OUTCOMES_AFTER), walk, outcome)
+    to = ld(w, at.ROWS_AFTER) + ld(m, at.ROW_BYTES) * walk
+    for j in range(ld(m, WIDTH)):
+        sto32(to, j, ld32(row, j))
+
+
+def count_walk_step(m: int, walk: int, action: int) -> None:
+    totals = ld(m, at.TOTALS) + 24 * action
+    sto(totals, 0, ld(totals, 0) + 1)
+    sto(totals, 2, walk)
+
+
+def record_visit(m: int, row: int, action: int, verdict: int) -> None:
+    """Append a record of a state that a walk has reached."""
+    used = ld(m, at.RECORDS_USED)
+    if used == ld(m, at.RECORDS_ROOM):
+        sto(m, at.FULL, 1)
+        return
+    record = ld(m, at.RECORDS) + ld(m, at.RECORD_BYTES) * used
+    sto32(copy(record, row, ld(m, WIDTH)), 0, 0)
+    sto(record + ld(m, at.ROW_BYTES), 1, verdict | action << 32)
+    sto(m, at.RECORDS_USED, used + 1)
+
+
+def take_drawn_steps(m: int, w: int, lanes: int, count: int, steps: int, checks: int) -> int:
+    """Move the walks whose steps the constraints admit. Leave in the list those that must draw
+    again, and return how many they are."""
+    rejected = ld(m, at.STACK) + at.REJECTED
+    again = 0
     for i in range(count):
-        tail = ld(w, at.DRAWN) + ld(m, at.RECORD_BYTES) * i + ld(m, at.ROW_BYTES)
-        st8(ld(m, at.WEIGHTS), ld32(tail, 2), 1 - ld8(ld(w, at.EXPANDED), ld(tail, 0)))
-        st8(ld(w, at.EXPANDED), ld(tail, 0), 1)
+        lane = ld32(lanes, i)
+        walk = ld32(ld(m, at.POSITIONS), lane)
+        row = step_at(m, ld32(steps, lane))
+        action = ld32(row, -1)
+        allowed = ld32(checks + COLUMN, lane)
+        within = ld32(checks + 3 * COLUMN, lane) if allowed == TRUE else allowed
+        if ld32(checks, lane) != TRUE or ld32(checks + 2 * COLUMN, lane) != TRUE or within == BAD:
+            move_walk(m, w, walk, row, at.SUSPECT - action)
+            continue
+        count_walk_step(m, walk, action)
+        if allowed == TRUE:
+            record_visit(m, row, action, at.IS_OUTSIDE if within == FALSE else at.IS_INSIDE)
+        elif not items_equal(row, ld(m, at.PARENTS) + 4 * ld(m, WIDTH) * lane, ld(m, WIDTH)):
+            sto(main_thread(m), at.CUT, 1)
+        if within == TRUE:
+            move_walk(m, w, walk, row, action)
+        else:
+            sto32(row, -2, ld32(rejected, lane))
+            sto32(rejected, lane, ld32(steps, lane) + 1)
+            sto32(lanes, again, lane)
+            again += 1
+    return again
+
+
+def advance_walks(m: int, w: int, first: int, end: int) -> int:
+    """Let the walks from ``first`` to ``end`` take a step, as a new batch. Return the least of
+    their outcomes and ENDED."""
+    lanes = ld(m, at.STACK) + at.WALK_STACK
+    steps = lanes + COLUMN
+    outcomes = ld(w, at.OUTCOMES_AFTER)
+    begin_batch(m)
+    for walk in range(first, end):
+        sto32(outcomes, walk, at.ENDED)
+    for part in range(count_batches(end - first)):
+        start = first + LANES * part
+        stop = min(start + LANES, end)
+        load_parents(m, ld(w, at.ROWS_BEFORE), ld(w, at.OUTCOMES_BEFORE), start, stop)
+        count = ld(m, at.PARENT_COUNT)
+        for lane in range(count):
+            seed = ld(ld(w, at.SEEDS), ld32(ld(m, at.POSITIONS), lane))
+            sto(ld(m, at.STACK) + at.SALTS, lane, scramble(seed, ld(w, at.STEP_NUMBER)))
+        fill(ld(m, at.STACK) + at.REJECTED, 0, count)
+        copy(lanes, ld(m, at.EVERY), count)
+        sto(m, at.STEPS_USED, 0)
+        while count:
+            count = draw_steps(m, w, lanes, count, steps)
+            check_drawn_steps(m, lanes, count, steps, steps + COLUMN)
+            count = take_drawn_steps(m, w, lanes, count, steps, steps + COLUMN)
+    least = at.ENDED
+    for walk in range(first, end):
+        least = min(least, ld32(outcomes, walk))
+    return least
