@@ -26,7 +26,8 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Compiled
 from ..program.batch_store import MOST_VERDICTS, THIN, Hooks, StoreProgram, Verdict
-from .store import STATES, Shard, StateFiles
+from .store import STATES, Shard
+from .store_interfaces import StateFiles
 
 __all__ = ["Batch", "BatchShard", "BatchStore", "Reference", "SuccessorGenerator"]
 

@@ -1,15 +1,14 @@
-"""A search put down in a directory, so that it can be taken up again.
+"""The files of a checkpoint, from which a search can be resumed.
 
 The directory holds a *header*, ``search.json``, and for each shard a file of keys and one of
-parents. States are only ever added, so a checkpoint appends those that are new to the files, and
-then puts a new header in the place of the old one, at once. What the header does not speak of does
-not count: whenever the process is killed, the checkpoint before it is whole. Each piece that was
-appended has its SHA-256 in the header.
+parents. States are only ever added, so a checkpoint appends the new ones to the files, and then
+replaces the header atomically. Data that the header does not list is ignored, so the previous
+checkpoint stays intact whenever the process is killed. The header has the SHA-256 of each chunk.
 
-The actions that have discovered the states of the level being reached may still change; they are
-in a file of their own, which each checkpoint writes anew.
+The actions that discovered the states of the unfinished level may still change. They are in a
+separate file, which each checkpoint writes again.
 
-A *generation* of files ends when the states are divided anew among shards.
+A *generation* of files ends when the states are repartitioned among shards.
 """
 
 from __future__ import annotations
@@ -44,47 +43,46 @@ CHUNK = 1 << 24
 
 
 class StateChunk(msgspec.Struct, frozen=True):
-    """So many states that were appended at once."""
+    """States that were appended together: their number and their checksums."""
 
     states: int
     sum: int
-    """Of their keys, as the program computes it whenever it reads them."""
+    """The checksum of their keys, which native code computes again whenever it reads them."""
     keys: str
     parents: str
 
 
 class ValueChunk(msgspec.Struct, frozen=True):
-    """Bytes that were appended at once to the file of values."""
+    """Bytes that were appended together to the file of values."""
 
     size: int
     sha256: str
 
 
 class ShardHeader(msgspec.Struct, frozen=True, kw_only=True):
-    """One shard: how far it is, and its pieces."""
+    """The progress of one shard, and its chunks."""
 
     next: int
     inside: int
     counts: list[int]
     pieces: list[StateChunk]
     tail: str
-    """The SHA-256 of the actions of the level being reached."""
+    """The SHA-256 of the actions of the unfinished level."""
 
 
 class Header(msgspec.Struct, frozen=True, kw_only=True):
-    """All that a search has to know to go on, but the states."""
+    """Everything that a search needs to resume, except the states."""
 
     format: str = "ballotproof checkpoint"
     version: int = VERSION
     program: str
-    """The SHA-256 of the generated program, which is made of the specification and the bounds."""
+    """The SHA-256 of the generated program, which depends on the specification and the bounds."""
     model: str = ""
-    """What was searched for what, whatever program is made of it:
-    :func:`.checkpoint_matching.model_digest`."""
+    """The model and its checked properties: :func:`.checkpoint_matching.model_digest`."""
     written_by: str = ""
-    """The text of ballotproof, by its hash."""
+    """The hash of the source code of ballotproof."""
     actions: list[str] = []
-    """In the order of their counts. Version 1 wrote neither these, nor the model, nor who wrote."""
+    """In the order of their counts. Version 1 wrote no ``actions``, ``model`` or ``written_by``."""
     options: dict[str, Any]
     generation: int
     serial: int
@@ -102,10 +100,10 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     """States within the constraint when the level began."""
     seconds: float
     witnesses: list[list[int]] = []
-    """The words of states in which something was seen for the first time."""
+    """The words of the states that first satisfied a premise or a ``@reachable`` property."""
     deadlock: bool
     forgets: bool = False
-    """Whether states beyond the constraint are missing."""
+    """Whether states outside the constraint were not stored."""
     home: str = "0"
     """The bits of a key that decide its shard, in hexadecimal (:mod:`.partition_bits`)."""
     values: list[ValueChunk] = []
@@ -126,7 +124,7 @@ def has_checkpoint(folder: Path) -> bool:
 
 
 def read_header(folder: Path) -> Header:
-    """**Errors** UsageError when there is no checkpoint; CheckpointError when it is damaged."""
+    """Read the header. **Errors** UsageError without a checkpoint; CheckpointError if damaged."""
     try:
         text = (folder / HEADER).read_bytes()
     except FileNotFoundError:
@@ -145,26 +143,29 @@ def read_header(folder: Path) -> Header:
     if header.version not in (2, 3, VERSION):
         raise CheckpointError(
             f"{folder}: the checkpoint is of version {header.version}, and this is a program for "
-            f"version {VERSION}; start the search anew in another directory"
+            f"version {VERSION}; start the search again in another directory"
         )
     return header
 
 
 def damaged_file_error(path: Path) -> CheckpointError:
     return CheckpointError(
-        f"{path} is damaged: it is not what was written; start the search anew in another directory"
+        f"{path} is damaged: it is not what was written; "
+        "start the search again in another directory"
     )
 
 
 class CheckpointFiles:
-    """The files of one search. **Errors** of all that writes: OSError, with the checkpoint before
-    still whole."""
+    """The state files of one search.
+
+    **Errors** OSError from every method that writes; the previous checkpoint is then still intact.
+    """
 
     def __init__(self, folder: Path, code: Code, stride: int, *, passing: bool = False) -> None:
         self.folder = folder
         self.code = code
         self.stride = stride
-        self.passing = passing  # of no use to another process: nothing is left behind
+        self.passing = passing  # temporary files, which are removed on closing
         self.generation = 0
         self.serial = 0
         self.pieces: list[list[StateChunk]] = []
@@ -173,14 +174,14 @@ class CheckpointFiles:
 
     # ---------------------------------------------------------------------------- writing
     def begin_generation(self, shards: int) -> None:
-        """A new generation, with no state in it."""
+        """Start a new, empty generation of files."""
         self.close()
         self.folder.mkdir(parents=True, exist_ok=True)
         taken = [int(path.name.split("-")[0]) for path in _list_state_files(self.folder)]
         self.generation = max([0, self.generation, *taken]) + 1
         self.pieces, self.segments = [[] for _ in range(shards)], []
         self.files = [self._open(i, "x+b") for i in range(shards)]
-        if self.passing and os.name == "posix":  # gone as soon as they are closed
+        if self.passing and os.name == "posix":  # open files outlive their names
             self._remove_directory()
 
     def _open(self, shard: int, mode: Literal["x+b", "r+b"]) -> tuple[BinaryIO, BinaryIO]:
@@ -206,14 +207,14 @@ class CheckpointFiles:
         return sum(p.states for p in self.pieces[shard])
 
     def append(self, shard: Shard) -> None:
-        """Write the states that are not yet written."""
+        """Append the shard's unwritten states to its files."""
         at = shard.number
         first = self.count_written(at)
         states = shard.count - first
         if states <= 0:
             return
         keys, parents = self.files[at]
-        # What a checkpoint that failed has left behind is overwritten.
+        # This overwrites whatever a failed checkpoint has left behind.
         keys.seek(first * self.stride)
         parents.seek(first * 4)
         view = self.code.view
@@ -234,7 +235,7 @@ class CheckpointFiles:
         )
 
     def append_values(self, table: memoryview) -> list[ValueChunk]:
-        """Write what an append-only table of values has gained, and return all its segments."""
+        """Write the new part of an append-only table of values, and return all its chunks."""
         written = sum(segment.size for segment in self.segments)
         path, new = _values_path(self.folder, self.generation), table[written:]
         with open(path, "r+b" if written else "wb", buffering=0) as file:
@@ -246,7 +247,7 @@ class CheckpointFiles:
         return self.segments
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None:
-        """The keys of states from number ``first`` on. **Errors** CheckpointError, OSError."""
+        """Read the keys of states from number ``first`` on. **Errors** CheckpointError, OSError."""
         self._read(shard, 0, first * self.stride, view)
 
     def read_parents(self, shard: int, first: int, view: memoryview) -> None:
@@ -263,8 +264,10 @@ class CheckpointFiles:
             at += got
 
     def drop_stored_candidates(self, shard: Shard) -> None:
-        """Strike out the candidates of a shard that are on disk; all that is there is read.
-        **Errors** CheckpointError, OSError."""
+        """Scan the shard's file, and drop the candidate states that are in it.
+
+        **Errors** CheckpointError, OSError.
+        """
         shard.mark_candidates()
         at = 0
         reached = shard.first + shard.size
@@ -281,15 +284,18 @@ class CheckpointFiles:
 
     @property
     def size_bytes(self) -> int:
-        """What the files of states hold."""
+        """The total size of the files of keys and parents."""
         return sum(p.states for row in self.pieces for p in row) * (self.stride + 4)
 
     def write_new_states(
         self, shards: Sequence[Shard], fresh: Sequence[int], done: Sequence[tuple[int, list[int]]]
     ) -> list[ShardHeader]:
-        """Write what is new of all shards; what the header is to say of them. The states found last
-        begin at ``fresh``. How many of the level before are ``done``, with the steps of each action
-        and the states that had one, is known as of the last edge."""
+        """Write the new states of all shards, and return the shards' entries for the header.
+
+        The unfinished level begins at ``fresh``. For each shard, ``done`` has the number of
+        expanded states of the level before, and the counts of actions, as of the last batch
+        boundary.
+        """
         for shard in shards:
             self.append(shard)
         tails = self._write_tails(shards, fresh)
@@ -305,7 +311,7 @@ class CheckpointFiles:
         ]
 
     def _write_tails(self, shards: Sequence[Shard], fresh: Sequence[int]) -> list[str]:
-        """The actions of the states that were found last, from number ``fresh`` on."""
+        """Write the actions that discovered the states from ``fresh`` on; return their digests."""
         self.serial += 1
         digests = []
         for shard, first in zip(shards, fresh, strict=True):
@@ -320,7 +326,7 @@ class CheckpointFiles:
         return digests
 
     def commit(self, header: Header) -> None:
-        """Put a header in the place of the one before, and remove what it no longer needs."""
+        """Replace the header atomically, and remove the files that it no longer needs."""
         raw = msgspec.json.encode(header)
         signed = ChecksummedHeader(hashlib.sha256(raw).hexdigest(), msgspec.Raw(raw))
         beside = self.folder / f"{HEADER}.new"
@@ -334,7 +340,7 @@ class CheckpointFiles:
         _remove_unneeded_files(self.folder, {*needed, _values_path(self.folder, self.generation)})
 
     def finish(self) -> None:
-        """The search is over: there is nothing to take up."""
+        """Delete the checkpoint, because the search has ended."""
         self.close()
         discard(self.folder)
 
@@ -354,8 +360,10 @@ class CheckpointFiles:
 
     # ---------------------------------------------------------------------------- reading
     def load(self, header: Header, shards: Sequence[Shard], *, into_memory: bool) -> None:
-        """The states of a checkpoint into shards that are empty, or only those that they are on
-        disk, and go on with its files. **Errors** CheckpointError."""
+        """Load a checkpoint into empty shards, and continue to use its files.
+
+        Unless ``into_memory``, the states stay on disk. **Errors** CheckpointError.
+        """
         self.close()
         self.generation, self.serial = header.generation, header.serial
         self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
@@ -431,8 +439,7 @@ def _remove_unneeded_files(folder: Path, needed: set[Path]) -> None:
 
 
 def _list_state_files(folder: Path) -> list[Path]:
-    """The files of all generations: a process that is killed while it removes them may have
-    left any."""
+    """List the files of all generations; a process killed during clean-up may have left any."""
     endings = "keys", "parents", "tail", "values"
     return [path for ending in endings for path in folder.glob(f"*-*.{ending}")]
 
@@ -448,7 +455,7 @@ def _sync_folder(folder: Path) -> None:
 
 
 def _write_all(file: Any, data: memoryview) -> None:
-    """All of it, though a write may be short."""
+    """Write all the data, even if a single write is short."""
     at = 0
     while at < len(data):
         written = file.write(data[at : at + CHUNK])
@@ -458,7 +465,7 @@ def _write_all(file: Any, data: memoryview) -> None:
 
 
 def _hash_next_bytes(file: Any, size: int) -> str | None:
-    """The SHA-256 of the next so many bytes."""
+    """Return the SHA-256 of the next ``size`` bytes, or None if the file is shorter."""
     digest = hashlib.sha256()
     while size:
         data = file.read(min(size, CHUNK))
@@ -470,7 +477,7 @@ def _hash_next_bytes(file: Any, size: int) -> str | None:
 
 
 def _read_and_hash(file: Any, view: memoryview) -> str | None:
-    """Fill a view; the SHA-256 of what was read, or None if there was too little."""
+    """Fill a view from a file, and return its SHA-256, or None if the file is shorter."""
     digest = hashlib.sha256()
     at = 0
     while at < len(view):

@@ -1,15 +1,18 @@
-"""Whether the states of a checkpoint are those of today's program, though another one wrote them.
+"""Verify that a checkpoint from another release matches the search that is to resume it.
 
-A checkpoint outlives the release of ballotproof that wrote it, and whatever has changed since in
-the programs that are generated. So it is judged by what it holds:
+A checkpoint outlives the release that wrote it, and the generated programs may have changed since.
+So it is verified by its contents, in four ways.
 
-* The sums of all keys are computed anew. The hash that makes them also deals states to shards.
-* The first levels are searched anew: all of them up to a million states. Each has to have the very
-  keys that are stored, and to break no claim.
-* The steps out of the states that were expanded are counted anew, unless these are very many. There
-  have to be as many of each action.
-* Of the states beyond, some from everywhere have to follow from those they were reached from, and
-  to break no claim, by the word of the interpreter.
+1. The checksums of all keys are computed again. The same hash assigns states to shards.
+
+2. The first levels, up to a million states, are searched again. Each must have exactly the stored
+keys, and violate no property.
+
+3. The steps out of the expanded states are counted again, unless there are very many. Each action
+must have the stored number.
+
+4. The interpreter checks a sample of the deeper states: each must follow from its parent, and
+violate no property.
 """
 
 from __future__ import annotations
@@ -38,20 +41,20 @@ from .store import OUTSIDE, WINDOW, Shard
 __all__ = ["is_same_search", "model_digest", "program_digest", "verify_loaded_states"]
 
 SEARCHED = 1_000_000
-"""So many states, about, are searched anew."""
+"""About this many states are searched again."""
 COUNTED = 100_000_000
-"""The steps out of no more states are counted anew."""
+"""Steps are counted again only if at most this many states were expanded."""
 SOME = 300
-"""So many of the others are looked at."""
+"""About this many of the deeper states are checked by the interpreter."""
 
 Level = tuple[int, int, int]
-"""The states of a level, those of them within the constraint, and the sum of their keys."""
+"""A level's number of states, how many satisfy the constraint, and the checksum of their keys."""
 
 
 def model_digest(
     system: Interpreter, claims: PropertyChecker, symmetry: SymmetryGroup | None
 ) -> str:
-    """A name for a model and what is checked of it, whatever program is made of them."""
+    """Return a digest of a model and its checked properties, independent of the native code."""
     return key(
         [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
     )
@@ -69,8 +72,10 @@ def is_same_search(
     symmetry: SymmetryGroup | None,
     source: Source,
 ) -> bool:
-    """Whether a checkpoint is of this very search. If not, it has to be compared, as another
-    release wrote it. **Errors** CheckpointError for another search."""
+    """Whether this release wrote the checkpoint for the same program.
+
+    If not, its states have to be verified. **Errors** CheckpointError for a different search.
+    """
     today = _is_from_this_release(header)
     if (
         (today and header.model != model_digest(system, claims, symmetry))
@@ -85,7 +90,7 @@ def is_same_search(
 
 
 def _is_from_this_release(header: Header) -> bool:
-    """Whether this ballotproof wrote a checkpoint: the same model has the same name then."""
+    """Whether this release wrote the checkpoint, so that equal models have equal digests."""
     return bool(header.written_by) and header.written_by == source_digest()
 
 
@@ -97,7 +102,7 @@ def _other_search_error(header: Header, archive: CheckpointFiles) -> CheckpointE
             "specification as it is today"
         )
     return CheckpointError(
-        f"{archive.folder} is a checkpoint of another search: {since}; start anew in another "
+        f"{archive.folder} is a checkpoint of another search: {since}; start again in another "
         "directory"
     )
 
@@ -109,8 +114,10 @@ def verify_loaded_states(
     claims: PropertyChecker,
     states: DecodedStates,
 ) -> None:
-    """Compare the states that another program has stored, and that are loaded, with those that this
-    one finds. **Errors** CheckpointError where they are others."""
+    """Compare the loaded states of another program with those that this one finds.
+
+    **Errors** CheckpointError if they differ.
+    """
     code, source = states.code, states.source
     initial: dict[tuple[int, ...], tuple[list[int], bool]] = {}
     try:
@@ -135,7 +142,7 @@ def verify_loaded_states(
 def _are_sampled_steps_valid(
     level: int, system: Interpreter, claims: PropertyChecker, states: DecodedStates
 ) -> bool:
-    """Whether some of the states from this level on follow from those they were reached from."""
+    """Whether sampled states from this level on follow from their parents."""
     beyond = states.starts[level:]
     if not beyond:
         return True
@@ -151,8 +158,8 @@ def _are_sampled_steps_valid(
 
 
 class CheckpointStates:
-    """The states of a checkpoint, read some at a time. **Errors** of all that reads: OSError;
-    CheckpointError for damage."""
+    """Reads the states of a checkpoint in chunks. **Errors** OSError; CheckpointError for
+    damage."""
 
     def __init__(
         self, header: Header, archive: CheckpointFiles, code: Code, source: Source
@@ -164,7 +171,7 @@ class CheckpointStates:
         self._scratch = code.allocate(source.scratch)
 
     def _read(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
-        """Read the keys of some states; for each part of them the first one, and how many."""
+        """Read a range of keys, and yield the first number and the size of each chunk."""
         for at in range(first, end, WINDOW):
             states = min(WINDOW, end - at)
             with self._code.view(self._keys, 0, states * self._size) as view:
@@ -172,13 +179,13 @@ class CheckpointStates:
             yield at, states
 
     def checksum_keys(self, shard: int, first: int, end: int) -> int:
-        """The sum of keys, whatever their order."""
+        """Return the checksum of a range of keys, which does not depend on their order."""
         summed = self._code.function("checksum_keys")
         parts = self._read(shard, first, end)
         return reduce(xor, (summed(self._keys, 0, n, self._scratch) for _, n in parts), 0)
 
     def checksums_match(self) -> bool:
-        """Whether the keys have the sums that were written with them."""
+        """Whether the keys have the checksums that were written with them."""
         for number, shard in enumerate(self.header.shards):
             at = 0
             for piece in shard.pieces:
@@ -188,7 +195,7 @@ class CheckpointStates:
         return True
 
     def compare_levels(self, anew: Iterable[Level]) -> int | None:
-        """How many levels were compared with those found anew; None if one is another."""
+        """Return how many levels equal those that were searched again, or None if one differs."""
         header, compared = self.header, 0
         reached = zip(header.starts, header.starts[1:], header.levels, strict=False)
         for (start, end, inside), found in zip(reached, anew, strict=False):
@@ -200,8 +207,10 @@ class CheckpointStates:
         return compared
 
     def step_counts_match(self) -> bool:
-        """Whether there are as many steps of each action out of the states that were expanded, and
-        as many states with one. So it is said of too many."""
+        """Whether each action has its stored number of steps and of states that enable it.
+
+        The result is True without counting if more than :data:`COUNTED` states were expanded.
+        """
         source, code, memory = self._source, self._code, self._code.allocate
         header, figures = self.header, 2 * self._source.actions
         ends = [s + x.next for s, x in zip(header.starts[-2], header.shards, strict=True)]
@@ -221,8 +230,10 @@ class CheckpointStates:
 def search_first_levels(
     code: Code, source: Source, initial: Iterable[tuple[list[int], bool]], *, deadlock: bool
 ) -> Iterator[Level]:
-    """The levels of a search, one by one, until there are :data:`SEARCHED` states, or something is
-    found. The words of each initial state, and whether it lies within the constraint, are given."""
+    """Yield the levels of a new search, until it has :data:`SEARCHED` states or finds a violation.
+
+    ``initial`` has the words of each initial state, and whether it satisfies the constraint.
+    """
     shard = Shard(code, source)
     meta = shard.meta
     keys = {source.packing.pack(words): 0 if inside else -OUTSIDE for words, inside in initial}
@@ -242,7 +253,7 @@ def search_first_levels(
         while shard.unexpanded_count:
             shard.reserve(shard.count)
             if shard.expand() not in (Status.EDGE, Status.GROW):
-                yield -1, 0, 0  # which no stored level is
+                yield -1, 0, 0  # matches no stored level
                 return
         start = end
 
@@ -254,8 +265,7 @@ def is_valid_step(
     target: State,
     alike: Callable[[State, State], bool],
 ) -> bool:
-    """Whether there is a step from one state to the other, or to one that is like it, and it breaks
-    nothing."""
+    """Whether a step that violates nothing leads from ``source`` to a state like ``target``."""
     try:
         steps = [t.target for t in system.successors(source) if alike(t.target, target)]
         return any(not claims.check_state(x) and not claims.check_step(source, x) for x in steps)

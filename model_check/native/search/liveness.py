@@ -1,7 +1,7 @@
-"""Claims about the long run in machine code, after a search has counted all states and steps.
+"""Check liveness properties in native code, after a search has counted all states and steps.
 
-The graph is made in a second pass, with the room for values that the search ended with. Where a
-claim is false, the interpreter is given a few states in which to find the behaviour.
+The state graph is built in a second pass, with the bounds that the search ended with. If a property
+is violated, the interpreter is given a few states in which to find the lasso.
 
 **Order and cost** 8 bytes a step, and 56 a state besides its words; one thread, in memory.
 """
@@ -33,7 +33,7 @@ from .memory import require_liveness_memory
 __all__ = ["NativeCycleSearch"]
 
 ROUND = 1 << 14
-"""States between two looks at the clock."""
+"""The number of states between two checks of the clock."""
 
 VALIDATED = 16
 """About this many nodes of the graph are compared with the interpreter."""
@@ -42,7 +42,7 @@ Look = Callable[[], None]
 
 
 class NativeCycleSearch:
-    """An :data:`...explore.search.NativeLivenessCheck` for the claims of these names."""
+    """A :data:`...explore.search.NativeLivenessCheck` for the named properties."""
 
     def __init__(
         self,
@@ -59,7 +59,8 @@ class NativeCycleSearch:
         self._graph: _StateGraph | None = None
 
     def __call__(self, claim: LivenessInstance, look: Look) -> CycleCandidates:
-        """**Errors** Unsupported, Stopped, MemoryError, and what ``look`` raises."""
+        """Check one property. **Errors** Unsupported, Stopped, MemoryError; what ``look``
+        raises."""
         while True:
             try:
                 if self._graph is None:
@@ -77,7 +78,7 @@ class NativeCycleSearch:
 
 
 class _StateGraph:
-    """The memories of :mod:`..kernels.cycles`."""
+    """The state graph, in the arrays that :mod:`..kernels.cycles` works on."""
 
     def __init__(
         self, system: Interpreter, program: LivenessProgram, code: Code, look: Look
@@ -102,7 +103,7 @@ class _StateGraph:
         return [memory[number * self.words + k] for k in range(self.words)]
 
     def needed_bytes(self, states: int, steps: int) -> int:
-        """What :meth:`build` asks for, but for labels, which use little of their room."""
+        """Return the memory that :meth:`build` needs, apart from labels, which use very little."""
         return states * (8 * self.words + 4 * len(Node) + 24) + 8 * steps
 
     def build(self, states: int, steps: int, demands: Sequence[FairnessAssumption]) -> None:
@@ -167,7 +168,7 @@ class _StateGraph:
                 end,
                 self.tmp,
             )
-            if spoken < 0:  # a mistake, which the interpreter will meet
+            if spoken < 0:  # a run-time error, which the interpreter will report
                 return CycleCandidates(True, self.with_ancestors([self.meta[GraphCounter.AT]]))
         self.validate(claim)
         anywhere = claim.form is TemporalOperator.EVENTUALLY_ALWAYS
@@ -185,8 +186,10 @@ class _StateGraph:
         return CycleCandidates(bool(spoken), self.with_ancestors(ways))
 
     def validate(self, claim: LivenessInstance) -> None:
-        """Compare some nodes with the interpreter: the property's values, and for the first
-        property their edges with the fairness conditions that these meet. **Errors** InternalError.
+        """Compare some nodes with the interpreter. **Errors** InternalError.
+
+        It compares the property's values, and once for each node its edges and the fairness
+        conditions that they take.
         """
         system, states = self.system, self.meta[GraphCounter.STATES]
         for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
@@ -199,7 +202,7 @@ class _StateGraph:
             self.validated.add(v)
 
     def edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
-        """The target of each edge, None beyond the constraint, and the concerns of its label."""
+        """Return each edge's target (None outside the constraint) and its fairness conditions."""
         _, first, edge = self.links
         pairs = ((edge[2 * e], edge[2 * e + 1]) for e in range(first[v], first[v + 1]))
         return {(None if w < 0 else self.state(w), self.met[label]) for w, label in pairs}

@@ -45,21 +45,20 @@ from .thread_pool import ShardThreads
 __all__ = ["ProgramSearch"]
 
 BUDGET = 1 << 16
-"""States to expand between two looks at the clock."""
+"""The number of states to expand between two checks of the clock."""
 SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
-"""How much each of several shards does before they exchange what they have found."""
+"""How much each of several shards expands and sends before they exchange successors."""
 SHED_BYTES = 16 << 20
-"""When states take so much, the compiler gives back what it can."""
+"""When the states take this much memory, the compiler frees what it can."""
 FROZEN_ANYWAY = 1_000_000
-"""From so many states on they are frozen, even if they may yet be dealt anew."""
+"""From this many states on they are compressed, even if they may still be repartitioned."""
 STATES_TO_DIVIDE = 300_000
-"""From so many states on several threads are worth it, see
-:func:`.level_preparation.is_large_search`."""
+"""The size from which several threads pay; see :func:`.level_preparation.is_large_search`."""
 
 
 class ProgramSearch(LevelSearch[DecodedStates]):
-    """One search with bounds that may turn out to be too narrow."""
+    """One search with fixed bounds. It raises BoundExceeded if they are too narrow."""
 
     system: Interpreter
 
@@ -92,7 +91,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._home = 0
         self._ahead = LevelPreparer()
         self._compile = code
-        self.reached: PartialSearch | None = None  # by a narrower search, and then by this one
+        self.reached: PartialSearch | None = None  # from a narrower search, then from this one
         self.judge = InterpreterChecks(weakref.proxy(self), system, stored)
         self._some: Sequence[State] = ()
         self._witnesses = ActionWitnesses(stored)
@@ -168,7 +167,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             self._witnesses.update()
 
     def _continue_earlier_search(self) -> bool:
-        """Take over the states of a search with narrower bounds, if they can be rewritten."""
+        """Take over the states of a search with narrower bounds, if they can be re-encoded."""
         reached, stored = self.reached, self.stored
         if reached is None:
             return False
@@ -207,14 +206,15 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     @property
     def _round_size(self) -> int:
-        """States that a shard expands at once; fewer where memory has to be watched."""
+        """How many states a shard expands at once; fewer if there is a memory limit."""
         if len(self.shards) == 1:
             return BUDGET
         return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
 
     @property
     def _outbox_size(self) -> int:
-        """Larger for a large search: at each exchange all wait for the slowest."""
+        """The capacity of an outbox: larger for a large search, since each exchange is a
+        barrier."""
         return 4 * BOX if self._divided and self.resources.memory_bytes is None else BOX
 
     def _configure_shards(self, pending: int | None = None) -> None:
@@ -240,8 +240,11 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._ahead = LevelPreparer()
 
     def _partition_among_threads(self) -> None:
-        """Give every thread a shard: at once if their number is given, and for good when there
-        is enough to do, which shows how states are best dealt."""
+        """Give every thread a shard.
+
+        That happens at once if the number of threads is given, and finally when the search is large
+        enough to show which partition is best.
+        """
         result = self.result
         enough = is_large_search(result.levels, result.states, self.limits.states, STATES_TO_DIVIDE)
         threads = self.resources.threads or (count_processors() if enough else 1)
@@ -249,7 +252,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             return
         self._divided = enough or self.resources.threads == 1
         if enough and threads > 1 and self.marks is None:
-            # For a moment all states are there twice.
+            # For a moment, all states are stored twice.
             if self.budget.remaining_bytes(2 * rounds.used_bytes(self.shards)) >= 0:
                 self._home = choose_partition_mask(self.stored, threads, sample_keys(self.stored))
         if threads == 1 or (len(self.shards) > 1 and not self._home):
@@ -315,7 +318,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     # ------------------------------------------------------------------------------- findings
     def _report_failure(self, shard: Shard, status: Status) -> None:
-        """**Errors** BoundExceeded for a value that does not fit; SpecError."""
+        """Raise BoundExceeded for a value that does not fit, or else confirm the finding."""
         code = shard.meta[Meta.CODE]
         if status is Status.FAILED and code <= -2:
             self.judge.narrow_at = self.stored.state_at(

@@ -1,4 +1,4 @@
-"""A round of all shards: room for it, the work itself, and its figures."""
+"""Run one round of expansion on all shards: reserve memory, expand, and update the statistics."""
 
 from __future__ import annotations
 
@@ -24,15 +24,18 @@ __all__ = [
 ]
 
 FEW = 500
-"""Fewer states are not worth waking other threads for."""
+"""A round with fewer states runs on one thread."""
 FULL = 0.99
 MOST_SENT = 1 << 20
-"""Records that a shard sends in one round."""
+"""The most records that a shard sends in one round."""
 
 
 def balance_round(shards: Sequence[Shard], most: int, spare: int) -> None:
-    """Let the next round end for all at about the same time: each expands the same part of what it
-    has left, so many states at most. Boxes that were full are doubled, if bytes are to spare."""
+    """Size the next round so that all shards finish it at about the same time.
+
+    Each expands the same fraction of its remaining states, and at most ``most``. Outboxes that were
+    full are doubled if there is memory to spare.
+    """
     first, rounds = shards[0], max(s.unexpanded_count for s in shards) // most + 1
     for shard in shards:
         shard.meta[Meta.BUDGET] = shard.unexpanded_count // rounds + 1
@@ -51,7 +54,7 @@ def balance_round(shards: Sequence[Shard], most: int, spare: int) -> None:
 def expand_round(
     shards: Sequence[Shard], team: ShardThreads, limit: int | None
 ) -> tuple[Shard, Status] | None:
-    """One round, storing no more states than the limit; the first shard that has met something."""
+    """Run one round within the state limit, and return the first shard that stopped, if any."""
     if sum(s.unexpanded_count for s in shards) < FEW:
         team = ShardThreads(1)
     return (
@@ -64,7 +67,7 @@ def expand_round(
 def _expand_and_exchange(
     shards: Sequence[Shard], team: ShardThreads
 ) -> tuple[Shard, Status] | None:
-    """Let all shards expand some states and take over what the others have found for them."""
+    """Let all shards expand some states, and then insert the successors that they received."""
     for shard in shards:
         shard.meta[Meta.LIMIT] = NEVER
     for shard, status in zip(shards, _expand_in_parallel(shards, team), strict=True):
@@ -79,7 +82,7 @@ def _expand_and_exchange(
 
 
 def _expand_in_parallel(shards: Sequence[Shard], team: ShardThreads) -> list[Status]:
-    """Where it is safe, freezing is left to the threads that are done first."""
+    """Expand in all shards. Where it is safe, the threads that finish first do the compression."""
     if len(shards) == 1 or not all(s.past for s in shards):
         return team.run_each(Shard.expand, shards)
     chores = iter([s.compression_task() for s in shards])
@@ -94,7 +97,7 @@ def _expand_in_parallel(shards: Sequence[Shard], team: ShardThreads) -> list[Sta
 
 
 def _expand_sequentially(shards: Sequence[Shard], limit: int | None) -> tuple[Shard, Status] | None:
-    """The same, one shard after the other: no state is stored beyond the limit."""
+    """Run a round one shard after another, so that no state is stored beyond the limit."""
     for shard in shards:
         _set_state_quota(shard, shards, limit)
         for other in shards:
@@ -112,7 +115,7 @@ def _expand_sequentially(shards: Sequence[Shard], limit: int | None) -> tuple[Sh
 
 
 def _set_state_quota(shard: Shard, shards: Sequence[Shard], limit: int | None) -> None:
-    """Let a shard store as many states as the limit allows all of them."""
+    """Let a shard store as many states as remain of the limit for all shards."""
     left = NEVER if limit is None else limit - sum(s.inside_count for s in shards)
     shard.meta[Meta.LIMIT] = shard.inside_count + left
 
@@ -123,7 +126,7 @@ def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
     number = len(shards)
     if number == 1:
         return False
-    # Each may find as many on its own as it could be sent.
+    # Each shard may find as many states itself as it can be sent.
     reach = sum(int(s.meta[Meta.ROOM]) - s.count + number * s.box for s in shards)
     return limit - sum(s.inside_count for s in shards) > reach
 
@@ -138,7 +141,7 @@ def reserve_next_batch(
         return budget.remaining_bytes(used_bytes(shards) + other_bytes)
 
     if len(shards) > 1 and any(s.needs_growth for s in shards):
-        # They fill alike, and all grow at once, each within its share: else the others wait.
+        # Shards fill at the same rate. All grow together, so that none has to wait for another.
         share = spare_bytes() // len(shards)
         team.run_each(lambda s: s.try_grow(s.used_bytes() + share, early=True), shards)
     return spare_bytes() >= 0 and all(
@@ -175,7 +178,7 @@ def record_counts(result: Exploration, inside: int, inside_before: int, counts: 
 def admit_candidates(
     shards: Sequence[Shard], team: ShardThreads, limit: int | None
 ) -> list[Status]:
-    """Judge the candidates of each shard; under a limit in turn, until one stops."""
+    """Check and store each shard's candidate states; under a limit one shard at a time."""
     if limit is None:
         statuses = team.run_each(lambda shard: shard.admit_candidates(), shards)
     else:
@@ -189,5 +192,5 @@ def admit_candidates(
 
 
 def used_bytes(shards: Sequence[Shard]) -> int:
-    """Bytes in use."""
+    """Return the memory that the shards use."""
     return sum(s.used_bytes() for s in shards)

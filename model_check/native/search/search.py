@@ -1,7 +1,7 @@
-"""Breadth-first search by machine code, with the answers of :mod:`...explore.breadth_first`.
+"""Breadth-first search in native code, with the same results as :mod:`...explore.breadth_first`.
 
-States, transitions, depth and the length of counterexamples are those of the interpreter, which has
-the last word wherever something is found: the path to it is run again there.
+The counts of states and transitions, the depth and the length of counterexamples equal those of the
+interpreter, which replays the path to every finding.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ FIGURES = (
     "outside_at_least",
     "unreached", "vacuous",
 )  # fmt: skip
-"""What stays true of an attempt when the next one is stopped before it has come as far."""
+"""The statistics that are kept from one attempt if the next is stopped before it gets as far."""
 
 
 def native(
@@ -60,17 +60,17 @@ def native(
     make: Callable[..., ProgramSearch] | None = None,
     kept: Cache = NO_CACHE,
 ) -> Exploration:
-    """Explore until everything is seen, a claim breaks (unless ``keep_going``) or a limit is met.
+    """Explore until all states are seen, a property is violated or a limit is reached.
 
-    To keep going is to search again without the claims that are broken, until there are no more.
-    With ``symmetry`` one state of each orbit is explored: counts are then of orbits, and depths,
-    verdicts and the lengths of counterexamples those of all states. ``checked``, the program tests
-    that what it packs has room, which ``code`` must know too. ``make`` makes the search itself.
-    Programs are ``kept`` from one run to the next, if there is where. The checkpoint of a complete
-    search stays if the long run is yet to be judged.
+    With ``keep_going``, the search is repeated without the violated properties until it finds no
+    more. With ``symmetry``, one state of each orbit is explored: counts are then of orbits, while
+    depths, verdicts and the lengths of counterexamples are those of the full state space. With
+    ``checked``, the program tests that every packed value fits, which ``code`` must know too.
+    ``make`` creates the search, and ``kept`` caches programs between runs. The checkpoint of a
+    complete search stays if liveness is still to be checked.
 
-    **Errors** RuntimeErrorFound when the specification makes a mistake at run time; Unsupported for
-    what this engine cannot do; BoundBroken for a program that is wrong.
+    **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
+    this engine cannot do; BoundsViolation for a wrong program.
     """
     programs = ProgramCache(system, kept)
     bounds = Bounds(find_int_flow_groups(system.inlined))
@@ -83,7 +83,7 @@ def native(
         header = read_header(folder)
         bounds.restore(header.low, header.high, header.room, header.keys)
         bounds.patterns.restore(header.patterns)
-    if folder is None and make is None and resources.disk is None:  # else it is to be a long one
+    if folder is None and make is None and resources.disk is None:  # else it will be a long search
         bounds.capacity(BRIEF)
     start_s, peak_before = time.monotonic(), peak_bytes()
     found: list[Finding] = []
@@ -98,7 +98,9 @@ def native(
         found += result.findings
         if not keep_going or not result.halted:
             result.findings, result.earlier_s = found, earlier_s
-            if result.memory_bytes and (peak := peak_bytes()) > peak_before:  # so it is our own
+            if (
+                result.memory_bytes and (peak := peak_bytes()) > peak_before
+            ):  # so this search caused it
                 result.memory_bytes = max(result.memory_bytes, peak)
             result.sifter = partial(
                 _create_cycle_search, system, bounds, code, resources.memory_bytes
@@ -120,7 +122,7 @@ def _create_cycle_search(
     found: Exploration,
     names: Sequence[str],
 ) -> NativeLivenessCheck:
-    from .liveness import NativeCycleSearch  # noqa: PLC0415  # for the long run
+    from .liveness import NativeCycleSearch  # noqa: PLC0415  # only for liveness
 
     return NativeCycleSearch(system, bounds, found, names, code, memory_bytes)
 
@@ -138,8 +140,11 @@ def search_with_widening(
     checked: bool = False,
     make: Callable[..., ProgramSearch] | None = None,
 ) -> Exploration:
-    """Search, and go on with wider bounds as often as they are too narrow. A program awaits
-    only so many premises and reachable states; any others that are not seen get another search."""
+    """Search, and continue with wider bounds whenever one is exceeded.
+
+    A program watches only a limited number of premises and ``@reachable`` properties. If others
+    remain without a witness, they get another search.
+    """
     reached: PartialSearch | None = None
     clock: tuple[float, Limits] | None = None
     result = furthest = Exploration()

@@ -7,7 +7,8 @@ from array import array
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, Meta
 from ..machine.runtime import Code
-from .store import Shard, ShardLayout
+from .store import Shard
+from .store_interfaces import ShardLayout
 
 __all__ = ["create_shards"]
 

@@ -1,4 +1,4 @@
-"""What a search has stored, as the interpreter has it: states, and behaviours that lead to them."""
+"""Decode stored states for the interpreter, and reconstruct the behaviours that lead to them."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from .stored_levels import Location, StoredLevels
 __all__ = ["DecodedStates"]
 
 SHOWN = 1000
-"""So many states, about, are given as a sample of all."""
+"""The approximate size of a sample of all states."""
 KEPT_OF_LEVEL = 100
-"""So many states of each level, about, are remembered where only marks are kept."""
+"""The approximate number of states sampled from each level if only fingerprints are stored."""
 
 
 class LazyStateSample(Sequence[State]):
-    """Some of the stored states. Each is unpacked when it is looked at, which is seldom."""
+    """A sample of stored states. Each is decoded when it is accessed, which is seldom."""
 
     def __init__(self, numbers: Sequence[Location], state: Callable[[Location], State]) -> None:
         self._numbers = numbers
@@ -69,23 +69,23 @@ class DecodedStates(StoredLevels):
         self._scratch = code.allocate(source.scratch)
 
     def field_values(self, state: State) -> tuple[Any, ...]:
-        """The values of all fields of a state of the interpreter."""
+        """Return the values of all fields of an interpreter state."""
         return self._system.cells.cells_to_fields(cells_of(state))
 
     def state(self, shard: Shard, number: int) -> State:
-        """A stored state, as the interpreter has it."""
+        """Decode a stored state."""
         return self.decode_words(shard.state_words(number))
 
     def decode_words(self, words: list[int]) -> State:
         return self._system.cells.fields_to_cells(self.source.layout.unpack(words))
 
     def state_at(self, level: int, place: int) -> State:
-        """The stored state with this place in its level."""
+        """Decode the state at this position of a level."""
         return self.state(*self.locate(level, place))
 
     # ------------------------------------------------------------------------------ symmetry
     def representative(self, words: list[int]) -> list[int]:
-        """The state of the orbit that is explored."""
+        """Return the words of the state that represents this one's orbit."""
         if self.symmetry is None:
             return words
         for i, word in enumerate(words):
@@ -94,7 +94,7 @@ class DecodedStates(StoredLevels):
         return [self._words[i] for i in range(len(words))]
 
     def in_same_orbit(self, state: State, stored: State) -> bool:
-        """Whether two states are of one orbit. The second one has room in the layout."""
+        """Whether two states are in the same orbit. The second must fit the layout."""
         if self.symmetry is None or state == stored:
             return state == stored
         from ..lower.canonical import has_unique_representatives  # noqa: PLC0415  # only for a counterexample
@@ -106,7 +106,7 @@ class DecodedStates(StoredLevels):
         )
 
     def behaviour_to(self, level: int, place: int) -> list[State]:
-        """The states of a behaviour that ends in a state of the orbit that is stored so."""
+        """Return the states of a behaviour that ends in the orbit of a stored state."""
         if self._marks is not None:
             stored = self._replay_fingerprints(level, place)
         else:
@@ -127,8 +127,10 @@ class DecodedStates(StoredLevels):
 
     # ------------------------------------------------------------------- where marks are kept
     def _replay_fingerprints(self, level: int, place: int) -> list[State]:
-        """States with the marks of the path to this state, each the representative of a successor
-        of the one before. Of several states with a mark, each is tried."""
+        """Reconstruct the path to a state from its fingerprints, with backtracking on collisions.
+
+        Each state is the representative of a successor of the one before.
+        """
         path = self.path_to(level, place)
         wanted = [shard.key(number) for shard, number in path[:-1]]
         shard, number = path[-1]
@@ -160,8 +162,10 @@ class DecodedStates(StoredLevels):
         at: int,
         tried: set[tuple[int, State]],
     ) -> Iterator[State]:
-        """Those of the states that can be number ``at`` of the behaviour, each once: with the mark
-        that is wanted, and the last one with the key."""
+        """Yield once each state that can be number ``at`` of the behaviour.
+
+        It must have the wanted fingerprint, or the wanted key if it is the last.
+        """
         assert self._marks is not None
         for state in states:
             key = self.key(state)
@@ -176,7 +180,7 @@ class DecodedStates(StoredLevels):
                 yield self.decode_words(self.source.packing.unpack(key))
 
     def key(self, state: State) -> bytes | None:
-        """The key of a state, or of the one that stands for its orbit; None if it has no room."""
+        """Return the key of a state's representative, or None if it exceeds a bound."""
         try:
             words = self.source.layout.pack(self.field_values(state))
         except OutOfBounds:
@@ -186,7 +190,7 @@ class DecodedStates(StoredLevels):
         return None if packing.violated_bound(words) is not None else packing.pack(words)
 
     def extend_sample(self) -> None:
-        """Remember some of the states that were just expanded as a whole."""
+        """Keep some states of the level just expanded, if only fingerprints are stored."""
         if self._marks is None:
             return
         for shard in self.shards:
@@ -198,7 +202,7 @@ class DecodedStates(StoredLevels):
             ]
 
     def last_expanded(self) -> list[State]:
-        """The state that was expanded last, which is among the deepest; none if it is gone."""
+        """Return the last expanded state, which is among the deepest; none if it is unavailable."""
         if self._marks is not None:
             return self._kept[-1:]
         try:
@@ -212,7 +216,7 @@ class DecodedStates(StoredLevels):
         return []
 
     def sample_expanded(self) -> Sequence[State]:
-        """Some of the states that were expanded."""
+        """Return a sample of the expanded states."""
         if self._marks is not None:
             self.extend_sample()
             return self._kept
@@ -226,7 +230,7 @@ class DecodedStates(StoredLevels):
                 if all_inside or not shard.is_outside(number)
             ]
             made = LazyStateSample(some, cache(lambda at: self.state(*at)))
-            # What is on disk has to be looked at now: the files are about to be closed.
+            # States on disk must be decoded now, because the files are about to be closed.
             return list(made) if any(s.base for s in self.shards) else made
         except (OSError, CheckpointError):
             return ()

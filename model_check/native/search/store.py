@@ -13,7 +13,7 @@ import sys
 from array import array
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from ....spec.lang.errors import InternalError
 from ..lower.fingerprints import Fingerprinter
@@ -23,74 +23,45 @@ from .compressed_states import CompressedStates
 from .extrapolation import estimate_remaining_states
 
 if TYPE_CHECKING:
-    from ..lower.packing import Packing
     from ..program.source import Source
+    from .store_interfaces import ShardLayout, StateFiles
 
-__all__ = ["NEVER", "OUTSIDE", "Part", "Shard", "ShardLayout"]
+__all__ = ["NEVER", "OUTSIDE", "Part", "Shard"]
 
 OUTSIDE = 1 << 31
-"""Added to the parent of a state outside the constraint, with the sign reversed."""
+"""Subtracted from the parent of a state outside the constraint, which makes it negative."""
 
 STATES = 1 << 16
-"""States that there is room for at first."""
+"""The initial capacity, in states."""
 SLOT = 64 / BUCKET
 FULL = 0.85
-"""How much of the table is used at most: beyond, one looks into more and more places in vain."""
+"""The highest load factor of the table. Beyond it, probe sequences become long."""
 BRIM = 0.98
-"""And if all boxes are full of new states, which hardly happens."""
+"""The load factor if all inboxes are full of new states, which is rare."""
 GROWTH = 2.0
 SLOW_GROWTH = 1.25
-"""How much larger the next table is as a rule and at least; one that will be the last, by both."""
+"""The usual and the least growth factor of the table. Its last growth may be by both together."""
 NEARLY = 0.95
 FEWEST = 1.1
-"""A table that is not at least so much larger is not worth making."""
+"""A table is not rebuilt to grow by less than this factor."""
 MARGIN = 1.1
-"""For so many times the states that are foretold."""
+"""The safety factor on the forecast number of states."""
 SMALL = 1 << 20
-"""A table of fewer places grows twice at once: time is worth more than its room."""
+"""A table with fewer slots grows twice at once, since time matters more than its memory."""
 MOST_PLACES = (1 << 31) - 1
 MOST_HELD = OUTSIDE - 1
-"""States of one shard in memory. With more, they go to disk."""
+"""The most states of one shard in memory. With more, they go to disk."""
 BITS = 4
-"""So many bits for each candidate tell of most states on disk that they are none."""
+"""The bits per candidate in the filter that rules out most states on disk as duplicates."""
 WINDOW = 1 << 16
-"""States read from disk at once."""
+"""The number of states that are read from disk at once."""
 
 Part = tuple[Any, Any, int, int]
-"""Some states: keys, parents, and from where to where in these."""
-
-
-class StateFiles(Protocol):
-    """Where states are that are not in memory. **Errors** OSError; CheckpointError for damage."""
-
-    def read_keys(self, shard: int, first: int, view: memoryview) -> None: ...
-    def read_parents(self, shard: int, first: int, view: memoryview) -> None: ...
-
-
-class ShardLayout(Protocol):
-    """The sizes that a shard needs to know of its program: a :class:`..program.source.Source`, or a
-    :class:`..program.batch_store.StoreProgram`."""
-
-    @property
-    def packing(self) -> Packing: ...
-    @property
-    def stride(self) -> int: ...
-    @property
-    def record(self) -> int: ...
-    @property
-    def scratch(self) -> int: ...
-    @property
-    def factors(self) -> int | None: ...
-    @property
-    def actions(self) -> int: ...
-    @property
-    def batch(self) -> int: ...
-    @property
-    def successors(self) -> int: ...
+"""A chunk of states: their keys, their parents, and the range within these."""
 
 
 class Shard:
-    """One shard of ``shards``, with ``box`` records at most waiting for each of the others."""
+    """One of ``shards`` partitions of the store. Each outbox holds at most ``box`` records."""
 
     ACTION_BYTES = 1
     """The size of the action that is credited with a state of the level being built."""
@@ -113,25 +84,25 @@ class Shard:
         self.box = max(box, 2 * most) if shards > 1 else 0  # a batch must fit into one
         self.room = STATES
         self.places = 2 * STATES
-        self._widest = 0  # states of the widest level: what has been written of their actions
+        self._widest = 0  # the largest level so far, whose action labels take memory
         self._before = [0, 0]  # states of the levels before
         self.base = 0
-        self.past = 0  # so many states have left the table, see :mod:`..program.rank`
-        self._stale = False  # whether it lacks others
+        self.past = 0  # states that have left the table, see :mod:`..program.rank`
+        self._stale = False  # whether the table lacks states that it must have
         self.first = 0  # the number of the first state of the level that is expanded
-        self.size = 0  # its states
+        self.size = 0  # the size of that level
         self.files: StateFiles | None = None
         self.window = WINDOW
-        self._bits: Any = None  # one is set for each candidate, of so many
+        self._bits: Any = None  # the filter of candidates, with _of bits
         self._of = 0
         self._window = (0, 0)  # the numbers of the states that were read last
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
         memory = code.allocate
-        self.keys: Any = memory(self._key_words(self.room))  # or marks, and keys of two levels:
+        self.keys: Any = memory(self._key_words(self.room))  # or fingerprints, with the keys of:
         self.parents: Any = memory(self.room + 1, half=True)
-        self.front: Any = None  # those of the level that is expanded
+        self.front: Any = None  # the level that is expanded
         self.front_parents: Any = None
-        self.reached: Any = None  # and of the level being reached
+        self.reached: Any = None  # and the level being built
         if marks is not None:
             self.front = memory(2)
             self.reached = memory(self._next_level_words())
@@ -165,27 +136,27 @@ class Shard:
     # ---------------------------------------------------------------------------- figures
     @property
     def count(self) -> int:
-        """States stored, candidates not counted."""
+        """The number of stored states, without candidates."""
         return self.base + int(min(self.meta[Meta.COUNT], self.meta[Meta.SETTLED]))
 
     @property
     def resident_count(self) -> int:
-        """States in memory, and candidates."""
+        """The number of states in memory, with candidates."""
         return int(self.meta[Meta.COUNT])
 
     @property
     def inside_count(self) -> int:
-        """Those of them within the constraint."""
+        """The number of states within the constraint."""
         return int(self.meta[Meta.INSIDE])
 
     @property
     def unexpanded_count(self) -> int:
-        """States of the level that are still to be expanded."""
+        """The number of states of the level that are still to be expanded."""
         return self.size - int(self.meta[Meta.NEXT])
 
     @property
     def expanded_count(self) -> int:
-        """States before the next one to expand."""
+        """The number of states before the next one to expand."""
         return self.first + int(self.meta[Meta.NEXT])
 
     def action_counts(self) -> list[int]:
@@ -196,7 +167,7 @@ class Shard:
 
     @property
     def needs_growth(self) -> bool:
-        """Whether it is time to make room."""
+        """Whether the store must grow before the next batch."""
         margin = 2 * self.most_new
         return (
             self._stale or self.meta[Meta.ROOM] - self.resident_count < margin or self.is_overfull
@@ -208,7 +179,7 @@ class Shard:
 
     @property
     def max_batch_states(self) -> int:
-        """States that one batch can bring at most, and the boxes of all others besides."""
+        """The most states that one batch and the inboxes can add."""
         return self.most_new + self._inbox_capacity
 
     @property
@@ -216,12 +187,12 @@ class Shard:
         return (self.shards - 1) * self.box
 
     def needed_bytes(self, states: int) -> int:
-        """Bytes that it takes to hold so many states in memory, about."""
+        """Estimate the memory needed to hold this many more states."""
         each = self.source.stride + 4 + SLOT / FULL
         return self.used_bytes() + int((states + self.max_batch_states) * each)
 
     def used_bytes(self) -> int:
-        """Bytes that are in use."""
+        """Return the memory in use."""
         source = self.source
         fixed = source.scratch + (self.shards - 1) * self.box * source.record
         acts = max(self._widest, self.base + self.resident_count - self.first - self.size)
@@ -235,8 +206,10 @@ class Shard:
 
     # ----------------------------------------------------------------------------- memory
     def try_grow(self, most: int, *, early: bool = False) -> bool:
-        """Make room for one more batch, using no more than so many bytes; False if that is too
-        little. ``early``, for all that the level is likely to bring."""
+        """Make room for one more batch within ``most`` bytes, and return whether that is possible.
+
+        With ``early``, make room for all the states that the level is likely to add.
+        """
         if self.is_overfull:
             return False
         states = (
@@ -248,11 +221,11 @@ class Shard:
         if needed > FULL * places:
             places = int(max(self._growth_factor * places, needed / FULL + 1))
             fixed = self.used_bytes() - SLOT * self.places
-            # A table is of no use beyond the states that have room beside it.
+            # A table is useless beyond the number of states that fit beside it.
             each = self.source.stride + 4
             useful = (most - fixed + self.resident_count * each) / (SLOT + FULL * each)
             places = int(min(places, max(useful, SLOW_GROWTH * self.places, needed / FULL + 1)))
-            if fixed + SLOT * places > most:  # as large as it may be, if that is worth it
+            if fixed + SLOT * places > most:  # as large as allowed, if that is worthwhile
                 places = int(max(needed / FULL + 1, (most - fixed) // SLOT))
                 if fixed + SLOT * places > most or places < FEWEST * self.places:
                     return False
@@ -268,14 +241,14 @@ class Shard:
 
     @property
     def _forecast_count(self) -> int:
-        """States in memory at the end of the level, if it grows as the one before did."""
+        """The states in memory at the end of the level, if it grows like the one before."""
         ratio = min(GROWTH, self.size / max(1, self._before[-1]))
         return 0 if self.base else self.first + int(self.size * (1 + ratio))
 
     def clear_table(self) -> None:
-        """Empty the table: no successor will be one of the states so far."""
+        """Empty the table, because no successor can equal a state found so far."""
         had_all, self.past = not self.past, self.resident_count
-        if had_all:  # a level needs far less
+        if had_all:  # one level needs a far smaller table
             self.places = min(self.places, max(2 * STATES, 2 * self.size + self.max_batch_states))
             self.rebuild_table()
         else:
@@ -283,7 +256,7 @@ class Shard:
         self._update_capacity()
 
     def sort_level(self) -> None:
-        """Sort the level, all of which is in memory, by way of the room of the next one."""
+        """Sort the level, which must be in memory. The next level's space is the buffer."""
         if self.room < self.resident_count + self.size:
             self._enlarge(2 * self.room)
         bins = self.code.allocate(1 << SORTED_BITS, half=True)
@@ -301,18 +274,19 @@ class Shard:
         )
 
     def require_full_table(self) -> None:
-        """From now on a successor may be any state. The table has yet to be :meth:`try_grow`."""
+        """Allow successors to equal any stored state again; :meth:`try_grow` rebuilds the table."""
         self._stale |= self.past > 0
         self.past = self.meta[Meta.RANK] = 0
 
     @property
     def _growth_factor(self) -> float:
-        """Enough for all states, if the levels so far tell how many there will be."""
+        """How much the table grows: enough for all states, if the levels so far predict their
+        number."""
         if self.past:
             return (GROWTH + SLOW_GROWTH) / 2
         if self.places < SMALL:
             return GROWTH * GROWTH
-        # Single levels go up and down, so several count as one.
+        # The sizes of single levels fluctuate, so several are summed.
         sizes, n = [*self._before, self.size], 1 + len(self._before) // 8
         first, second, third = (sum(sizes[-k * n :][:n]) for k in (3, 2, 1))
         coming = MARGIN * (estimate_remaining_states(first, second, third) - third)
@@ -324,7 +298,7 @@ class Shard:
         return max(SLOW_GROWTH, wanted) if wanted <= GROWTH * SLOW_GROWTH else GROWTH
 
     def reserve(self, states: int) -> None:
-        """Make room for so many states, whatever it takes."""
+        """Make room for this many states, regardless of the memory limit."""
         needed = states + self.max_batch_states
         if needed > self.room:
             self._enlarge(max(2 * self.room, needed))
@@ -334,7 +308,7 @@ class Shard:
         self._update_capacity()
 
     def make_room(self, states: int, more: int = 0) -> None:
-        """Hold so many states that are not yet in the table, with room for more."""
+        """Set the count to ``states``, which are not yet in the table, with room for ``more``."""
         needed = states + more + self.max_batch_states
         if needed > self.room:
             self._enlarge(max(2 * self.room, needed))
@@ -342,7 +316,7 @@ class Shard:
         self.meta[Meta.COUNT] = states
 
     def release_to_disk(self, files: StateFiles) -> None:
-        """Give back the memory of all states: they are in files."""
+        """Free the memory of all states, which must be in ``files``."""
         self.require_full_table()
         self.files = files
         self._widest = max(self._widest, self.count - self.first - self.size)
@@ -356,11 +330,11 @@ class Shard:
         self.rebuild_table()
 
     def release_table(self) -> None:
-        """Give back the table: from now on states are only read."""
+        """Free the table. From now on, states can only be read."""
         self.table, self.places = None, 0
 
     def rebuild_table(self) -> None:
-        """A table of the present size with all states in it that are in memory."""
+        """Build a table of the current size from the states in memory."""
         self.table = None
         self.table = self.code.allocate(self._table_words())
         done, self._stale = self.past, False
@@ -388,20 +362,20 @@ class Shard:
             self.reached = self.code.grow(self.reached, self._next_level_words())
 
     def _next_level_words(self) -> int:
-        """Words for the keys of as many states of the level being reached as there is room for."""
+        """Return the words for the keys of the level being built, at the current capacity."""
         return max(0, self.room - self.first - self.size) * self.source.packing.size // 8 + 2
 
     def _update_capacity(self) -> None:
         meta = self.meta
         meta[Meta.SIZE] = self._buckets
-        # What the others send must always find room.
+        # What the other shards send must always fit.
         most = (
             min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._inbox_capacity
         )
         meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
 
     def _key_words(self, states: int) -> int:
-        """Words for so many keys. A word may be written at the last byte."""
+        """Return the words for this many keys, with slack for a word written at the last byte."""
         return states * self.source.stride // 8 + 2
 
     def _table_words(self) -> int:
@@ -413,8 +387,10 @@ class Shard:
 
     # ----------------------------------------------------------------------------- states
     def read_chunks(self, first: int, end: int) -> Iterator[Part]:
-        """Some states, whether on disk, frozen or neither. A part lasts until the next one is asked
-        for. **Errors** as :meth:`read_from_disk`."""
+        """Yield a range of states in chunks, from disk, compressed memory or plain memory.
+
+        A chunk is valid until the next one is requested. **Errors** as :meth:`read_from_disk`.
+        """
         while first < min(end, self.base):
             stop = min(end, self.base, first + self.window)
             self.read_from_disk(first, stop, parents=True)
@@ -429,8 +405,10 @@ class Shard:
             yield self.keys, self.parents, first, end
 
     def read_full_chunk(self, first: int, end: int) -> Part:
-        """The first part of these states with their whole keys. Where only marks are kept, they
-        must belong to the level that is expanded."""
+        """Return the first chunk of a range of states, with full keys.
+
+        If only fingerprints are stored, the states must belong to the level that is expanded.
+        """
         if self.marks is None:
             return next(self.read_chunks(first, end))
         return *self._frontier_buffers(), first - self.first, end - self.first
@@ -474,7 +452,7 @@ class Shard:
         return self.key(number)
 
     def key(self, number: int) -> bytes:
-        """What is kept of a state: its key, or its mark."""
+        """Return what is stored of a state: its key or its fingerprint."""
         keys, at = self.keys, number - self.base
         if at < self.freezer.count:
             keys, _, at, _ = next(self.read_chunks(number, number + 1))
@@ -483,7 +461,7 @@ class Shard:
 
     @property
     def first_uncompressed(self) -> int:
-        """From this number on states are in memory as a whole."""
+        """The number of the first state whose full key is in memory."""
         return self.base if self.marks is None else self.first
 
     def _require_files(self) -> StateFiles:
@@ -502,7 +480,7 @@ class Shard:
         return int.from_bytes(data, sys.byteorder, signed=True)
 
     def saved_state(self) -> list[int]:
-        """The state that the program has put aside."""
+        """Return the words of the state that native code saved when it stopped."""
         source = cast("Source", self.source)
         return [self.scratch[source.saved + i] for i in range(source.words)]
 
@@ -510,13 +488,13 @@ class Shard:
         return self._parent(number) < 0
 
     def parent(self, number: int) -> int:
-        """The place in its level of the state that this one was reached from."""
+        """Return the position of a state's parent within the parent's level."""
         return self._parent(number) & (OUTSIDE - 1)
 
     # ---------------------------------------------------------------------------- running
     def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
-        """Expand the states from this number on, to the last one or to another one; the first ones
-        of them are done."""
+        """Make the states from ``start`` to ``end`` the frontier. The first ``done`` are
+        expanded."""
         self._widest = max(self._widest, self.count - self.first - self.size)
         self.first = start
         self._before.append(self.size)
@@ -527,13 +505,13 @@ class Shard:
         self._place_level()
 
     def _advance_frontier(self) -> None:
-        """The level that was being reached is now the one to expand."""
+        """Make the full keys of the level being built those of the frontier."""
         code = self.code
         self.front = self.reached
         self.reached = None
         self.reached = code.allocate(self._next_level_words())
         self.front_parents = None
-        if self.inside_count < self.count:  # some are not to be expanded, which their parents say
+        if self.inside_count < self.count:  # the parents tell which states are not expanded
             self.front_parents = code.allocate(max(1, self.size), half=True)
             with (
                 code.view(self.parents, 4 * self.first, 4 * self.size) as given,
@@ -542,12 +520,14 @@ class Shard:
                 view[:] = given
 
     def _frontier_buffers(self) -> tuple[Any, Any]:
-        """The keys of the level that is expanded, and their parents, or, if none of these says
-        more, those of others."""
+        """Return the keys and the parents of the frontier.
+
+        If all states satisfy the constraint, the parents are not read, and any will do.
+        """
         return self.front, self.parents if self.front_parents is None else self.front_parents
 
     def _place_level(self) -> None:
-        """Say where in memory the level being reached begins."""
+        """Tell native code where in memory the level being built begins."""
         meta = self.meta
         reached = self.first + self.size - self.base
         meta[Meta.FROM] = self.first - self.base
@@ -559,7 +539,7 @@ class Shard:
         self._grow_action_labels()
 
     def _next_batch(self) -> tuple[Any, Any]:
-        """The keys and parents of the states to expand next."""
+        """Return the keys and parents of the states to expand next."""
         meta, at = self.meta, self.expanded_count
         if self.marks is not None:
             meta[Meta.FROM] = 0
@@ -594,14 +574,17 @@ class Shard:
                 files.read_parents(self.number, start, view)
 
     def compression_task(self) -> Callable[[], None]:
-        """The task of freezing what is expanded by now. States that have left the table are read by
-        nobody, so another thread may do it for them while this shard expands."""
+        """Return a task that compresses the states expanded so far.
+
+        Nothing reads states that have left the table, so another thread may compress those while
+        this shard expands.
+        """
         end = self.expanded_count if self.past else self.first
         due = self.freezes and not self.base and self.freezer.prepare_compression(end, self.shards)
         return partial(self.freezer.compress, self.keys, self.parents, end if due else 0)
 
     def expand(self, *, freezing: bool = True) -> Status:
-        """Expand states, keep successors that are new, and put those of others into boxes."""
+        """Expand states, store the new successors, and put those of other shards into outboxes."""
         self.clear_outboxes()
         if not self.unexpanded_count:
             return Status.EDGE
@@ -617,11 +600,11 @@ class Shard:
 
     @property
     def auxiliary_memory(self) -> Any:
-        """The frozen states; or where a program that keeps marks puts the keys."""
+        """The compressed states, or the full keys of the next level if fingerprints are stored."""
         return self.freezer.memory if self.marks is None else self.reached
 
     def attach_outboxes(self, boxes: Any, box: int) -> None:
-        """Use other boxes, of so many records; it may then be :attr:`needs_growth`."""
+        """Use other outboxes, of ``box`` records each. The store may then have to grow."""
         self.boxes, self.box, self.meta[Meta.BOX] = boxes, box, box
         self._update_capacity()
 
@@ -631,7 +614,7 @@ class Shard:
             view[:] = bytes(len(view))
 
     def drain_inboxes(self) -> Status:
-        """Keep what is new of what the other shards have found for this one."""
+        """Insert the new states among those that the other shards have sent."""
         return Status(
             self.code.function("drain_inboxes")(
                 self.keys, self.parents, self.acts, self.table, self.meta, self.counts, self.boxes,
@@ -641,19 +624,21 @@ class Shard:
 
     @property
     def candidates(self) -> int:
-        """States met that may be on disk."""
+        """The number of new states that may be duplicates of states on disk."""
         return max(0, self.resident_count - int(self.meta[Meta.SETTLED]))
 
     def mark_candidates(self) -> None:
-        """Make the bits that tell at once of most states that they are no candidates."""
+        """Build the filter that quickly rules out most states on disk as duplicates."""
         self._of = max(1 << 16, BITS * self.candidates)
         self._bits = self.code.allocate(self._of // 64 + 1)
         self._mark(self.keys, self._bits, self._of, self.meta, self.scratch)
 
     def drop_stored_candidates(self, start: int, end: int) -> int:
-        """Strike out the candidates that are among so many states on disk, all of which are of the
-        level being reached, or none. The sum of their keys. **Errors** as
-        :meth:`read_from_disk`."""
+        """Drop the candidates that occur in a range of states on disk; return its checksum.
+
+        Either all states of the range belong to the level being built, or none does. **Errors** as
+        :meth:`read_from_disk`.
+        """
         place = start - self.first - self.size
         self.read_from_disk(start, end, parents=place >= 0)
         keys, parents = self._read
@@ -663,7 +648,7 @@ class Shard:
         )  # fmt: skip
 
     def admit_candidates(self) -> Status:
-        """Judge the candidates that are left."""
+        """Check and store the remaining candidates."""
         self._bits = None
         if not self.base:  # it had no state when the others went to disk
             return Status.EDGE
@@ -678,20 +663,20 @@ class Shard:
         return status
 
     def checksum_keys(self, first: int, end: int) -> int:
-        """The sum of the keys of states in memory."""
+        """Return the checksum of a range of keys."""
         total = 0
         for keys, _, start, stop in self.read_chunks(first, end):
             total ^= self._summed(keys, start, stop, self.scratch)
         return total
 
     def discard_batch_counts(self) -> None:
-        """Count no step of the batch at whose middle the program has stopped."""
+        """Undo the step counts of the batch in which native code has stopped."""
         actions = self.source.actions
         for i in range(2 * actions):
             self.counts[i] = self.counts[3 * actions + i]
 
     def recount_steps(self, end: int) -> None:
-        """Count the steps out of the states of the batch up to this position, and no others."""
+        """Count the steps of the batch again, only for the states before position ``end``."""
         self.discard_batch_counts()
         keys, parents = (
             (self.keys, self.parents) if self.marks is None else self._frontier_buffers()

@@ -1,6 +1,7 @@
-"""Many small levels in one call: a counter makes a search deep, and Python costs by the level.
+"""Expand many thin levels in one native call, to avoid Python's overhead for each level.
 
-The program goes on by itself while levels are thin, and leaves a *trail* of where they end.
+A counter in the specification makes a search deep. While levels are thin, native code continues by
+itself, and records in a *trail* where each level ends.
 """
 
 from __future__ import annotations
@@ -12,11 +13,11 @@ from .stored_levels import StoredLevels
 __all__ = ["allow_several_levels", "record_passed_levels"]
 
 DEEP = 100
-"""From this level on."""
+"""The depth from which this is done."""
 
 
 def allow_several_levels(stored: StoredLevels, depth: int, limit: int | None, inside: int) -> None:
-    """Let the next round go beyond this level, at whose start there were so many states."""
+    """Let the next round go beyond this level, which began with ``inside`` states stored."""
     shard, *others = stored.shards
     plain = not (others or shard.base or shard.meta[Meta.RANK]) and shard.marks is None
     if plain and depth >= DEEP:
@@ -25,7 +26,7 @@ def allow_several_levels(stored: StoredLevels, depth: int, limit: int | None, in
 
 
 def record_passed_levels(stored: StoredLevels, result: Exploration, inside: int) -> int:
-    """Note the levels that the round has begun; the states that there were at the last start."""
+    """Record the levels that the round has begun; return the states stored when the last began."""
     shard = stored.shards[0]
     meta = shard.meta
     begun, meta[Meta.BEGUN], meta[Meta.ONWARD] = meta[Meta.BEGUN], 0, 0

@@ -1,10 +1,9 @@
-"""Random walks by machine code, with the answers of :mod:`...explore.random_walk`.
+"""Random simulation in native code, with the semantics of :mod:`...explore.random_walk`.
 
-A walk is taken as there: each step out of a state is equally likely, a state outside the constraint
-is judged and another step is taken instead, counts are of distinct states. The numbers drawn and
-the order of steps are of this engine, so a seed does not give the walks that it gives the
-interpreter; it gives the same walks on every machine. Whatever is found is run again by the
-interpreter.
+Each step out of a state is equally likely. A state outside the constraint is checked, and another
+step is taken instead. Counts are of distinct states. The random numbers and the order of steps
+differ from the interpreter's, so a seed gives other walks than there, but the same ones on every
+machine. The interpreter replays every finding.
 """
 
 from __future__ import annotations
@@ -43,11 +42,11 @@ from .probe import WalkProbe
 __all__ = ["WalkPlan", "native_walks"]
 
 MOST_KEPT = 1 << 22
-"""States that are kept; what is met beyond is judged and not counted."""
+"""The most states that are stored. Further ones are checked but not counted."""
 
 FIRST_KEPT = 1 << 14
 STEPS = 1 << 17
-"""Steps between two looks at the clock."""
+"""The number of steps between two checks of the clock."""
 
 Factory = Callable[[str], Code]
 
@@ -60,7 +59,7 @@ class WalkPlan:
 
 
 def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> Code:
-    """The program as code of this machine."""
+    """Compile a program for walks to native code."""
     return Compiled(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
 
 
@@ -76,11 +75,12 @@ def native_walks(
     checked: bool = False,
     most_kept: int = MOST_KEPT,
 ) -> Exploration:
-    """Take the walks of a plan; check each state. To keep going is to take them again without the
-    claims that are broken.
+    """Take the walks of a plan, and check each state.
 
-    **Errors** RuntimeErrorFound when the specification makes a mistake at run time; Unsupported for
-    what this engine cannot do.
+    With ``keep_going``, they are taken again without the violated properties.
+
+    **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
+    this engine cannot do.
     """
     bounds = Bounds(find_int_flow_groups(system.inlined))
     estimate_bounds(system, bounds)
@@ -102,7 +102,7 @@ def native_walks(
             raise error.with_span(search.source.span_of_line(error.line)) from None
         except BoundExceeded as narrow:
             bounds.widen(narrow.number)
-            with suppress(SpecError):  # the walks themselves will meet the mistake
+            with suppress(SpecError):  # the walks themselves will report the error
                 search.widen_for_last_states()
             claims, again = claims.fresh_copy(), False
             continue
@@ -119,7 +119,7 @@ def native_walks(
 
 
 class NativeWalks(Search):
-    """Walks with bounds that may turn out to be too narrow."""
+    """Random walks with fixed bounds. They raise BoundExceeded if those are too narrow."""
 
     system: Interpreter
 
@@ -214,7 +214,7 @@ class NativeWalks(Search):
         raise Stopped(StopReason.SAMPLED)
 
     def _initial_states(self) -> Sequence[State]:
-        """The initial states, and their words where the program finds them."""
+        """Return the initial states, after writing their words to native memory."""
         initial = self.system.initial()
         words = self.source.words
         self.start = self.code.allocate(max(1, len(initial) * words))
@@ -260,7 +260,7 @@ class NativeWalks(Search):
         super().report_progress()
 
     def _check_initial_state(self, state: State) -> None:
-        """The interpreter judges the initial states that are chosen."""
+        """Check a chosen initial state with the interpreter."""
         self._path = Path(state)
         if self.system.within(state):
             self.result.states += 1
@@ -271,7 +271,7 @@ class NativeWalks(Search):
         self.walk[Walk.JUDGED] = 1
 
     def _confirm_witnesses(self) -> None:
-        """Show the interpreter the states in which something pending was seen."""
+        """Check with the interpreter the witnesses that native code has found."""
         meta = self.meta
         for i in range(meta[Meta.SEEN]):
             self.claims.check_state(self._state(meta[Meta.WITNESS + i]))
@@ -293,14 +293,14 @@ class NativeWalks(Search):
 
     # -------------------------------------------------------------------------- findings
     def _state(self, at: int) -> State:
-        """The state after so many steps of the walk, as the interpreter has it."""
+        """Decode the state after ``at`` steps of the current walk."""
         words = self.source.words
         first = at * (words + 1)
         given = [self.trail[first + i] for i in range(words)]
         return self.system.cells.fields_to_cells(self.source.layout.unpack(given))
 
     def _step_taken(self, source: State, at: int) -> Transition:
-        """The step that the walk has taken from this state, after so many others."""
+        """Return step number ``at`` of the current walk, which leaves ``source``."""
         words = self.source.words
         action = self.system.actions[self.trail[at * (words + 1) + words]]
         target = self._state(at + 1)
@@ -313,14 +313,14 @@ class NativeWalks(Search):
         )
 
     def _current_path(self) -> Path:
-        """The walk so far."""
+        """Return the current walk as a path."""
         path = Path(self._state(0))
         for at in range(self.walk[Walk.AT]):
             path = path.extended_by(self._step_taken(path.last, at))
         return path
 
     def _handle_status(self, status: Status) -> None:
-        """What the program has stopped for. **Errors** Stopped, BoundExceeded, SpecError."""
+        """Confirm why native code has stopped. **Errors** Stopped, BoundExceeded, SpecError."""
         code = int(self.meta[Meta.CODE])
         path = self._path = self._current_path()
         if status is Status.FAILED and code <= -2:
@@ -343,7 +343,7 @@ class NativeWalks(Search):
         return self._path
 
     def widen_for_last_states(self) -> None:
-        """Make room for what follows from where the walk is."""
+        """Widen the bounds for the successors of the walk's last state."""
         if self._path is not None:
             for step in self.system.successors(self._path.last):
                 whole = self.system.cells.cells_to_fields(cells_of(step.target))
@@ -367,8 +367,10 @@ class NativeWalks(Search):
             self.result.deepest = self._deepest()
 
     def _deepest(self) -> list[State]:
-        """The deepest state that a walk has expanded. Walks overwrite the trail from its start, and
-        each entry that was never written is still zero."""
+        """Return the deepest state that a walk has expanded.
+
+        Walks overwrite the trail from its start, and an entry that was never written is still zero.
+        """
         size = self.source.words + 1
         for at in range(self.plan.steps - 1, 0, -1):
             if any(self.trail[(at + 1) * size + i] for i in range(size - 1)):
@@ -379,4 +381,4 @@ class NativeWalks(Search):
 
 
 MOST_SHOWN = 1000
-"""States for which it is told why an action was never enabled."""
+"""The size of the sample that explains why an action was never enabled."""

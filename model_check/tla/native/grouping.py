@@ -1,7 +1,8 @@
-"""Actions and claims in groups that read little of a state; see :mod:`.kernel.group_cache`.
+"""Group actions and properties so that each group reads little of a state.
 
-A term is cut into pieces until each sees few different things in a sample of states. Pieces are
-joined again for as long as that stays so. The sample decides only how quick the search is.
+A term is split until each piece sees few distinct values in a sample of states. Pieces are then
+merged for as long as that stays true. The sample affects only the speed of the search.
+:mod:`.kernel.group_cache` caches the results of each group.
 """
 
 from __future__ import annotations
@@ -19,14 +20,14 @@ from .terms import Term
 __all__ = ["Grouping"]
 
 VARIED = 0.85
-"""The share of different ones in a sample up to which a table stays in the processor's cache."""
+"""The share of distinct values in a sample up to which a table stays in the processor's cache."""
 FEW_BITS = 16
-"""Claims that read no more together are one group, since they need only a bitmap."""
+"""Properties that read at most this many bits together are one group: they need only a bitmap."""
 MOST_ELEMENTS, MOST_PIECES, MOST_HOSTS = 12, 300, 16
 
 
 class Grouping:
-    """Of the sets that are ``growing``, more elements are to be expected."""
+    """Splits terms into groups. The sets in ``growing`` are expected to gain elements."""
 
     def __init__(self, parts: StateLayout, growing: set[Path]) -> None:
         self.parts, self.growing = parts, growing
@@ -49,8 +50,11 @@ class Grouping:
         return self.parts.mask(leaves).bit_count()
 
     def group_term(self, term: Term, *, acts: bool) -> dict[Term, int]:
-        """Each with the leaves that it reads. An action is their disjunction. A claim has the least
-        of their values, if all have one."""
+        """Return the groups of a term, each with the leaves that it reads.
+
+        An action is the disjunction of its groups. A property has the least of their values, if all
+        are defined.
+        """
         self.allowance = MOST_PIECES
         alike: dict[int, list[Term]] = {}
         for piece in self.split_recursively(term, acts):
@@ -68,7 +72,7 @@ class Grouping:
         return {group: self.reads(group) for group in found if acts or group is not self.t.true}
 
     def merge_cost(self, host: int, guest: int, acts: bool) -> float:
-        """How much a table grows by some more leaves; 1 if too much."""
+        """Return how much a group's table grows if it reads more leaves; 1 if that is too much."""
         if not acts and self.count_bits(host | guest) <= FEW_BITS:
             return 0.99 * bool(guest & ~host)
         before = self.count_distinct_reads(host)
@@ -102,7 +106,7 @@ class Grouping:
         return [term] if all(self.reads(piece) == leaves for piece in found) else found
 
     def split_term(self, term: Term, acts: bool) -> Sequence[Term]:
-        """At the outermost disjunction of an action, or conjunction of a claim."""
+        """Split at the outermost disjunction of an action, or conjunction of a property."""
         t, op, args = self.t, term.op, term.args
         several, guarded, loop = ("or", "and", "any") if acts else ("and", "or", "all")
         if term.acts != acts:
@@ -122,8 +126,11 @@ class Grouping:
         return self.t("let", element, loop.args[1], data=(loop.data[0], 0))
 
     def unroll_loop(self, loop: Term, acts: bool) -> list[Term]:
-        """Over a part of the state, there is one for each element that it has had, and one that has
-        no value if it has another."""
+        """Return one term for each iteration of a loop over a small set.
+
+        For a set in the state, there is one for each element seen so far, and one that is undefined
+        if the set has any other element.
+        """
         t, over = self.t, loop.args[0]
         if isinstance(over.value, frozenset) and 0 < len(over.value) <= MOST_ELEMENTS:
             return [self.loop_iteration(loop, t.constant(x)) for x in sort_values(over.value)]

@@ -1,4 +1,4 @@
-"""The memory of the kernel, and the evaluator's values into it and out of it."""
+"""The kernel's heap of hash-consed values, and conversion to and from the evaluator's values."""
 
 from __future__ import annotations
 
@@ -16,16 +16,19 @@ __all__ = ["Heap", "NotCompilable"]
 FIRST_BITS = 12
 MOST_KEPT = 1 << 18
 AMPLE = 1 << 31
-"""With so many bytes, a table may take a huge page of which it fills an eighth."""
+"""With this much memory, a table may take a huge page of which it fills only an eighth."""
 
 
 class NotCompilable(Exception):
-    """Something that the kernel has no form for; the text says what."""
+    """The kernel cannot represent something; the message says what."""
 
 
 class Heap:
-    """``room`` is how many bytes may be used in all. Each part has a fixed share of addresses; the
-    system gives memory only for those that are written. **Errors** MemoryError."""
+    """The kernel's memory, of at most ``room`` bytes in all. **Errors** MemoryError.
+
+    Each part has a fixed share of the address space, and the system provides only the pages that
+    are written.
+    """
 
     def __init__(self, room: int) -> None:
         self.room = room
@@ -53,7 +56,7 @@ class Heap:
         return 4 * self.words[at.HEAP_USED] + (8 << (self.words[at.VALUES] & 63))
 
     def allocate(self, words: int) -> int:
-        """The address of so many words, all 0."""
+        """Allocate zeroed words, and return their address."""
         try:
             memory = NativeMemory(words)
         except (OSError, ValueError, OverflowError) as error:
@@ -62,8 +65,10 @@ class Heap:
         return memory.address
 
     def allocate_table(self, words: int) -> int:
-        """The same for what will be used all over. That begins with a huge page, and is written to
-        first: a page that is read first is faulted in twice."""
+        """Allocate words for random access, aligned to a huge page.
+
+        Each page is written first, because a page that is read first is faulted in twice.
+        """
         if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
             return self.allocate(words)
         memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8))
@@ -86,8 +91,8 @@ class Heap:
         return found
 
     def encode(self, value: Value) -> int:
-        """**Errors** NotCompilable; what the evaluator raises for a function that is given by a
-        rule."""
+        """Return the number of a value. **Errors** NotCompilable; those of forcing a lazy
+        function."""
         kind = value.__class__
         if kind is int and abs(value) <= at.LARGEST:
             return int(2 * value + 1)
@@ -136,7 +141,7 @@ class Heap:
         return found
 
     def check_no_collision(self, value: Value, number: int) -> Value:
-        """Note if a set or function has lost a part, because to Python TRUE is 1."""
+        """Record if a set or function has lost an element, because Python equates TRUE and 1."""
         self.conflated |= len(value) < self.halves[number + 1]
         return value
 

@@ -1,4 +1,4 @@
-"""The key by which a state is told from others under VIEW and SYMMETRY, as a term."""
+"""Build the term for the key that identifies a state under VIEW and SYMMETRY."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["canonical_key", "view_components"]
 
 
 def view_components(view: Term) -> list[Term]:
-    """A view that lists its parts need not be made as one value."""
+    """Return the components of a tuple or record, which then need not be built as one value."""
     if view.op in ("tuple", "record"):
         return [part for arg in view.args for part in view_components(arg)]
     return [view]
@@ -20,9 +20,11 @@ def view_components(view: Term) -> list[Term]:
 def canonical_key(
     t: TermFactory, parts: Sequence[Term], exchanges: tuple[Value, ...], first: Mapping[Term, Value]
 ) -> Term:
-    """The least that the exchanges make of some parts: part by part, only those stay in question
-    that give the least value. Parts that look small in the ``first`` state begin, so that few
-    exchanges are left for the large ones."""
+    """Build the lexicographically least image of some parts under the permutations.
+
+    Part by part, only the permutations that give the least value remain. Parts that look small in
+    the ``first`` state come first, so that few permutations remain for the large ones.
+    """
     if len(exchanges) == 1:
         return t("key", *parts)
     ordered = sorted(parts, key=lambda part: estimate_growth(first.get(part, ())))
@@ -42,8 +44,10 @@ def canonical_key(
 
 
 def estimate_growth(value: Value) -> float:
-    """How likely an initial value is to become large: the more, the sooner a set or an empty
-    sequence is met in it."""
+    """Estimate how likely an initial value is to become large.
+
+    The estimate is higher the nearer to the top it has a set or an empty sequence.
+    """
     if isinstance(value, frozenset) or value == ():
         return 1
     if isinstance(value, tuple | Function):

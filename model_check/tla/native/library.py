@@ -1,7 +1,8 @@
-"""The kernel as machine code. It is the same for all models: compiled once, then in the cache.
+"""Compile and load the TLA+ kernel. It is the same for all models, so it is cached.
 
-Optimising it takes a second, which a small model need not wait for: until some search turns out
-long, it is compiled without that. What only packed states need is compiled when they first are.
+Optimising it takes a second, which a small model need not wait for: it is compiled without
+optimisation until some search turns out to be long. The functions for packed states are compiled
+when they are first needed.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ CALLED = {
     "mark_step_atom": 5, "build_product": 3,
     "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
 }  # fmt: skip
-"""What Python calls or names, with the number of arguments."""
+"""The functions that Python calls or refers to, with their numbers of arguments."""
 CALLED_PACKED = {
     "pack_rows": 5, "unpack_steps": 5, "unpack_row": 3, "parent_of": 2, "value_of_code": 3,
     "mark_range_seen": 3, "clear_stamps": 1, "prefault_pages": 2, "split_table_task": 2,
@@ -48,7 +49,7 @@ CALLED_PACKED = {
 }  # fmt: skip
 
 _LOADED: dict[bool, Any] = {}
-"""By whether it was compiled quickly."""
+"""The loaded engines, by whether they were compiled without optimisation."""
 
 
 @cache
@@ -66,7 +67,7 @@ def native_function(name: str) -> Callable[..., int]:
 
 
 def current_engine() -> Any:
-    """The best code that there is without waiting long."""
+    """Return the best code that is available without a long wait."""
     if not _LOADED:
         code = Cache(folder()).get(cache_key(quick=False))
         _LOADED[code is None] = (
@@ -81,7 +82,7 @@ def packed_engine() -> Any:
 
 
 def optimise() -> None:
-    """From now on, addresses are those of optimised code. The others stay valid."""
+    """Hand out addresses of optimised code from now on. Earlier addresses stay valid."""
     if False not in _LOADED:
         _LOADED[False] = load_engine(quick=False)
         function_address.cache_clear()

@@ -1,4 +1,4 @@
-"""The functions that the evaluator's code calls, as terms. Any other is left to Python."""
+"""Translate the functions that the evaluator's code calls to terms. Others stay in Python."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Te
                 return t.constant(function(*[arg.value for arg in args]))
         except BudgetExceeded:
             pass
-        except Exception:  # the evaluator will say what it is, if a state ever leads here
+        except Exception:  # the evaluator reports the error, if a state ever leads here
             return t.bad
     if function in DIRECT:
         return t(DIRECT[function], *args)
@@ -58,7 +58,7 @@ def equal(t: TermFactory, a: Term, b: Term) -> Term:
 
 
 def strict_equal(t: TermFactory, a: Term, b: Term) -> Term:
-    """``a = b`` as a module says it, which has no value for values of different kinds."""
+    """Build ``a = b`` of TLA+, which is undefined for values of different kinds."""
     if a.op == b.op == "tuple" or any(isinstance(x.value, values.ModelValue) for x in (a, b)):
         return equal(t, a, b)
     return t("compared", a, b)
@@ -69,7 +69,7 @@ def function_set(t: TermFactory, domain: Term, to: Term) -> Term:
 
 
 def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
-    """A constant set that is described, as the term that describes it."""
+    """Return a constant lazy set as the term that constructs it."""
     k = t.constant
     match s.value:
         case sets.Subsets(of=of):
@@ -89,7 +89,7 @@ def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
 
 
 def contains(t: TermFactory, s: Term, x: Term) -> Term:
-    """``x \\in s``, without listing a set that is described."""
+    r"""Build ``x \\in s`` without enumerating a lazy set."""
     if s.op == "interval":
         return t("between", s.args[0], x, s.args[1])
     if isinstance(s.value, frozenset) and len(s.value) > 16:

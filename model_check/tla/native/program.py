@@ -1,8 +1,8 @@
-"""Terms as nodes in the memory of the kernel.
+"""Compile terms to the nodes that the kernel interprets.
 
-Two things make them quick. A term that costs more than looking it up remembers its results by the
-parts of the state that it reads; the kernel gives that up where it does not pay. And of many
-actions, the guards that read the same variable are looked up all at once.
+There are two optimisations. A term that costs more than a lookup is memoised by the parts of the
+state that it reads, and the kernel stops that where it does not pay. In a disjunction of many
+actions, the guards that read the same variable are looked up together.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ __all__ = ["NodeProgram"]
 CHUNK = 1 << 20
 MOST_OWNED = 1 << 26
 MOST_PATHS = 3
-"""A variable of which more parts are read is a key as a whole."""
+"""If more parts of a variable are read, the whole variable is the memoisation key."""
 MOST_GUARDS = 30
 
 Keys = tuple[Term, ...]
@@ -40,12 +40,15 @@ WORK = {
     "with": 12, "cup": 25, "sifted": 20, "subset": 12, "merge": 50, "ordered": 6, "exchanged": 8,
     "watched": 50, "built": 4, "same": 2, "compared": 2, "python": 10_000,
 }  # fmt: skip
-"""Rough nanoseconds for a lane where that is not one, without what the kernel counts itself."""
+"""Rough nanoseconds per lane, where not 1, without the work that the kernel counts itself."""
 
 
 class NodeProgram:
-    """``watched`` has, by the line of a choice, the address of a word that says whether it has
-    depended on the order of values that SYMMETRY exchanges."""
+    """The nodes of one model, in the kernel's memory.
+
+    ``watched`` maps the line of a CHOOSE to the address of a flag, which is set if the result has
+    depended on the order of values that SYMMETRY permutes.
+    """
 
     def __init__(self, heap: Heap, terms: TermFactory, width: int) -> None:
         self.heap, self.t, self.width = heap, terms, width
@@ -69,7 +72,7 @@ class NodeProgram:
         self.initialise_thread(heap.words, heap.room)
 
     def initialise_thread(self, words: memoryview, room: int) -> None:
-        """Give a thread what it computes with, and a part of so many bytes for its results."""
+        """Allocate a thread's working memory, and a share of ``room`` bytes for its results."""
         heap, width, arena = self.heap, self.width, min(room // 128, 1 << 26)
         words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
         words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS)
@@ -84,14 +87,14 @@ class NodeProgram:
             words[at.SLOTS + i] = columns + i * at.COLUMN
 
     def reserve_thread_local(self, size: int) -> int:
-        """The place of so many bytes in the memory of each thread."""
+        """Reserve ``size`` bytes in the memory of each thread, and return their offset."""
         self.owned += size
         if self.owned > MOST_OWNED:
             raise NotCompilable("definitions that are too large when they are written out")
         return self.owned - size
 
     def reserve_words(self, words: int) -> int:
-        """The address of so many words, all 0."""
+        """Reserve zeroed words, and return their address."""
         if self.used + words >= CHUNK:
             self.chunk, self.used = self.heap.allocate(max(CHUNK, words)), 0
         self.used += words
@@ -106,7 +109,7 @@ class NodeProgram:
         return self.store_bytes(array("q", words).tobytes())
 
     def emit_node(self, op: str, operands: Sequence[int], *data: int) -> int:
-        """A node."""
+        """Write a node, and return its address."""
         if len(operands) > at.MOST_OPERANDS:
             raise NotCompilable(f"an expression of more than {at.MOST_OPERANDS:,} parts")
         head = function_address(f"do_{op}"), len(operands), WORK.get(op, 1)
@@ -115,7 +118,7 @@ class NodeProgram:
         return node
 
     def optimise(self) -> None:
-        """Let optimised code compute the nodes. The kernel may be in the middle of one."""
+        """Switch the nodes to optimised code. The kernel may be running one of them."""
         optimise()
         while self.nodes:
             node, op = self.nodes.pop()
@@ -123,7 +126,7 @@ class NodeProgram:
 
     # ------------------------------------------------------------------------------ values
     def operand(self, term: Term, around: Keys | None = None) -> int:
-        """``around`` are the keys by which a term that it is a part of is remembered already."""
+        """Compile a term, memoised if that pays. ``around`` are the keys of an enclosing memo."""
         if term.path or term.acts or term.cost < 2 + (term.slots.bit_count() > 1):
             return self.memoised_operand(term, None)
         if term in self.remembered:
@@ -138,13 +141,16 @@ class NodeProgram:
         return self.remembered[term]
 
     def boolean_operand(self, term: Term, around: Keys | None = None) -> int:
-        """An operand that is BAD unless it is TRUE or FALSE."""
+        """Compile an operand that is BAD unless it is TRUE or FALSE."""
         found = self.operand(term, around)
         return found if term.is_boolean else self.emit_node("truth", [found])
 
     def invariant_operand(self, term: Term) -> int:
-        """An operand that is TRUE where a conjunction is; elsewhere the evaluator is asked anyway.
-        So each part is needed once, and those that read the same variables share one look-up."""
+        """Compile an operand that is TRUE where a conjunction is; elsewhere the evaluator decides.
+
+        So each conjunct is needed only once, and those that read the same variables share one
+        lookup.
+        """
         groups: dict[int, list[Term]] = {}
         distinct = dict.fromkeys(conjuncts(term))
         if not 1 < len(distinct) <= at.MOST_OPERANDS:
@@ -166,7 +172,7 @@ class NodeProgram:
 
     def compile_term(self, term: Term, around: Keys | None) -> int:
         op, args, data = term.op, term.args, term.data
-        truths = 0  # so many of the operands
+        truths = 0  # how many of the operands must be Boolean
         match op:
             case "slot":
                 return int(at.SLOTS + data[0])
@@ -222,7 +228,7 @@ class NodeProgram:
         )
 
     def singleton_element(self, s: Term) -> Term | None:
-        """The element of a set that is written with one."""
+        """Return the element of a set that is written as a singleton, or None."""
         if isinstance(s.value, frozenset) and len(s.value) == 1:
             return self.t.constant(next(iter(s.value)))
         return s.args[0] if s.op == "set" and len(s.args) == 1 else None
@@ -243,7 +249,7 @@ class NodeProgram:
             return self.heap.encode(value)
         except MemoryError:
             raise
-        except Exception:  # the evaluator takes the states in which it is needed
+        except Exception:  # states that need this value go to the evaluator
             return at.BAD
 
     def constant_slot(self, number: int) -> int:
@@ -261,7 +267,7 @@ class NodeProgram:
         return self.procedures[procedure]
 
     def call_python(self, which: int, place: int) -> int:
-        """What the kernel asks of Python, with the arguments at an address."""
+        """Call a Python function for the kernel, with the arguments at an address."""
         heap, term = self.heap, self.python[which]
         given = (ld32(place, i) for i in range(len(term.args)))
         try:
@@ -269,12 +275,12 @@ class NodeProgram:
             return heap.encode(term.data[0](*args))
         except MemoryError:
             raise
-        except Exception:  # the evaluator takes this state, and says what is wrong
+        except Exception:  # this state goes to the evaluator, which reports the error
             return at.BAD
 
     # -------------------------------------------------------------------------------- keys
     def memo_keys(self, term: Term) -> Keys:
-        """Paths whose values determine that of the term."""
+        """Return paths whose values determine that of the term."""
         if term.op == "open" or term in self.of_elements:
             return tuple(map(self.t.slot, slots_of(term.slots)))
         by_root: dict[Term, list[Term]] = {}
@@ -294,7 +300,7 @@ class NodeProgram:
         return (*map(self.t.slot, slots_of(whole)), *parts)
 
     def read_paths(self, term: Term) -> frozenset[Term]:
-        """The longest paths in a term that mean the same outside of it."""
+        """Return the longest paths in a term that do not depend on its bound names."""
         if term not in self.paths:
             found: set[Term] = set()
             if term.path and term.slots and can_be_key(term):
@@ -320,7 +326,7 @@ class NodeProgram:
     def compile_action_uncached(self, term: Term) -> int:
         args, data = term.args, term.data
         match term.op:
-            case _ if not term.acts:  # it is false, or a mistake
+            case _ if not term.acts:  # it is false, or an error
                 return self.emit_node(
                     "when", [self.boolean_operand(term), self.emit_node("fail", [])]
                 )
@@ -351,7 +357,7 @@ class NodeProgram:
                 return parts[0] if len(parts) == 1 else self.emit_node("either", parts)
 
     def compile_disjunction(self, actions: Sequence[Term]) -> int:
-        """A disjunction in which first guards that read the same slots are computed together."""
+        """Compile a disjunction. First guards that read the same slots are evaluated together."""
         t = self.t
         groups: dict[int, list[int]] = {}
         for i, action in enumerate(actions):
@@ -375,12 +381,12 @@ def conjuncts(term: Term) -> list[Term]:
 
 
 def can_be_key(path: Term) -> bool:
-    """Whether a path can be a key: none of its constants is a set that has to be listed first."""
+    """Whether a path can be a key: none of its constants is a lazy set."""
     return not path.is_lazy_set and all(map(can_be_key, path.args))
 
 
 def subpaths_without_slot(path: Term, slot: int) -> Iterator[Term]:
-    """The longest parts of a path that do not read a slot."""
+    """Yield the longest parts of a path that do not read a slot."""
     if path.slots & slot:
         for part in path.args:
             yield from subpaths_without_slot(part, slot)

@@ -1,7 +1,7 @@
-"""Which leaves of a state a term reads.
+"""Compute the read set of a term: the leaves of a state that it depends on.
 
-In two states that agree on them, a claim has the same value, and an action makes the same changes,
-to none but these leaves. ``pc' = [pc EXCEPT ![p] = "b"]`` reads ``pc[p]`` alone.
+In two states that agree on those leaves, a property has the same value, and an action makes the
+same changes, to these leaves only. ``pc' = [pc EXCEPT ![p] = "b"]`` reads only ``pc[p]``.
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from .terms import LOOPS, Term, slots_of
 __all__ = ["ReadSetAnalysis"]
 
 Known = StatePart | frozenset[StatePart] | Term
-"""What is known of a value. A part: it is that, but for leaves that count as read, in whose place
-is something that the leaves read decide. A set: they decide the value, or which of these parts it
-is in that way. A term: it is this constant."""
+"""The abstract value of a term. A part: the value is that part, except for leaves in the read set,
+whose contents the read set determines. A set of parts: the read set determines the value, or which
+of these parts it is. A term: the value is this constant."""
 DECIDED = frozenset[StatePart]()
 Names = Mapping[int, Known]
 
@@ -44,7 +44,7 @@ class ReadSetAnalysis:
         return self.all_leaves_read(term, self.variables)
 
     def part_at_path(self, term: Term) -> StatePart | None:
-        """That which a path of variables and constants names."""
+        """Return the part that a path of variables and constants denotes, if any."""
         if not term.path or term.slots >> len(self.variables):
             return None
         known = self.analyse(term, self.variables)[1]
@@ -55,7 +55,7 @@ class ReadSetAnalysis:
         return read | leaves_of(known)
 
     def analyse(self, term: Term, names: Names) -> tuple[int, Known]:
-        """The leaves that are read to compute it, and what is known of its value."""
+        """Return the leaves that are read to compute a term, and its abstract value."""
         if not term.slots:
             return 0, term if term.is_constant and not term.is_lazy_set else DECIDED
         key = term, *map(names.get, slots_of(term.slots))

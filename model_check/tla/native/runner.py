@@ -1,4 +1,4 @@
-"""The kernel at work on one module: calls of it, and answers to what it asks."""
+"""Call the kernel for one module, and serve its callbacks."""
 
 from __future__ import annotations
 
@@ -20,8 +20,10 @@ WORTH_OPTIMISING = 3 * at.BETWEEN_LOOKS
 
 
 class KernelRunner:
-    """``look`` is called some thirty times a second, and stops the kernel by raising. ``widen``
-    gives a leaf of the packed layout another bit."""
+    """Runs the kernel. ``look`` is called about thirty times a second, and stops it by raising.
+
+    ``widen`` gives a leaf of the packed layout another bit.
+    """
 
     def __init__(self, x: ExpressionCompiler, room: int, look: Callable[[], None]) -> None:
         self.look = look
@@ -42,7 +44,7 @@ class KernelRunner:
         return sum(words[at.WORK] for words in self.threads)
 
     def call(self, name: str, *args: int) -> int:
-        """A function of the kernel; what was raised while it asked something is raised now."""
+        """Call a function of the kernel, and raise any exception that a callback has deferred."""
         found = native_function(name)(self.heap.m, *args)
         self.finish_call()
         return found
@@ -57,15 +59,17 @@ class KernelRunner:
             raise MemoryError
 
     def stop_polling(self) -> Callable[[], None]:
-        """Let the kernel be called after a limit has stopped it, and without looking at limits.
-        Gives the ``look`` that is replaced."""
+        """Make the kernel callable again after a limit has stopped it, and stop checking limits.
+
+        Return the ``look`` that is replaced.
+        """
         look, self.look, self.error = self.look, lambda: None, None
         for words in self.threads:
             words[at.FULL] = False
         return look
 
     def confirms_assumption(self, assumption: Callable[[], object]) -> bool:
-        """Whether a constant expression is TRUE for sure. **Errors** NotCompilable."""
+        """Whether a constant expression is certainly TRUE. **Errors** NotCompilable."""
         return (
             self.call(
                 "evaluate_constant",
@@ -75,7 +79,7 @@ class KernelRunner:
         )
 
     def handle_callback(self, what: int, of: int) -> int:
-        """No exception passes through machine code: it is kept, and the kernel gives up."""
+        """Serve a callback. An exception cannot cross native code, so it is deferred."""
         try:
             return 0 if self.heap.words[at.FULL] else self.serve_request(what, of)
         except BaseException as error:
@@ -85,7 +89,11 @@ class KernelRunner:
             return 0
 
     def serve_request(self, what: int, of: int) -> int:
-        """Who asks for memory may hold a lock that the evaluator needs, so must not wait for it."""
+        """Answer a request of the kernel.
+
+        A thread that allocates may hold a lock that the evaluator needs, so allocation must not
+        wait for the evaluator.
+        """
         heap = self.heap
         match what:
             case at.ALLOCATE:

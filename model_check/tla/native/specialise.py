@@ -1,9 +1,8 @@
-"""The Python that the evaluator has made of a module, as terms.
+"""Translate the Python code that the evaluator generates for a module into terms.
 
-That code has already settled names, instances, primes and the order of assignments, so both engines
-mean the same by them. Here definitions are written out where they are used, short loops over
-constants are unrolled, and what is constant then is computed. An expression for which there is no
-term becomes a call of its own Python.
+That code has already resolved names, instances, primes and the order of assignments, so both
+engines agree on them. This pass is a partial evaluator: it inlines definitions, unrolls short loops
+over constants, and folds constants. An expression that has no term becomes a call back into Python.
 """
 
 from __future__ import annotations
@@ -29,12 +28,12 @@ from .terms import Procedure, Term, TermFactory
 __all__ = ["ANYTHING", "Specialiser"]
 
 MOST_ACTIONS, MOST_FORMULAS = 96, 12
-"""So many copies of an action, and of any other formula, may be made by unrolling."""
+"""The most copies of an action, and of any other formula, that unrolling may make."""
 FEW_TERMS, MANY_TERMS = 700, 30_000
-"""Unrolling ends with so many terms in one root: at first, and in a search that turns out long."""
+"""Unrolling ends at this many terms in one formula: at first, and in a long search."""
 
 ANYTHING = values.ModelValue("anything", -1)
-"""The value of a variable of which a fair action says nothing."""
+"""The value of a variable that a fair action leaves unconstrained."""
 
 USUAL = frozenset({"truth", "number", "member", "cup", "cap", "without", "subset", "interval"})
 """Functions that take nothing but plain values."""
@@ -50,8 +49,10 @@ SIGNS: dict[type[ast.AST], Callable[..., Value]] = {
 
 
 class Closure:
-    """Code that is no value (an operator, a value for later, a recursive function, the rest of an
-    action) with the names and the depth of the place where it stands."""
+    """Code that is not a value, with the names and the depth of the place where it is defined.
+
+    It is an operator, a deferred value, a recursive function or the rest of an action.
+    """
 
     def __init__(self, code: ast.expr | ast.FunctionDef, names: Names, depth: int) -> None:
         self.code, self.names, self.depth = code, names, depth
@@ -63,7 +64,7 @@ Names = Mapping[str, Thing]
 
 
 class _NoTerm(Exception):
-    """The expression around this is for Python."""
+    """The enclosing expression has no term, and must be evaluated in Python."""
 
 
 class Specialiser:
@@ -82,7 +83,7 @@ class Specialiser:
     def translate_function(
         self, function: Callable[..., Any] | None, *, labelled: bool = False
     ) -> Term:
-        """A function of no state, one or two; TRUE for None. **Errors** NotCompilable."""
+        """Translate a function of up to two states; None gives TRUE. **Errors** NotCompilable."""
         if function is None:
             return self.t.true
         code, self.labelled = self.x.sources[function.__name__], labelled
@@ -95,7 +96,7 @@ class Specialiser:
             raise NotCompilable("an operator in the place of a value") from None
 
     def unroll_more(self) -> bool:
-        """Spend more time on the roots to come; whether that changes anything."""
+        """Allow more unrolling from now on, and return whether that would change anything."""
         changes = bool(self.rolled) and self.budget < MANY_TERMS
         self.budget, self.rolled, self.known = MANY_TERMS, set(), {}
         return changes
@@ -304,7 +305,7 @@ class Specialiser:
     def translate_watched_choose(
         self, line: object, field: object, over: Term, test: Operator
     ) -> Term:
-        """A CHOOSE that notes if several elements fit, and differ in the field that is used."""
+        """Translate a CHOOSE that records if several elements fit and differ in the field used."""
         t = self.t
         if over.op == "interval":
             return t.loop("choose", over, test)
@@ -329,7 +330,7 @@ class Specialiser:
 
     # ------------------------------------------------------------------------------- loops
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
-        """Quantifiers, and the sets and functions that are made element by element."""
+        """Translate quantifiers, and sets and functions that are built element by element."""
         match name, args:
             case "all" | "any", [ast.GeneratorExp(body, loops)]:
                 return self.translate_nested_loops(name, loops, body, names)
@@ -365,7 +366,7 @@ class Specialiser:
         return self.t("union", made) if rest and op == "image" else made
 
     def translate_domain(self, e: ast.expr, names: Names) -> Term:
-        """The set that a loop goes through."""
+        """Translate the set that a loop iterates over."""
         match e:
             case ast.Call(ast.Name("each" | "iterate_constant_set"), [inner]):
                 return self.translate_domain(inner, names)
@@ -416,7 +417,7 @@ class Specialiser:
     def bind_pattern(
         self, target: ast.expr, x: Term, names: Names, body: Callable[[Names], Term]
     ) -> Term:
-        """A body in which a name stands for a value, or several for the parts of a tuple."""
+        """Build a body in which a name is bound to a value, or several to the parts of a tuple."""
         if isinstance(target, ast.Name):
             return body({**names, target.id: x})
         assert isinstance(target, ast.Tuple)
@@ -434,7 +435,7 @@ class Specialiser:
         return t("if", fits, bind_remaining(0, names), t.bad)
 
     def apply_lambda(self, function: ast.expr, x: Term, names: Names) -> Term:
-        """A function of one value that is written in place, applied."""
+        """Apply a lambda expression of one parameter."""
         match function:
             case ast.Lambda(ast.arguments(args=[only]), body):
                 return self.translate_expression(body, {**names, only.arg: x})
@@ -472,7 +473,7 @@ class Specialiser:
         names: Names,
         body: Callable[[list[Thing]], Term],
     ) -> Term:
-        """A body that is given what the arguments for some parameters stand for."""
+        """Build a body with the values of some arguments."""
         if not args:
             return body([])
         name, e = args[0]
@@ -543,7 +544,7 @@ class Specialiser:
     def call_recursive(
         self, which: object, things: list[Thing], body: Callable[[list[Thing]], Term]
     ) -> Term:
-        """A call of what calls itself. States and operators must be the same in all its calls."""
+        """Translate a recursive call. States and operators must be the same in all its calls."""
         t = self.t
         fixed: list[Thing | None] = [None if isinstance(x, Term) else x for x in things]
         args = [x for x in things if isinstance(x, Term)]
@@ -568,7 +569,7 @@ class Specialiser:
                 return t("call", *args, data=(procedure,))
 
     def apply_recursive_function(self, f: Closure, x: Term) -> Term:
-        """``f[x]`` for ``f[x \\in S] == ...`` that speaks of itself."""
+        r"""Translate ``f[x]`` for a recursive function ``f[x \\in S] == ...``."""
         match f.code:
             case ast.Call(_, [over, ast.Lambda(ast.arguments(args=[itself]), rule)]):
                 names = {**f.names, itself.arg: f}
@@ -585,8 +586,7 @@ class Specialiser:
 
     # ------------------------------------------------------------------------------ Python
     def call_higher_order(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
-        """A built-in operator that takes operators. Unless it has a term, it is Python's, of values
-        that the kernel finds."""
+        """Translate a higher-order built-in operator. Without a term for it, Python is called."""
         code, make = self.x.code, COMMUNITY.get(self.x.globals[function.id])
         pairs = [(f"argument{i}", arg) for i, arg in enumerate(args)]
         call = code.call(function, *[code.name(name) for name, _ in pairs])
@@ -611,7 +611,7 @@ class Specialiser:
         return apply_operator
 
     def fall_back_to_python(self, e: ast.expr, names: Names) -> Term:
-        if self.x.impure:  # its results would be remembered
+        if self.x.impure:  # its results would be memoised
             raise NotCompilable(self.x.impure)
         needed: dict[Term, int] = {}
         make = self.python_builder(Closure(e, names, 0), needed)
@@ -620,7 +620,7 @@ class Specialiser:
     def python_builder(
         self, thing: Thing, needed: dict[Term, int]
     ) -> Callable[[Sequence[Value]], Value]:
-        """How Python gets a thing from the values of terms, which are added to those needed."""
+        """Return a function that rebuilds a thing from the values of terms, added to ``needed``."""
         if isinstance(thing, Term):
             return operator.itemgetter(needed.setdefault(thing, len(needed)))
         if isinstance(thing, tuple):
@@ -643,7 +643,7 @@ class Specialiser:
         return lambda given: function(*[part(given) for part in parts])
 
     def variables_read(self, nodes: list[ast.AST]) -> set[object]:
-        """The variables that some code reads, also by way of definitions."""
+        """Return the variables that some code reads, directly or through definitions."""
         found: set[object] = set()
         seen: set[str] = set()
         for node in nodes:  # grows while it is read
@@ -673,7 +673,7 @@ def is_recursive(e: ast.expr) -> bool:
 
 
 def first_free_slot(thing: Thing) -> int:
-    """The first slot after all that it reads."""
+    """Return the first slot after all that a term, closure or state reads."""
     if isinstance(thing, tuple):
         return max([x.slots for x in thing], default=0).bit_length()
     return thing.depth if isinstance(thing, Closure) else thing.slots.bit_length()

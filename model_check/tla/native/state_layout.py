@@ -1,6 +1,7 @@
-"""The parts of a state, as a sample suggests them, and their bits; see :mod:`.kernel.encoding`.
+"""Divide a state into parts as a sample suggests, and assign bits to them.
 
-The kernel tests each value that it packs, so a wrong guess costs time and nothing else.
+The kernel (:mod:`.kernel.encoding`) tests each value that it packs, so a wrong guess costs only
+time.
 """
 
 from __future__ import annotations
@@ -19,11 +20,11 @@ __all__ = ["Path", "StateLayout", "StatePart"]
 MOST_CHILDREN, DEEPEST = 64, 3
 
 Path = tuple[int, ...]
-"""A variable, then arguments; 0 stands for each of those that are laid out alike."""
+"""A variable followed by function arguments; 0 stands for all that have the same layout."""
 
 
 class StatePart:
-    """``children`` are by argument. ``leaves`` has a bit for the number of each leaf within."""
+    """A part of a state, with ``children`` by argument, and one bit in ``leaves`` for each leaf."""
 
     def __init__(
         self, path: Path, children: dict[int, StatePart], number: int, address: int
@@ -33,8 +34,10 @@ class StatePart:
 
 
 class StateLayout:
-    """``sample`` has the values of some states. What is ``whole`` is not divided. **Errors**
-    NotCompilable."""
+    """The tree of parts, inferred from the states in ``sample``. Paths in ``whole`` are leaves.
+
+    **Errors** NotCompilable.
+    """
 
     def __init__(
         self, program: NodeProgram, sample: Iterable[Sequence[int]], whole: set[Path], words: int
@@ -51,7 +54,7 @@ class StateLayout:
                 self.roots = [self.create_part((i,), some, depth) for i, some in enumerate(columns)]
                 self.masks = {part.address: part.leaves for part in self.all}
                 return
-        raise NotCompilable("so many variables")
+        raise NotCompilable("this many variables")
 
     def create_part(self, path: Path, values: set[int], depth: int) -> StatePart:
         heap, halves = self.heap, self.heap.halves
@@ -67,14 +70,14 @@ class StateLayout:
                 children = {
                     key: self.create_part((*path, key), some, depth - 1) for key, some in pairs
                 }
-            else:  # SYMMETRY may exchange them, and must take each leaf to a leaf
+            else:  # SYMMETRY may permute the keys, and must map each leaf to a leaf
                 pooled = set[int]().union(*items)
                 children = {key: self.create_part((*path, 0), pooled, depth - 1) for key in keys}
         if not children:
             self.most_values = max(self.most_values, len(values))
         number = len(self.all) + 1
         if number > at.TAG:
-            raise NotCompilable("so many parts")
+            raise NotCompilable("this many parts")
         head = [0] * at.MOST_WORDS + [shape if children else 0, len(children), number, 0]
         address = self.program.store_words(head + [child.address for child in children.values()])
         self.all.append(StatePart(path, children, number, address))
@@ -84,14 +87,17 @@ class StateLayout:
         return sum(bits for leaf, bits in self.bits.items() if leaves >> leaf & 1)
 
     def track_mask(self, address: int, leaves: int) -> None:
-        """From now on, the mask of some leaves stands at an address."""
+        """Keep the mask of some leaves up to date at an address."""
         self.masks[address], mask = leaves, self.mask(leaves)
         for word in range(self.words):
             sto(address, word, mask >> 64 * word)
 
     def widen(self, leaf: int) -> bool:
-        """Give a leaf another bit, if there is one. No state that a thread holds has it set, so it
-        does not matter when they see the new masks."""
+        """Give a leaf another bit, and return whether one was free.
+
+        No state that a thread holds has the bit set, so it does not matter when threads see the new
+        masks.
+        """
         word, bit = divmod(self.used, 64)
         if word == self.words:
             self.overflown = True
@@ -104,7 +110,7 @@ class StateLayout:
         return True
 
     def seen_values(self, leaf: StatePart) -> Iterable[int]:
-        """Those that it has had."""
+        """Return the values that a leaf has had."""
         codes = range(ld(leaf.address, at.SIZE))
         return (native_function("value_of_code")(self.heap.m, leaf.address, code) for code in codes)
 

@@ -1,7 +1,7 @@
-"""What the kernel computes, as terms, of each of which there is one copy.
+"""The hash-consed terms that the kernel evaluates.
 
-Names are slots. An action is a formula too: a ``step`` notes the state that it is given and is
-false, so that every way to make it true is tried.
+Bound names are slots. An action is a formula too: a ``step`` records its target state and is false,
+so that every way to make the action true is tried.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ __all__ = ["LOOPS", "Procedure", "Term", "TermFactory", "slots_of"]
 LOOPS = frozenset(
     {"any", "all", "all_values", "choose", "filter", "select_seq", "image", "function"}
 )
-"""Their first argument is gone through; in the second, the slot ``data[0]`` has the element."""
+"""These iterate over their first argument. In the second, slot ``data[0]`` has the element."""
 
 TRUTHS = frozenset({
     "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
     "has", "any", "all", "all_values", "key", "truth", "bad", "compared",
 })  # fmt: skip
-"""Terms that are TRUE, FALSE or without a value."""
+"""Terms that are TRUE, FALSE or undefined."""
 
 MOST_TERMS = 400_000
 ROUNDS = 6
-"""So often a loop is thought to run."""
+"""The assumed number of iterations of a loop, for estimating costs."""
 
 COSTS = {
     **dict.fromkeys(("set", "tuple", "record", "put", "append", "tail", "interval", "concat"), 8),
@@ -42,9 +42,11 @@ COSTS = {
 
 
 class Term:
-    """``slots`` has a bit for each that it reads. A ``path`` is a slot, or what applying paths and
-    constants to each other gives: ``log[i].term``; or its size.
-    One that ``acts`` notes steps, or their keys."""
+    """An operator with its arguments. ``slots`` has a bit for each slot that it reads.
+
+    A ``path`` is a slot, an application of paths and constants such as ``log[i].term``, or the size
+    of a path. A term that ``acts`` records steps or their keys.
+    """
 
     __slots__ = ("acts", "args", "cost", "data", "number", "op", "path", "slots", "uses", "value")
 
@@ -85,15 +87,18 @@ class Term:
 
     @property
     def is_lazy_set(self) -> bool:
-        """Whether it is a set that had better not be listed."""
+        """Whether this is a set that should not be enumerated."""
         if self.op in ("cup", "minus"):
             return any(arg.is_lazy_set for arg in self.args)
         return self.op in ("subsets", "product", "sequences") or isinstance(self.value, LazySet)
 
 
 class Procedure:
-    """A body that calls itself. Its parameters are the slots from ``first`` on; of those before, it
-    reads the ones ``around``."""
+    """The body of a recursive operator.
+
+    Its parameters are the slots from ``first`` on. Of the earlier slots, it reads those in
+    ``around``.
+    """
 
     def __init__(self, first: int, around: int, body: Term) -> None:
         self.first, self.around, self.body = first, around, body
@@ -106,7 +111,7 @@ def slots_of(bits: int) -> Iterator[int]:
 
 
 class TermFactory:
-    """Makes terms. ``depth`` is the first slot that no name around has."""
+    """Creates and interns terms. ``depth`` is the first slot that no enclosing name uses."""
 
     def __init__(self, depth: int) -> None:
         self.depth = depth
@@ -139,7 +144,7 @@ class TermFactory:
 
     # ------------------------------------------------------------------------------- logic
     def junction(self, op: str, parts: Iterable[Term]) -> Term:
-        """``and`` or ``or``; parts after one that decides are not even made."""
+        """Build ``and`` or ``or``. Parts after a deciding one are not even created."""
         usual, decisive = (self.true, self.false) if op == "and" else (self.false, self.true)
         found: list[Term] = []
         for part in parts:
@@ -151,7 +156,7 @@ class TermFactory:
                 break
         if not found:
             return usual
-        plain = found[0].path and found[0] is not decisive  # which may be no truth value
+        plain = found[0].path and found[0] is not decisive  # it may not be a Boolean
         return found[0] if len(found) == 1 and not plain else self(op, *found)
 
     def conjunction(self, *parts: Term) -> Term:
@@ -172,7 +177,7 @@ class TermFactory:
 
     # ------------------------------------------------------------------------------- names
     def with_next_slot(self, body: Callable[[Term], Term]) -> Term:
-        """A body that is given the next slot."""
+        """Build a body whose parameter is the next free slot."""
         self.depth += 1
         try:
             return body(self.slot(self.depth - 1))
@@ -180,7 +185,7 @@ class TermFactory:
             self.depth -= 1
 
     def let(self, value: Term, body: Callable[[Term], Term], *, needed: bool = True) -> Term:
-        """A body with a value that is computed once; unless ``needed`` it may have none."""
+        """Bind a value that is computed once. Unless it is ``needed``, it may be undefined."""
         if value.op in ("slot", "constant") or value.is_lazy_set or (value.path and not needed):
             return body(value)
         if value.op == "tuple" and all(part.op == "slot" for part in value.args):
@@ -193,9 +198,12 @@ class TermFactory:
         return self.let(values[0], lambda x: self.let_all(values[1:], lambda *xs: body(x, *xs)))
 
     def loop(self, op: str, over: Term, body: Callable[[Term], Term]) -> Term:
-        """One of the LOOPS. Its set gets a name, so that results are remembered by that. If the
-        body begins by asking about the element alone, as for the type of a message, the set is
-        sieved first: what is left is the same in many states."""
+        """Build one of the LOOPS.
+
+        Its set is bound to a name, by which results are memoised. If the body first tests the
+        element alone, such as the type of a message, the set is filtered first: the result is the
+        same in many states.
+        """
         if not over.path and not over.is_lazy_set and over.op != "tuple":
             return self.let(over, lambda named: self.loop(op, named, body))
         made, slot = self.with_next_slot(body), self.depth

@@ -1,4 +1,4 @@
-"""The Python of the kernel as LLVM assembly."""
+"""Translate the Python source of the kernel to LLVM assembly."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ APART = (
     "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
     "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
 )  # fmt: skip
-"""Besides these, those called by Python and the nodes, functions are written out where called."""
+"""Not inlined, like the entry points and the nodes. All other functions are inlined."""
 
 
 FUNCTION = re.compile(r"^def (\w+).*\n(?:[ )].*\n|\n)*", re.MULTILINE)
@@ -52,8 +52,10 @@ def generate_assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> s
 
 
 def desugar(text: str) -> Iterator[str]:
-    """The lines, in the few statements that the compiler takes. Rewriting the whole syntax tree
-    would take as long as compiling it."""
+    """Rewrite lines into the few statements that the compiler accepts.
+
+    This works on text, because rewriting the whole syntax tree would take as long as compiling it.
+    """
     for number, line in enumerate(text.split("\n")):
         said = line.strip()
         margin = line[: len(line) - len(line.lstrip())]
@@ -75,7 +77,7 @@ def desugar(text: str) -> Iterator[str]:
 
 
 def operator_node_source(name: str, parameters: str) -> str:
-    """The text of the node that computes an operator in each lane."""
+    """Return the source of the node that computes an operator in each lane."""
     names: list[str] = re.findall(r"(\w+):", parameters)
     operands = [x for x in names if x in "abc"]
     meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
@@ -101,7 +103,7 @@ def do_{name}(m, n, lanes, count, out, free):
 
 
 class _ComparisonSplitter(ast.NodeTransformer):
-    """Lets each comparison have two sides."""
+    """Rewrites chained comparisons and ``in`` to binary comparisons."""
 
     def visit_Compare(self, node: ast.Compare) -> ast.expr:
         self.generic_visit(node)

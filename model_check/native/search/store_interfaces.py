@@ -1,0 +1,39 @@
+"""What the state store needs from a program and from the files on disk."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Protocol
+
+if TYPE_CHECKING:
+    from ..lower.packing import Packing
+
+__all__ = ["ShardLayout", "StateFiles"]
+
+
+class StateFiles(Protocol):
+    """The files with the states that are not in memory. **Errors** OSError, CheckpointError."""
+
+    def read_keys(self, shard: int, first: int, view: memoryview) -> None: ...
+    def read_parents(self, shard: int, first: int, view: memoryview) -> None: ...
+
+
+class ShardLayout(Protocol):
+    """The sizes that a shard needs to know of its program: a :class:`..program.source.Source`, or a
+    :class:`..program.batch_store.StoreProgram`."""
+
+    @property
+    def packing(self) -> Packing: ...
+    @property
+    def stride(self) -> int: ...
+    @property
+    def record(self) -> int: ...
+    @property
+    def scratch(self) -> int: ...
+    @property
+    def factors(self) -> int | None: ...
+    @property
+    def actions(self) -> int: ...
+    @property
+    def batch(self) -> int: ...
+    @property
+    def successors(self) -> int: ...
