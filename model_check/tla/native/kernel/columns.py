@@ -1,7 +1,7 @@
-"""Lanes that are chosen by their values. Each function lists them at ``to``, which may be ``lanes``
-itself, and says how many they are.
+"""Select lanes by their values.
 
-Lanes without gaps are compared sixteen at a time. Vector instructions that gather are not used:
+Each function writes the selected lanes to ``to``, which may be ``lanes`` itself, and returns their
+number. Consecutive lanes are compared sixteen at a time. Vector gather instructions are not used:
 they took three times as long as plain loads on a Xeon of the Ice Lake family.
 """
 

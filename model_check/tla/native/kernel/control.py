@@ -1,8 +1,8 @@
-"""Nodes that decide what is computed, and for which lanes: logic, bound names, calls, actions.
+"""The control-flow nodes of the vectorised interpreter: logic, bindings, calls and actions.
 
-``do_x`` computes the node ``n`` of a term ``x`` for a list of ``count`` rising ``lanes``. It writes
-these lanes of the column ``out`` and no others, and may use the stack from ``free`` on. Whoever
-binds a slot puts back what was there. The nodes of an action have no value: they note steps, or set
+``do_x`` evaluates the node ``n`` of a term ``x`` for ``count`` ``lanes`` in ascending order. It
+writes only these lanes of the column ``out``, and may use the stack from ``free`` on. A node that
+binds a slot restores it afterwards. The nodes of an action have no value: they record steps, or set
 FAILED.
 """
 
@@ -33,7 +33,7 @@ def count_work(m: int, work: int) -> None:
 
 
 def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
-    """The column of an operand: ``out``, or one that has it already."""
+    """Evaluate an operand, and return its column: ``out``, or one that already has the values."""
     if x < at.SLOTS_END:
         return ld(m, x)
     if not count:
@@ -47,7 +47,7 @@ def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -
 
 
 def evaluate_operand(m: int, n: int, i: int, lanes: int, count: int, free: int) -> int:
-    """Its column, which takes the room of one at most."""
+    """Evaluate operand ``i`` of a node, into at most one column of the stack."""
     return evaluate_node(m, ld(n, OPERANDS + i), lanes, count, free, free + COLUMN)
 
 
@@ -59,7 +59,10 @@ def evaluate_into(m: int, x: int, lanes: int, count: int, out: int, free: int) -
 
 
 def evaluate_operands(m: int, n: int, first: int, lanes: int, count: int, free: int) -> int:
-    """List the columns of all operands from one on at ``free``; what is free after that."""
+    """Evaluate the operands from ``first`` on, and list their columns at ``free``.
+
+    Return the new top of the stack.
+    """
     after = free + 8 * ld(n, COUNT)
     for i in range(first, ld(n, COUNT)):
         sto(free, i, evaluate_operand(m, n, i, lanes, count, after))
@@ -69,7 +72,7 @@ def evaluate_operands(m: int, n: int, first: int, lanes: int, count: int, free: 
 
 # ------------------------------------------------------------------------------------- logic
 def do_junction(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """The first operand that is not X, or the last."""
+    """Yield the first operand that is not X, or else the last."""
     for i in range(ld(n, COUNT)):
         if i:
             count = lanes_equal_to(out, ld(n, X), lanes, count, free)
@@ -88,7 +91,7 @@ def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
 
 
 def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """A conjunction of which every part must have a value."""
+    """Evaluate a conjunction in which every part must be defined."""
     evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
     for j in range(1, ld(n, COUNT)):
         part = evaluate_operand(m, n, j, lanes, count, free)
@@ -99,8 +102,10 @@ def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> 
 
 # ------------------------------------------------------------------------------------- names
 def do_let(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """The second operand with the first in slot X. With Y that may be BAD, if it is not used. With
-    Z the second is an action."""
+    """Evaluate the second operand with the first in slot X.
+
+    With Y, the first may be BAD if it is not used. With Z, the second is an action.
+    """
     value = evaluate_operand(m, n, 0, lanes, count, free)
     before = ld(m, ld(n, X))
     sto(m, ld(n, X), value)
@@ -121,7 +126,7 @@ def swap(p: int, q: int, count: int) -> None:
 
 
 def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
-    """The operand at the address Y, with the operands in the slots from X on."""
+    """Evaluate the operand at address Y, with the arguments in the slots from X on."""
     if ld(m, at.CALLS) >= at.DEEPEST or free > ld(m, at.STACK) + at.STACK_DEEP:
         sto(m, at.CALLS, at.DEEPEST)
         return ld(m, at.CONSTANTS)
@@ -129,15 +134,18 @@ def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
     swap(m + 8 * ld(n, X), free, ld(n, COUNT))
     sto(m, at.CALLS, ld(m, at.CALLS) + 1)
     evaluate_into(m, ld(ld(n, Y), 0), lanes, count, out, after)
-    if ld(m, at.CALLS) < at.DEEPEST:  # or else no call is tried any more for these states
+    if ld(m, at.CALLS) < at.DEEPEST:  # otherwise no further call is tried for these states
         sto(m, at.CALLS, ld(m, at.CALLS) - 1)
     swap(m + 8 * ld(n, X), free, ld(n, COUNT))
     return out
 
 
 def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
-    """A part of the state that is read in several places. If many lanes ask, the column X of OWN
-    gets it for all; the word before it is the FRAME for which it has."""
+    """Evaluate a part of the state that is read in several places.
+
+    If many lanes need it, it is computed for all into column X of OWN. The word before that column
+    is the FRAME for which it is valid.
+    """
     frame = ld(m, at.FRAME)
     column = ld(m, at.OWN) + ld(n, X)
     if not frame or (ld(column, -1) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
@@ -152,7 +160,7 @@ def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> in
 
 # -------------------------------------------------------------------------- values with parts
 def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """A function applied to the constant X. Mostly it has the shape and size of the last one."""
+    """Apply a function to the constant X. Usually it has the shape and size of the one before."""
     functions = evaluate_operand(m, n, 0, lanes, count, free)
     heap = items(m, 0)
     end = lanes + 4 * count
@@ -178,7 +186,7 @@ def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
 
 
 def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """The value of the shape X whose items are the operands."""
+    """Build the value of shape X whose items are the operands."""
     queue = evaluate_operands(m, n, 0, lanes, count, free)
     waiting = clear_queue(queue)
     for i in range(count):
@@ -194,7 +202,7 @@ def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
 
 
 def do_python(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """What the function number X of the evaluator makes of the operands."""
+    """Call Python function number X of the evaluator with the operands."""
     to = evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
         sto32(to, 0, ld(n, X))
@@ -214,7 +222,7 @@ def do_fail(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
 
 
 def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """The second operand where the first is true; the third, if there is one, elsewhere."""
+    """Run the second operand where the first is true, and the third, if any, elsewhere."""
     guard = evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     no = 0
     if ld(n, COUNT) > 2:
@@ -236,8 +244,10 @@ def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
 
 
 def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """An integer with those of the bits X whose guards, the operands, are true. It is negative if
-    one has no value."""
+    """Compute an integer with those of the bits X whose guards, the operands, are true.
+
+    It is negative if a guard is undefined.
+    """
     bits = ld(n, X)
     for i in range(count):
         sto32(out, ld32(lanes, i), 1)
@@ -252,7 +262,8 @@ def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
 
 
 def do_select(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """The first X operands. Those among the bits Y only where the others say that they are open."""
+    """Run the first X operands; those among the bits Y only where the other operands enable
+    them."""
     lists = free + 8 * 32
     after = lists + ld(n, X) * COLUMN
     for j in range(ld(n, X)):

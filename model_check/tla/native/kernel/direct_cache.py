@@ -1,9 +1,9 @@
-"""Results that are found directly: the bits that a group reads are their index.
+"""A direct-mapped cache of a group's results, indexed by the bits that the group reads.
 
-All threads share them. Of a claim, DIRECT is a bitmap of where it is true; it needs no lock, since
-a bit that is lost is only computed again. Of an action, DIRECT has for each 64 indices the place of
-a block in the LISTS of its COMMON books, or 0. There half a word has the place of the steps above
-their number. A group is CROWDED once there was a result that could not be kept in this way.
+All threads share it. For a property, DIRECT is a bitmap of where it is true; that needs no lock,
+since a lost bit is only computed again. For an action, DIRECT has for each 64 indices the offset of
+a block in the LISTS of its COMMON bookkeeping, or 0. Each half word of a block has the offset of
+the steps above their number. A group is CROWDED once a result could not be stored in this way.
 """
 
 from __future__ import annotations
@@ -31,7 +31,10 @@ from .words import (
 
 
 def is_direct(group: int) -> int:
-    """For the states at hand it stays so: they have none of the bits that masks get later."""
+    """Whether a group reads few enough bits to be cached directly.
+
+    That stays true for the current states, which have none of the bits that masks get later.
+    """
     bits = 0
     for j in range(at.MOST_WORDS):
         bits += popcount(ld(group, j))
@@ -62,7 +65,7 @@ def scan_unconfirmed(m: int, group: int, w: int) -> int:
 
 
 def list_unconfirmed_lanes(m: int, group: int) -> int:
-    """List the lanes in which a claim is not known to be true as SIFTED, and count them."""
+    """List as SIFTED the lanes in which a property is not known to be true, and count them."""
     if not is_direct(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
@@ -77,7 +80,7 @@ def record_true(m: int, group: int, lane: int) -> None:
 
 # ----------------------------------------------------------------------------------- actions
 def replay_cached_steps(m: int, lists: int, lanes: int, enabled: int) -> None:
-    """Note the steps of some lanes, whose RESULTS are listed."""
+    """Record the steps of some lanes, whose RESULTS are cached."""
     span = ld(m, at.SPAN)
     results = scratch_address(m, at.RESULTS)
     origins = scratch_address(m, at.ORIGINS)
@@ -133,7 +136,7 @@ def scan_uncached(m: int, group: int, w: int) -> int:
 
 
 def list_uncached_lanes(m: int, group: int) -> int:
-    """Note the steps that are known. List the other lanes as SIFTED, and count them."""
+    """Record the cached steps. List the other lanes as SIFTED, and count them."""
     if not is_direct(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
@@ -141,8 +144,11 @@ def list_uncached_lanes(m: int, group: int) -> int:
 
 
 def intern_result(books: int, source: int, result: int, span: int) -> int:
-    """A result in some lists, as one among those that are LISTED in the books. Most occur again and
-    again; so after an empty block, and before the FIRST_LIST, there are some by their hashes."""
+    """Copy a result to the shared LISTS, unless an equal one is there.
+
+    Most results recur, so there is a table of hints by hash between an empty block and the
+    FIRST_LIST.
+    """
     lists = ld(books, at.LISTS)
     count = result & 0xFFFFFFFF
     if not count:
@@ -165,7 +171,7 @@ def publish_half(p: int, i: int, x: int) -> None:
 
 
 def publish_steps(m: int, group: int, source: int, new: int) -> None:
-    """Share the RESULTS of so many lanes that were UNKNOWN."""
+    """Add the RESULTS of the ``new`` UNKNOWN lanes to the shared cache."""
     if not is_direct(group) or ld(group, at.CROWDED):
         return
     books = ld(group, at.COMMON)

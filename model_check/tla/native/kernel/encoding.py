@@ -1,10 +1,10 @@
-"""Values into the bits of a packed state, and out of them.
+"""Encode values into the bits of a packed state, and decode them.
 
-A variable is a tree of **parts**. An inner part is a function that always has one domain. A leaf
-numbers its values as they come, and takes the next free bit of the state when it needs another, so
-no packed state ever changes. A state has WORDS words. Its **images**, one for each exchange of
-SYMMETRY and the first for none, have SPAN words together. Where ``w`` or ``span`` is a parameter,
-the compiler writes the function out for the usual case of 1.
+A variable is a tree of **parts**. An inner part is a function that always has the same domain. A
+leaf numbers its values in order of appearance, and takes the next free bit of the state when it
+needs another, so no packed state ever changes. A state has WORDS words. Its **images**, one for
+each permutation of SYMMETRY with the identity first, have SPAN words together. A function with a
+parameter ``w`` or ``span`` is specialised for the common value 1.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def packed_state_address(m: int, number: int) -> int:
 
 
 def masked_hash(first: int, state: int, mask: int, w: int) -> int:
-    """Of a first word, and what a mask leaves of the others. Its high bits are the good ones."""
+    """Hash a first word and the masked other words. The high bits of the result are the best."""
     h = mix_hash(0, first ^ lshr(first, 23))
     if w > 1:
         for j in range(1, w):
@@ -70,7 +70,7 @@ def masked_copy(entry: int, first: int, state: int, mask: int, w: int) -> None:
 
 
 def gather_bits(state: int, mask: int, w: int) -> int:
-    """The bits in a mask, side by side."""
+    """Return the bits of a state that are in a mask, packed together."""
     bits = gather(ld(state, w - 1), ld(mask, w - 1))
     if w > 1:
         for j in range(2, w + 1):
@@ -94,7 +94,8 @@ def zero_words(to: int, count: int) -> None:
 
 # ------------------------------------------------------------------------------------ leaves
 def find_entry(table: int, key: int, bits: int) -> int:
-    """The address of the entry of CODES or MEANINGS with a key above so many bits, or for it."""
+    """Return the address of the entry or free slot of CODES or MEANINGS for a key above
+    ``bits``."""
     place = lshr(mix_hash(0, key), 63 - at.CODE_BITS)
     while load_acquire(table, place) and load_acquire(table, place) >> bits != key:
         place = place + 1 & (2 << at.CODE_BITS) - 1
@@ -107,7 +108,7 @@ def value_of_code(m: int, leaf: int, code: int) -> int:
 
 
 def code_of_value(m: int, leaf: int, v: int) -> int:
-    """The code of a value; -1 if codes or bits have run out."""
+    """Return the code of a value in a leaf, or -1 if codes or bits have run out."""
     key = ld(leaf, at.NUMBER) << 32 | v & 0xFFFFFFFF
     entry = load_acquire(find_entry(ld(m, at.CODES), key, at.CODE_BITS), 0)
     if entry >> at.CODE_BITS != key:
@@ -128,7 +129,7 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
 
 # ----------------------------------------------------------------------------------- packing
 def encode(m: int, part: int, v: int, to: int) -> None:
-    """Set the bits of a value, or FAILED."""
+    """Set the bits that encode a value, or set FAILED."""
     if v == BAD:
         sto(m, at.FAILED, 1)
     elif not ld(part, at.SHAPE):
@@ -154,7 +155,7 @@ def encode_images(m: int, variable: int, v: int, to: int, free: int) -> None:
 
 
 def encoded_images(m: int, variable: int, v: int, free: int) -> int:
-    """The address of the bits that a value has in all images, until the next call."""
+    """Return the address of a value's bits in all images. They are valid until the next call."""
     key = (variable + 1 << 32) + v
     place = lshr(mix_hash(0, key), 64 - at.RECENT_BITS)
     entry = ld(m, at.PATTERNS) + 8 * (ld(m, at.SPAN) + 1) * place
@@ -196,7 +197,7 @@ def decode(m: int, part: int, state: int, to: int) -> int:
 
 
 def decode_value(m: int, part: int, state: int, free: int, w: int) -> int:
-    """The value of a part."""
+    """Return the value of a part of a packed state, through a cache."""
     first = ld(state, 0) & ld(part, 0) | ld(part, at.NUMBER)
     place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
     entry = scratch_address(m, at.DECODED) + 8 * (w + 1) * place
@@ -207,14 +208,14 @@ def decode_value(m: int, part: int, state: int, free: int, w: int) -> int:
 
 
 def load_lanes(m: int, states: int, count: int) -> None:
-    """Make some packed states the lanes."""
+    """Assign some packed states to the lanes."""
     sto(m, at.SHOWN, states)
     sto(m, at.SHOWN_COUNT, count)
     sto(m, at.SEATED, 0)
 
 
 def unpack(m: int, lanes: int, count: int) -> None:
-    """Give the variables their values in some lanes; if those are many, in all, and only once."""
+    """Decode the variables in some lanes. If those are many, decode all lanes, and only once."""
     if ld(m, at.SEATED):
         return
     if 3 * count > ld(m, at.SHOWN_COUNT):
@@ -234,7 +235,7 @@ def unpack(m: int, lanes: int, count: int) -> None:
 
 
 def compute_images(m: int, w: int, span: int) -> None:
-    """MIRRORS has the recent patterns again, by the bits of their variables."""
+    """Compute the images of all lanes. MIRRORS caches them by the bits of each variable."""
     images = scratch_address(m, at.IMAGES)
     mirrors = ld(m, at.MIRRORS)
     states = ld(m, at.SHOWN)
@@ -254,7 +255,7 @@ def compute_images(m: int, w: int, span: int) -> None:
 
 
 def lane_images(m: int) -> int:
-    """The address of the images of all lanes."""
+    """Return the address of the images of all lanes."""
     if ld(m, at.SPAN) == ld(m, at.WORDS):
         return ld(m, at.SHOWN)
     if ld(m, at.SPAN) == 2:
@@ -272,8 +273,11 @@ def unpack_row(m: int, state: int, row: int) -> None:
 
 
 def parent_of(m: int, number: int) -> int:
-    """A stored state is tagged with the lane of its parent. BIRTHS has, for each batch, its first
-    new state above its first parent."""
+    """Return the number of a packed state's parent.
+
+    A stored state is tagged with the lane of its parent. For each batch, BIRTHS has its first new
+    state in the high half of a word, and its first parent in the low half.
+    """
     births = ld(m, at.BIRTHS)
     count = ld(m, at.BORN)
     while count > 1:

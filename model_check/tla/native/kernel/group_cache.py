@@ -1,10 +1,11 @@
-"""Actions and claims, remembered by the bits of a packed state that they read.
+"""Cache the results of actions and properties by the bits of a packed state that they read.
 
-A **group** is a mask of those bits, a NODE, and the place in OWN of its books. An entry of its
-table is the masked state and a result. That of a claim is its value. That of an action is a place
-in its LISTS above a number of steps. A step is the bits that it flips, tagged with its action.
+A **group** is a mask of those bits, a NODE, and the offset in OWN of its bookkeeping. An entry of
+its hash table is the masked state and a result. A property's result is its value. An action's
+result is an offset in its LISTS above a number of steps. A step is the bits that it flips, tagged
+with its action.
 
-Each thread has its own tables. They are asked only for what :mod:`.direct_cache` does not know.
+Each thread has its own tables, which are consulted only when :mod:`.direct_cache` misses.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ from .words import (
 
 
 def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """What ``do_step`` does while states are packed."""
+    """Record a step as the bits that it flips. This replaces ``do_step`` for packed states."""
     used = ld(m, at.STEPS_USED)
     span = ld(m, at.SPAN)
     sto(m, at.STEPS_USED, used + count)
@@ -79,7 +80,7 @@ def evaluate_group(m: int, group: int, lanes: int, count: int) -> int:
 
 # ------------------------------------------------------------------------------------ tables
 def entry_for(group: int, books: int, state: int, w: int) -> int:
-    """The address of the result for a state, which is 0 if the entry is new."""
+    """Return the address of a state's result, which is 0 if the entry is new."""
     first = ld(state, 0) & ld(group, 0) | PRESENT
     place = lshr(masked_hash(first, state, group, w), 40)
     while True:
@@ -93,8 +94,11 @@ def entry_for(group: int, books: int, state: int, w: int) -> int:
 
 
 def rebuild_cache(m: int, group: int, books: int) -> None:
-    """Enlarge a full table. One that is seldom of use is emptied and rests; one that has its SHARE
-    of memory, or whose results are all found directly, is emptied."""
+    """Enlarge a full table, or clear it.
+
+    A table with few hits is cleared and suspended. One that has its SHARE of memory, or whose
+    results are all cached directly, is cleared.
+    """
     w = ld(m, at.WORDS)
     old = ld(books, at.TABLE)
     count = ld(books, at.MASK) + 1 if old else 0
@@ -169,16 +173,15 @@ def scan_misses(m: int, group: int, books: int, count: int, w: int) -> int:
 
 
 def list_missed_lanes(m: int, group: int, books: int, count: int) -> int:
-    """Note the addresses of the RESULTS of the SIFTED lanes, and list one lane for each that is
-    UNKNOWN; how many those are."""
+    """Look up the RESULTS of the SIFTED lanes. List and count one UNKNOWN lane for each miss."""
     if ld(m, at.WORDS) == 1:
         return scan_misses(m, group, books, count, 1)
     return scan_misses(m, group, books, count, ld(m, at.WORDS))
 
 
-# ------------------------------------------------------------------------------------ claims
+# -------------------------------------------------------------------------------- properties
 def evaluate_property_group(m: int, group: int, books: int, count: int) -> int:
-    """A column with the value of a claim in the SIFTED lanes."""
+    """Return a column with the value of a property in the SIFTED lanes."""
     sifted = scratch_address(m, at.SIFTED)
     results = scratch_address(m, at.RESULTS)
     lanes = scratch_address(m, at.UNKNOWN)
@@ -194,7 +197,7 @@ def evaluate_property_group(m: int, group: int, books: int, count: int) -> int:
 
 
 def evaluate_properties(m: int, groups: int) -> int:
-    """A column with the least value of some claims, whose list ends with 0."""
+    """Return a column with the least value of some properties, whose list ends with 0."""
     out = scratch_address(m, at.VERDICTS)
     sifted = scratch_address(m, at.SIFTED)
     fill(out, at.TRUE, ld(m, at.SHOWN_COUNT))
@@ -217,7 +220,7 @@ def evaluate_properties(m: int, groups: int) -> int:
 
 # ----------------------------------------------------------------------------------- actions
 def has_room(m: int, books: int, more: int) -> int:
-    """Whether the LISTS can be made to take so many more words."""
+    """Grow the LISTS by ``more`` words if necessary, and return whether that was possible."""
     needed = ld(books, at.LISTED) + more + at.FIRST_LIST + at.SLACK
     if needed > ld(books, at.LISTS_ROOM):
         new = call_host(m, at.ALLOCATE, 2 * needed)
@@ -233,7 +236,8 @@ def has_room(m: int, books: int, more: int) -> int:
 
 
 def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
-    """Compute the steps of the UNKNOWN lanes, and move them to the LISTS; whether they fit."""
+    """Compute the steps of the UNKNOWN lanes, move them to the LISTS, and return whether they
+    fit."""
     span = ld(m, at.SPAN)
     results = scratch_address(m, at.RESULTS)
     lanes = scratch_address(m, at.UNKNOWN)
@@ -271,7 +275,7 @@ def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
 
 
 def generate_group_steps(m: int, groups: int) -> int:
-    """Note the steps out of all lanes; whether they fit."""
+    """Record the steps out of all lanes, and return whether they fit."""
     results = scratch_address(m, at.RESULTS)
     sifted = scratch_address(m, at.SIFTED)
     sto(m, at.STEPS_USED, 0)

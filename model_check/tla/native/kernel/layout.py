@@ -13,7 +13,7 @@ operands, its cost for one lane, three words for that function, then the operand
 the nodes; what a node changes lies in the OWN memory of each.
 """
 
-# Values. BAD is what the kernel cannot compute: a mistake, a very large number, an infinite set.
+# Values. BAD is what the kernel cannot compute: an error, a very large number, an infinite set.
 BAD, DRAFT, FALSE, TRUE, FIRST_VALUE = 0, 2, 4, 8, 32
 LARGEST = (1 << 30) - 1
 LONGEST = 1 << 21
@@ -86,7 +86,7 @@ HEAP = MOST_THREADS * THREAD
 # Bytes of the stack: beyond which nothing recurs, no node begins, and no node writes.
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
-# What Python is asked.
+# The requests that the kernel makes of Python.
 COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN = range(6)
 BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
@@ -114,11 +114,11 @@ ENDED, NOT_COMPUTED, DEADLOCKED, SUSPECT = range(-1, -5, -1)
 # Where the stack has, for each walk, its random word and the last step that it has rejected.
 SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
 
-# What a loop makes of its body.
+# How a loop combines the results of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
 MOST_ELEMENTS = 4 * LANES
 
-# The books of a node that remembers.
+# The counters and the table of a memoising node.
 ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)
 FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
 

@@ -1,9 +1,9 @@
-"""Loops. The elements of all lanes become the lanes of the body, so a few large sets keep it as
-busy as many small ones.
+"""Loop nodes. The elements of all lanes become the lanes of the body.
 
-The first operand is gone through, the second is the body. X is the slot of the element. Y lists
-the other slots that the body reads, after their number. The low byte of Z says what is made of the
-body; above it has a bit for each kind that may be gone through.
+So a few large sets use the lanes as well as many small ones. The first operand is iterated over,
+and the second is the body. X is the slot of the element. Y lists the other slots that the body
+reads, after their number. The low byte of Z says how the results are combined, and the bits above
+it which kinds of value may be iterated over.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from .words import ld, ld32, sto, sto32
 
 
 def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
-    """List the body for each element; the names around are those of the lane that owns it."""
+    """Evaluate the body for each element, with the bindings of the lane that owns it."""
     slots = ld(n, Y)
     saved = out + 4 * total + at.SLACK + 7 & -8
     columns = saved + 8 * ld(slots, 0)
@@ -65,7 +65,7 @@ def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out:
 
 
 def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
-    """All threads have come here with the same choices of an action; each goes on with its part."""
+    """Evaluate this thread's share of an action's choices, which all threads have listed alike."""
     least = ld(m, at.UNDIVIDED)
     mine = 0
     i = thread_index(m)
@@ -82,7 +82,7 @@ def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int
 def reduce_quantifier(
     m: int, what: int, elements: int, owners: int, total: int, found: int, out: int
 ) -> None:
-    """Give each lane its first result that is not the usual one."""
+    """Give each lane the first of its results that is not the neutral one."""
     usual = TRUE if what == at.ALL else FALSE
     unusual = found + 4 * total
     while total:
@@ -99,7 +99,7 @@ def reduce_quantifier(
 def collect_results(
     m: int, what: int, over: int, lanes: int, count: int, found: int, out: int, queue: int
 ) -> None:
-    """Give each lane the value that its results make."""
+    """Build each lane's value from the results for its elements."""
     waiting = clear_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
@@ -126,7 +126,7 @@ def collect_results(
 def run_loop_range(
     m: int, n: int, over: int, lanes: int, count: int, low: int, high: int, out: int, free: int
 ) -> None:
-    """The loop for the elements from ``low`` to ``high``, in as many lanes at a time as fit."""
+    """Run the loop for the elements from ``low`` to ``high``, in as many lanes at a time as fit."""
     what = ld(n, Z) & 255
     while count:
         room = max(at.MOST_ELEMENTS, min(size(m, ld32(over, ld32(lanes, 0))), high) - low)
@@ -156,7 +156,7 @@ def run_loop_range(
 
 
 def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """One that may end early takes more and more elements at a time."""
+    """Run a loop. One that may end early takes more and more elements at a time."""
     what = ld(n, Z) & 255
     over = evaluate_operand(m, n, 0, lanes, count, free)
     left = free + COLUMN

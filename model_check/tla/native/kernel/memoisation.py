@@ -1,8 +1,8 @@
-"""Results that are remembered.
+"""Memoising nodes.
 
-The first operand of the node is a function of the others, its keys. X is where in OWN it keeps
-its books. The TABLE has MASK + 1 entries, each a result and its keys; a later one takes the place
-of an earlier one. A table that saves less work than it costs is left alone for a while.
+The node's first operand is a function of the others, its keys. X is the offset of its bookkeeping
+in OWN. The TABLE has MASK + 1 entries, each a result and its keys; a later entry replaces an
+earlier one. A table that saves less work than it costs is suspended for a while.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from .words import div, ld, ld32, load_acquire, lshr, sto, sto32, store_release
 
 
 def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
-    """As ``looked_up``, with one key. An entry is one word, so another thread may read it too."""
+    """Like ``look_up_results``, for one key. An entry is one word, so other threads may read it."""
     mask = load_acquire(books, at.MASK)
     table = load_acquire(books, at.TABLE)
     missed = 0
@@ -31,7 +31,7 @@ def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, t
 
 
 def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, out: int) -> int:
-    """Take results from the other threads; how many lanes are left."""
+    """Take results from the tables of other threads, and return how many lanes remain."""
     for i in range(ld(m, at.THREADS)):
         other = main_thread(m) + i * at.THREAD
         books = ld(other, at.OWN) + ld(n, X)
@@ -43,8 +43,7 @@ def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, o
 def look_up_results(
     books: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
 ) -> int:
-    """List the lanes whose results are not known, and count them. The compiler writes it out for
-    each ``width`` from 3 to 5."""
+    """List and count the lanes whose results are not known. Specialised for widths 3 to 5."""
     table = ld(books, at.TABLE)
     mask = ld(books, at.MASK)
     first = ld(keys, 1)
@@ -110,7 +109,7 @@ def do_recall(m: int, n: int, lanes: int, count: int, out: int, free: int) -> No
 
 
 def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: int) -> None:
-    """Compute what was not known: once for all lanes with the same keys, which TWINS finds."""
+    """Compute the missing results, once for all lanes with equal keys, which TWINS finds."""
     width = ld(n, COUNT)
     firsts = lanes + 4 * count
     hashes = firsts + 4 * count
@@ -157,7 +156,7 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
 
 
 def adapt_table_size(m: int, n: int, books: int) -> None:
-    """The dearer a miss, the larger the table may become."""
+    """Enlarge or suspend the table. The more a miss costs, the larger it may become."""
     each = div(ld(books, at.SPENT), ld(books, at.MISSED))
     saved = each * (ld(books, at.ASKED) - ld(books, at.MISSED))
     if ld(books, at.MASK) + 1 < at.FEW_RESULTS:
@@ -175,7 +174,7 @@ def adapt_table_size(m: int, n: int, books: int) -> None:
 
 
 def enlarge_table(m: int, n: int, books: int) -> None:
-    """Four times as many entries, while there is room."""
+    """Quadruple the number of entries, if there is room."""
     old = ld(books, at.TABLE)
     count = ld(books, at.MASK) + 1
     width = ld(n, COUNT)

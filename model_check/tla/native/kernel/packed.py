@@ -1,6 +1,7 @@
-"""A level of packed states. Threads take turns only to number new states and be dealt a batch.
+"""Expand a level of packed states. Threads lock only to number new states and take a batch.
 
-Whatever is amiss sets HALTED; the level is then taken back, and searched unpacked.
+A failure, a possible violation or a deadlock sets HALTED. The level is then rolled back, and
+searched unpacked.
 """
 
 from __future__ import annotations
@@ -43,7 +44,8 @@ def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
 
 
 def list_changing_moves(m: int) -> int:
-    """Count all steps. List those that change something as MOVERS, with their keys; how many."""
+    """Count all steps. List those that change the state as MOVERS, with keys; return their
+    number."""
     images = lane_images(m)
     if ld(m, at.SPAN) == 1:
         return scan_changing_steps(m, images, 1, 1)
@@ -55,7 +57,7 @@ def list_changing_moves(m: int) -> int:
 
 
 def find_deadlocked_lane(m: int, count: int) -> int:
-    """One without a step, or -1. The TAKINGS get the number of ENABLERS as their high halves."""
+    """Return a lane without a step, or -1. The high halves of TAKINGS get the ENABLERS' counts."""
     some = scratch_address(m, at.UNKNOWN)
     takings = scratch_address(m, at.TAKINGS)
     fill(some, 0, LANES >> 2)
@@ -74,8 +76,11 @@ def find_deadlocked_lane(m: int, count: int) -> int:
 
 
 def write_new_states(m: int, new: int) -> None:
-    """The new states, tagged with the lanes of their parents and in that order: relatives that stay
-    together meet the same results and successors while these are in the cache."""
+    """Write the new states, tagged with and ordered by the lanes of their parents.
+
+    Siblings that stay together meet the same results and successors while these are still in the
+    cache.
+    """
     c = ld(m, at.SCRATCH)
     w = ld(m, at.WORDS)
     places = c + at.UNKNOWN
@@ -105,8 +110,11 @@ def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
 
 
 def admit_new_states(m: int, first: int, states: int, count: int) -> None:
-    """Judge and store some new states. DOUBT is the address of one that may break an invariant.
-    Those past MOST_STATES are SURPLUS, and count for no action."""
+    """Check and store some new states.
+
+    DOUBT gets the address of one that may violate an invariant. States past MOST_STATES are
+    SURPLUS, and count for no action.
+    """
     c = main_thread(m)
     w = ld(m, at.WORDS)
     every = ld(m, at.EVERY)
@@ -151,7 +159,8 @@ def must_halt(m: int) -> int:
 
 
 def expand_packed_batch(m: int) -> None:
-    """Take the steps out of some of the states that are LEFT: so few that all fit the cache."""
+    """Expand some of the states that are LEFT: so few that their steps fit the processor's
+    cache."""
     first = ld(m, at.LEFT)
     count = min(ld(m, at.LEFT_END) - first, ld(m, at.PACE))
     load_lanes(m, packed_state_address(m, first), count)
@@ -175,19 +184,19 @@ def expand_packed_batch(m: int) -> None:
 
 
 def probe_steps(m: int, first: int, count: int) -> int:
-    """Note the steps out of some states without taking them; whether all could be computed."""
+    """Record the steps out of some states without taking them; return whether all were computed."""
     sto(m, at.FAILED, 0)
     load_lanes(m, packed_state_address(m, first), count)
     return generate_group_steps(m, ld(m, at.NEXT_GROUPS)) and not ld(m, at.FAILED) | ld(m, at.FULL)
 
 
 def count_unseen_targets(m: int) -> int:
-    """How many of the steps that ``probe`` has noted lead to a new state."""
+    """Return how many of the steps that ``probe_steps`` has recorded lead to a new state."""
     return insert_keys(m, list_changing_moves(m))
 
 
 def expand_level_task(m: int, _: int) -> None:
-    """The task of taking the steps out of the states from DEALT to END, until the table is full."""
+    """Expand the states from DEALT to END on this thread, until the table is full."""
     c = main_thread(m)
     takings = scratch_address(m, at.TAKINGS)
     found = scratch_address(m, at.CREDITS) + 8 * ld(m, at.STAMP)
@@ -216,7 +225,7 @@ def expand_level_task(m: int, _: int) -> None:
 
 
 def mark_range_seen(m: int, first: int, end: int) -> None:
-    """Let some states be seen, and count for no action. Those outside have negative numbers."""
+    """Insert states without counting them for an action. Those outside have negative numbers."""
     while first < end:
         states = packed_state_address(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
         load_lanes(m, states, min(end - first, LANES))

@@ -1,9 +1,9 @@
-"""The packed states that are SEEN: a table to which all threads add without a lock.
+"""The lock-free hash table of the packed states that have been SEEN.
 
-It has LINES of eight words, each filled from its start; a full one goes on in the next. An entry is
-a whole key, the least image of a state. Its tag is the least **stamp** of the steps that have led
-there. Stamps rise with the level and the action, so CREDITS, the number of entries with each stamp,
-does not depend on the order of steps.
+It has LINES of eight words, each filled from its start; a full line overflows into the next. An
+entry is a whole key, the least image of a state. Its tag is the least **stamp** of the steps that
+have led to it. Stamps rise with the level and the action, so CREDITS, the number of entries with
+each stamp, does not depend on the order of steps.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ def copy_key(to: int, key: int, w: int) -> None:
 
 
 def write_key(key: int, images: int, step: int, stamp: int, w: int, span: int) -> int:
-    """That of the state after a step; its first word."""
+    """Write the key of the state after a step, and return its first word."""
     first = ld(images, 0) ^ ld(step, 0) | TAG
     best = 0
     if span == 2 and w == 1:
@@ -124,7 +124,7 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
     news = scratch_address(m, at.NEWS)
     starts = div(255, (1 << w) - 1)
     new = 0
-    waiting = 0  # a bit for each key of the last round that needs more than a look
+    waiting = 0  # a bit for each key of the last round that needs a full probe
     for part in range(count + 127 >> 6):
         unsure = 0
         for i in range(64 * part, min(64 * part + 64, count)):
@@ -143,7 +143,7 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
             some &= some - 1
         soon = lines + 4 * (64 * part + 64 + at.AHEAD)
         while waiting:
-            prefetch_l2(table + 64 * ld32(soon, 0))  # memory is kept busy meanwhile
+            prefetch_l2(table + 64 * ld32(soon, 0))  # keeps memory busy during the probe
             prefetch_l2(table + 64 * ld32(soon, 1))
             soon += 8
             i = 64 * part - 64 + ctz(waiting)
@@ -156,13 +156,13 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
 
 
 def insert_keys(m: int, count: int) -> int:
-    """Add the keys that are SOUGHT, whose lines are the HOMES. List the NEWS, and count them."""
+    """Insert the SOUGHT keys, whose lines are the HOMES. List the NEWS, and count them."""
     w = ld(m, at.WORDS)
     return scan_new_keys(m, count, 1) if w == 1 else scan_new_keys(m, count, w)
 
 
 def mark_lanes_seen(m: int) -> None:
-    """Let all lanes be seen, and count for no action."""
+    """Insert the states of all lanes, without counting them for an action."""
     w = ld(m, at.WORDS)
     span = ld(m, at.SPAN)
     images = lane_images(m)
@@ -174,7 +174,7 @@ def mark_lanes_seen(m: int) -> None:
 
 
 def clear_stamps(m: int) -> None:
-    """The same for the whole table."""
+    """Clear the stamps of the whole table, so that no entry counts for an action."""
     table = ld(m, at.SEEN)
     w = ld(m, at.WORDS)
     for i in range(div(8 * ld(m, at.LINES), w)):
@@ -182,7 +182,7 @@ def clear_stamps(m: int) -> None:
 
 
 def thread_boundary(m: int, thread: int) -> int:
-    """Where a thread's share of the first half begins: after a line that is not full."""
+    """Return where a thread's share of the first half begins: after a line that is not full."""
     half = ld(m, at.LINES) >> 1
     line = div(half * thread, ld(m, at.THREADS))
     while ld(ld(m, at.SEEN) + 64 * (line - 1 & half - 1), 8 - ld(m, at.WORDS)):
@@ -191,7 +191,7 @@ def thread_boundary(m: int, thread: int) -> int:
 
 
 def prefault_pages(m: int, _: int) -> None:
-    """The task before ``split``. A page that is read before it is written is faulted in twice."""
+    """Prepare for ``split_table_task``. A page read before it is written is faulted in twice."""
     sto(m, at.BORDER, thread_boundary(m, thread_index(m)))
     sto(m, at.BORDER_END, thread_boundary(m, thread_index(m) + 1))
     pages = div(ld(m, at.LINES) >> 7, ld(m, at.THREADS))
@@ -230,8 +230,11 @@ def split_lines(m: int, w: int) -> None:
 
 
 def split_table_task(m: int, _: int) -> None:
-    """The task of spreading the first half of the table over both. In its half, no entry ends up
-    before its home or after its old line, so no two threads write to one line."""
+    """Spread this thread's share of the first half of the table over both halves.
+
+    Within its half, no entry ends up before its home or after its old line, so no two threads write
+    to the same line.
+    """
     if ld(m, at.WORDS) == 1:
         split_lines(m, 1)
     else:

@@ -7,7 +7,7 @@ from .words import div, invoke, ld
 
 
 def main_thread(m: int) -> int:
-    """The first thread."""
+    """Return the registers of the first thread."""
     return m & -at.HEAP
 
 
@@ -16,7 +16,7 @@ def thread_index(m: int) -> int:
 
 
 def acquire(m: int, lock: int) -> None:
-    """Most waits are shorter than falling asleep and waking up."""
+    """Take a lock, spinning first: most waits are shorter than sleeping and waking up."""
     if ld(m, at.THREADS) > 1:
         tries = 0
         while not invoke(ld(m, at.ACQUIRE), lock, tries > ld(m, at.SPINS)) & 1:

@@ -1,6 +1,6 @@
-"""Values, of each of which there is one copy: making them, looking into them, their order.
+"""Hash-consed values: their creation, inspection and order.
 
-``to`` is where a draft is written; all that lies above it is free as well. Threads look values up
+``to`` is where a draft is written; all memory above it is free as well. Threads look values up
 without a lock, and hold MAKING to add some.
 """
 
@@ -63,7 +63,7 @@ def call_host(m: int, what: int, of: int) -> int:
 
 # ----------------------------------------------------------------------- lists of half words
 def copy(to: int, p: int, count: int) -> int:
-    """The address after the copy; up to eight half words are spoilt there."""
+    """Copy half words, and return the end of the copy. Up to eight more may be overwritten."""
     i = 0
     while True:
         copy8(to + 4 * i, p + 4 * i)
@@ -73,7 +73,7 @@ def copy(to: int, p: int, count: int) -> int:
 
 
 def fill(to: int, x: int, count: int) -> None:
-    """It spoils as much as ``copy``."""
+    """Fill half words with ``x``. Like ``copy``, it may overwrite up to eight more."""
     i = 0
     while True:
         fill8(to + 4 * i, x)
@@ -97,7 +97,7 @@ def mix_hash(h: int, v: int) -> int:
 
 
 def hash_items(p: int, count: int) -> int:
-    """The 31 bits of a hash that tables keep."""
+    """Return the 31 bits of a hash that tables store."""
     h = 0
     while count > 0:
         h = mix_hash(h, digest8(p, count))
@@ -140,14 +140,14 @@ def grow_values(m: int, more: int) -> None:
 
 
 def finish_draft(to: int, of: int, count: int) -> int:
-    """Give the items of a draft their shape and size."""
+    """Write the shape and size of a draft."""
     sto32(to, 0, of)
     sto32(to, 1, count)
     return DRAFT
 
 
 def find_value(m: int, values: int, draft: int, h: int) -> int:
-    """The value of a draft with this hash, or the complement of the place for it in a table."""
+    """Return the value that equals a draft, or the complement of its free slot in the table."""
     count = ld32(draft, 1)
     bits = values & 63
     place = h >> (31 - bits)
@@ -163,7 +163,7 @@ def find_value(m: int, values: int, draft: int, h: int) -> int:
 
 
 def intern_draft(m: int, draft: int, h: int) -> int:
-    """The value of a draft with this hash. The table has room."""
+    """Return the value of a draft with this hash, and add it if it is new. The table has room."""
     c = main_thread(m)
     found = find_value(m, ld(c, at.VALUES), draft, h)
     if found > 0:
@@ -185,7 +185,7 @@ def intern_draft(m: int, draft: int, h: int) -> int:
 
 
 def intern_if_draft(m: int, v: int, draft: int) -> int:
-    """``v``, or the value of the draft if it says DRAFT."""
+    """Return ``v``, or the value of the draft if ``v`` is DRAFT."""
     if v != DRAFT:
         return v
     sto(m, at.WORK, ld(m, at.WORK) + 30)
@@ -211,8 +211,10 @@ def index_values(m: int, end: int) -> int:
 
 
 def intern_queue(m: int, queue: int, count: int, out: int) -> None:
-    """Make the values of many drafts, asking memory for all of them before any is needed. A queue
-    is two columns, the place of each draft from there and its lane; then the drafts."""
+    """Intern many drafts, prefetching the memory for all of them first.
+
+    A queue is two columns, with each draft's offset and its lane, followed by the drafts.
+    """
     values = load_acquire(main_thread(m), at.VALUES)
     table = values >> 6
     shift = 31 - (values & 63)
@@ -253,7 +255,7 @@ def next_draft(queue: int, count: int) -> int:
 
 
 def enqueue_draft(m: int, queue: int, count: int, lane: int, out: int) -> int:
-    """Add the next draft to a queue of so many; how many wait then."""
+    """Add the next draft to a queue of ``count``, and return how many are then waiting."""
     end = ld32(queue, count) + ITEMS + 4 * ld32(next_draft(queue, count), 1)
     sto32(queue + at.COLUMN, count, lane)
     sto32(queue, count + 1, end)
@@ -269,7 +271,7 @@ def clear_queue(queue: int) -> int:
 
 
 def sort(m: int, p: int, count: int, free: int) -> None:
-    """Shell's sort: by number, or, if it is given ``free`` room, in the order of CHOOSE."""
+    """Shellsort by number or, if it is given ``free`` memory, in the order of CHOOSE."""
     if count > 1 << 8 and not free:
         sort_many(p, count)
         return
@@ -288,7 +290,7 @@ def sort(m: int, p: int, count: int, free: int) -> None:
 
 
 def sort_many(p: int, count: int) -> None:
-    """By number, one byte after the other, between a list and the room above it."""
+    """Radix sort by number, with the memory above the list as the buffer."""
     to = p + 4 * count
     places = to + 4 * count
     for byte in range(4):
@@ -308,7 +310,7 @@ def sort_many(p: int, count: int) -> None:
 
 
 def finish_set_draft(m: int, to: int, count: int) -> int:
-    """Of items that come in any order, and any number of times."""
+    """Sort and deduplicate the items of a draft, and make it a set."""
     p = to + ITEMS
     sort(m, p, count, 0)
     kept = min(count, 1)
@@ -322,7 +324,7 @@ def finish_set_draft(m: int, to: int, count: int) -> int:
 
 
 def shape_for(m: int, domain: int) -> int:
-    """That of the functions on a set: they are tuples if it is 1..n."""
+    """Return the shape of the functions on a set. They are tuples if the set is 1..n."""
     for i in range(size(m, domain)):
         if item(m, domain, i) != 2 * i + 3:
             return domain
@@ -331,7 +333,7 @@ def shape_for(m: int, domain: int) -> int:
 
 # ----------------------------------------------------------------------------------- looking
 def element_index(m: int, s: int, v: int) -> int:
-    """Which element of a set a value is; -1 if none."""
+    """Return the index of a value in a set, or -1."""
     low = 0
     count = size(m, s)
     while count > 32:
@@ -344,7 +346,7 @@ def element_index(m: int, s: int, v: int) -> int:
 
 
 def argument_index(m: int, f: int, v: int) -> int:
-    """Which item of a function belongs to an argument; -1 if none, -2 if there is no saying."""
+    """Return the index of an argument in a function: -1 outside its domain, -2 if undefined."""
     of = shape(m, f)
     if of > FUNCTION and v != BAD:
         return element_index(m, of, v)
@@ -372,8 +374,10 @@ def domain_of(m: int, f: int, to: int) -> int:
 
 # ------------------------------------------------------------------------- order and symmetry
 def permute_or_order(m: int, v: int, by: int, to: int) -> int:
-    """A value with its model values replaced as the function ``by`` says. If that is 0, the
-    elements of a set as a tuple in the order of CHOOSE."""
+    """Return a value with its model values permuted by the function ``by``.
+
+    If ``by`` is 0, return the elements of a set as a tuple in the order of CHOOSE.
+    """
     if v & 1:
         return v
     key = v << 32 | by
@@ -399,7 +403,8 @@ def draft_in_choose_order(m: int, s: int, to: int) -> int:
 
 
 def compare_values(m: int, a: int, b: int, to: int) -> int:
-    """Below 0 if CHOOSE looks at the first value before the second, as the evaluator does."""
+    """Compare two values in the order of CHOOSE, as the evaluator does; below 0 if ``a`` is
+    first."""
     of = kind(m, a)
     other = kind(m, b)
     if of != other:

@@ -1,6 +1,6 @@
-"""The instructions that the kernel uses, said in Python. A memory is given by its address.
+"""Reference implementations in Python of the kernel's intrinsics. Memory is given by address.
 
-Those that other generated programs do not have are in :mod:`..instructions` as LLVM takes them.
+:mod:`..instructions` has the LLVM assembly of those that other generated programs lack.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def sto(p: int, i: int, x: int) -> None:
 
 
 def store_release(p: int, i: int, x: int) -> None:
-    """A thread that finds it ``published`` also sees all that was written before."""
+    """Store a word, so that a thread which reads it by ``load_acquire`` sees all earlier writes."""
     sto(p, i, x)
 
 
@@ -83,7 +83,7 @@ def st8(p: int, i: int, x: int) -> None:
 
 
 def compare_and_swap(p: int, old: int, new: int) -> int:
-    """Compare and swap, as one step for all threads; whether the word was the old one."""
+    """Compare and swap atomically, and return whether the word had the old value."""
     if same := ld(p, 0) == old:
         sto(p, 0, new)
     return same
@@ -99,11 +99,11 @@ def open8(p: int, x: int, most: int) -> int:
 
 
 def prefetch(p: int, i: int) -> None:
-    """Begin to load a word that is needed soon."""
+    """Prefetch a word that is needed soon."""
 
 
 def prefetch_l2(p: int) -> None:
-    """The same into the second cache, which can wait for more lines at once."""
+    """Prefetch into the second-level cache, which can wait for more lines at once."""
 
 
 def invoke(function: int, a: int, b: int) -> int:
