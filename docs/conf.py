@@ -19,9 +19,11 @@ extensions = [
     "myst_parser",
     "sphinx.ext.autodoc",
     "sphinx_design",
+    "sphinx_reredirects",
     "protocol_pages",
     "proof_pages",
     "figures",
+    "benchmark_tables",
     "command_help",
     "runs",
     "live_cluster",
@@ -34,6 +36,14 @@ source_suffix = {".md": "markdown"}
 # Contributors read the decisions in the repository.
 exclude_patterns = ["_build", "_playground", "decisions", "locale"]
 nitpicky = True
+
+# The addresses of removed pages, each with its target relative to that address.
+redirects = {
+    "how_to/operate": "cluster.html",
+    "reference/cost": "evidence.html#cluster-performance",
+    "reference/index": "../index.html",
+    "theory/index": "what_a_search_shows.html",
+}
 
 # `make site` builds the Chinese pages below the English ones; what is not translated is English.
 locale_dirs = ["locale"]
@@ -52,6 +62,7 @@ html_theme = "furo"
 html_title = f"ballotproof {release}"
 html_static_path = ["_static"]
 html_css_files = ["ballotproof.css"]
+html_search_scorer = str(Path(__file__).parent / "_ext" / "search_scorer.js")
 html_show_copyright = False
 html_show_sphinx = False
 html_copy_source = False

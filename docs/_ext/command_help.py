@@ -1,4 +1,8 @@
-"""The directive ``{command-help} NAME``: what ``ballotproof NAME --help`` says, folded."""
+"""Show the commands' help texts.
+
+``{command-help} NAME`` is what ``ballotproof NAME --help`` says, folded. ``{other-commands}`` is a
+section for each command that the page does not have; its lines are ``NAME: link to a guide``.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,23 @@ class CommandHelp(SphinxDirective):
         return self.parse_text_to_nodes(text)
 
 
+class OtherCommands(SphinxDirective):
+    has_content = True
+
+    def run(self) -> list[nodes.Node]:
+        page = self.env.doc2path(self.env.docname).read_text(encoding="utf-8")
+        guides = dict(line.split(": ", 1) for line in self.content)
+        if unknown := guides.keys() - main.commands.keys():
+            raise self.error(f"there is no command {unknown.pop()}")
+        parts = []
+        for name, command in sorted(main.commands.items()):
+            if f"{{command-help}} {name}\n" not in page and not command.hidden:
+                guide = f" See []({guides[name]})." if name in guides else ""
+                summary = command.get_short_help_str(WIDTH)
+                parts.append(f"## {name}\n\n{summary}{guide}\n\n```{{command-help}} {name}\n```")
+        return self.parse_text_to_nodes("\n\n".join(parts), allow_section_headings=True)
+
+
 def help_of(name: str | None) -> str:
     """**Errors** KeyError when there is no such command."""
     whole = context(main, "ballotproof")
@@ -41,4 +62,5 @@ def context(
 
 def setup(app: Sphinx) -> dict[str, bool]:
     app.add_directive("command-help", CommandHelp)
+    app.add_directive("other-commands", OtherCommands)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

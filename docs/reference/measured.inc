@@ -1,11 +1,3 @@
-Made by `python -m benchmarks tlc --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Paxos (paxos-4), generated per second of wall time, TLC with 2 workers | 869 (869-869) times; ours 53.5 M/s, TLC 61,573/s |
-| two-phase commit (two-phase-8), generated per second of wall time, TLC with 2 workers | 89 (89-89) times; ours 54.3 M/s, TLC 610,911/s |
-| Raft (raft-3x2), generated per second of wall time, TLC with 2 workers | 524 (524-524) times; ours 46.0 M/s, TLC 87,659/s |
-
 Made by `python -m benchmarks tla --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
@@ -55,12 +47,6 @@ Made by `python -m benchmarks ten-middle --repeats 5` on Linux, Intel(R) Xeon(R)
 | dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC, 33,288,512 states (TLC finished, with the same states) | 152 times in wall time, 149 in CPU time: 2.39 s, TLC 363.5 s |
 | KeyValueStore/MCKVSSafetyMedium, 17,220,672 states (TLC finished, with the same states) | 142 times in wall time, 145 in CPU time: 4.83 s, TLC 685.8 s |
 | the middle two of the long searches beside TLC, two workers each, median of 2 | 147 times in wall time, 147 in CPU time |
-
-Made by `python -m benchmarks spin --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Paxos (paxos-4), generated per CPU second, one thread, Spin with gcc -O2 (Spin checks agreement alone, ours eleven properties) | 6.9 (6.9-6.9) times; ours 46.7 M, Spin 6.8 M |
 
 Made by `python -m benchmarks spin-reduced --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -127,7 +113,7 @@ Made by `python -m benchmarks symmetry --repeats 1` on Linux, Intel(R) Xeon(R) P
 | --- | --- |
 | Paxos (paxos-4), symmetry: 710,709 orbits, CPU time against all states | 7.7 times faster |
 
-Made by `python -m benchmarks first-verdict --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+Made by `python -m benchmarks first-verdict` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
@@ -204,7 +190,7 @@ Made by `python -m benchmarks prove-raft --repeats 1` on Linux, Intel(R) Xeon(R)
 | the same after one action was edited, CPU (handle_append_entries gets a guard; 38 of 759 obligations solved again) | 2.1 s |
 | raft.replication, mypyvy (raft_epr), CPU (368 obligations of its own relational model) | 5.1 s, ours by Z3 1.4 times (1.4-1.4) that |
 
-Made by `python -m benchmarks second-opinions` on Linux, AMD EPYC, Python 3.11.7:
+Made by `python -m benchmarks second-opinions --repeats 1` on Linux, AMD EPYC, Python 3.11.7:
 
 | what | measured |
 | --- | --- |

@@ -12,6 +12,7 @@
 
 from __future__ import annotations
 
+import ast
 import importlib.util
 import re
 import shlex
@@ -171,6 +172,30 @@ def test_links_lead_somewhere(page: Path) -> None:
         base = DOCS if target.startswith("/") else page.parent
         path = (base / target.lstrip("/")).resolve()
         assert path.exists() or is_generated(path), f"{page.name}: {target}"
+
+
+def test_old_addresses_redirect() -> None:
+    conf = ast.parse((DOCS / "conf.py").read_text(encoding="utf-8"))
+    (table,) = (x.value for x in conf.body if ast.unparse(x).startswith("redirects ="))
+    redirects = ast.literal_eval(table)
+    published = Path(__file__).with_name("published_pages.txt").read_text(encoding="utf-8")
+    for page in {*published.splitlines()[1:], *redirects}:
+        assert (DOCS / f"{page}.md").exists() != (page in redirects), page
+    for page, target in redirects.items():
+        assert ((DOCS / page).parent / target.partition("#")[0]).with_suffix(".md").exists(), page
+
+
+def test_an_unannounced_error_fails_its_page(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Session, "place", "page.md")
+    page = tmp_path / "page.md"
+    block = "```console\n$ ballotproof check no_such_model\n...\n```\n"
+    page.write_text(f"This is an error:\n\n{block}\nThis gives a table:\n\n{block}", "utf-8")
+    announced, unannounced = sessions(page)
+    assert "nothing is called" in output_of(announced, tmp_path)
+    with pytest.raises(AssertionError, match="an unannounced error"):
+        output_of(unannounced, tmp_path)
 
 
 def is_generated(path: Path) -> bool:

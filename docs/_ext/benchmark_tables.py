@@ -1,0 +1,120 @@
+"""Show the figures that ``python -m benchmarks --write`` has stored in reference/measured.inc.
+
+``{measured} NAME ...`` is the tables of these benchmarks; without a name, all that the page does not
+name. ``{speed-chart}`` plots the tables that its lines name, as ``NAME: label``.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+import statistics
+from collections.abc import Mapping
+from dataclasses import dataclass
+from html import escape
+from pathlib import Path
+
+from docutils import nodes  # type: ignore[import-untyped]  # it has no types
+from runs import unindexed
+from sphinx.application import Sphinx
+from sphinx.util.docutils import SphinxDirective
+
+MEASURED = Path(__file__).resolve().parents[1] / "reference" / "measured.inc"
+DEFAULT_REPEATS = 3
+
+TABLE = re.compile(r"(?m)^Made by `(python -m benchmarks ([\w-]+).*?)` on (.*):\n\n((?:\|.*\n)+)")
+SPEEDUP = re.compile(r"(?m)^\| (.*) \| ([\d.]+) times(?: \([\d.-]+\))? in wall time")
+
+
+@dataclass(frozen=True)
+class Table:
+    """The figures of one benchmark as Markdown, with the command and the machine that made them."""
+
+    command: str
+    machine: str
+    markdown: str
+
+    def render(self) -> str:
+        given = re.search(r"--repeats (\d+)", self.command)
+        repeats = int(given[1]) if given else DEFAULT_REPEATS
+        runs = "One run" if repeats == 1 else f"Median of {repeats} runs"
+        rows = re.sub(r" \(([\d.,]+)-\1\)", "", self.markdown)  # a range of one value
+        return f"{{.facts}}\n{runs} of `{self.command}` on {self.machine}:\n\n{rows}"
+
+    def list_speedups(self) -> dict[str, float]:
+        """Return the ratio of wall times for each model on which the other tool has finished."""
+        return {
+            model: float(ratio)
+            for model, ratio in SPEEDUP.findall(self.markdown)
+            if "median of" not in model and "estimated" not in model
+        }
+
+
+def read_tables() -> dict[str, Table]:
+    found = TABLE.findall(MEASURED.read_text(encoding="utf-8"))
+    return {name: Table(command, machine, rows) for command, name, machine, rows in found}
+
+
+def render_chart(series: Mapping[str, Mapping[str, float]]) -> str:
+    """Draw a strip plot on a logarithmic axis: a line for each series, and a dot for each model."""
+    ratios = [1.0, *(ratio for speedups in series.values() for ratio in speedups.values())]
+    low, high = math.floor(math.log10(min(ratios))), math.floor(math.log10(max(ratios))) + 1
+
+    def place(ratio: float) -> str:
+        return f'style="left:{100 * (math.log10(ratio) - low) / (high - low):.1f}%"'
+
+    ticks = [10.0**power for power in range(low, high + 1)]
+    grid = "".join(f'<span class="tick" {place(tick)}></span>' for tick in ticks)
+    parts = []
+    for label, speedups in series.items():
+        median = statistics.median(speedups.values())
+        dots = "".join(
+            f'<span class="dot" {place(ratio)} title="{escape(model)}: {ratio:g} times"></span>'
+            for model, ratio in speedups.items()
+        )
+        models = f"median of {len(speedups)} models" if len(speedups) > 1 else "one model"
+        parts.append(
+            f"<div>{escape(label)}<br><b>{median:.{int(median < 20)}f} times</b>, {models}</div>"
+            f'<div class="strip" aria-hidden="true">{grid}{dots}</div>'
+        )
+    axis = "".join(f"<span {place(tick)}>{tick:,g}×</span>" for tick in ticks)
+    parts.append(f'<div></div><div class="axis" aria-hidden="true">{axis}</div>')
+    return f'<div class="speed-chart">{"".join(parts)}</div>'
+
+
+class TableDirective(SphinxDirective):
+    def find_table(self, name: str) -> Table:
+        self.env.note_dependency(str(MEASURED))
+        if (table := read_tables().get(name)) is None:
+            raise self.error(f"{MEASURED.name} has no table {name}")
+        return table
+
+
+class Measured(TableDirective):
+    optional_arguments = 1
+    final_argument_whitespace = True
+
+    def run(self) -> list[nodes.Node]:
+        page = self.env.doc2path(self.env.docname).read_text(encoding="utf-8")
+        named = " ".join(re.findall(r"\{measured\} (.*)", page)).split()
+        others = [name for name in read_tables() if name not in named]
+        names = self.arguments[0].split() if self.arguments else others
+        return self.parse_text_to_nodes("\n".join(self.find_table(x).render() for x in names))
+
+
+class SpeedChart(TableDirective):
+    has_content = True
+
+    def run(self) -> list[nodes.Node]:
+        series = {}
+        for name, label in (line.split(": ", 1) for line in self.content):
+            series[label] = self.find_table(name).list_speedups()
+            if not series[label]:
+                raise self.error(f"no row of {name} reads `N times in wall time`")
+        return [unindexed(render_chart(series))]
+
+
+def setup(app: Sphinx) -> dict[str, bool]:
+    app.add_directive("measured", Measured)
+    app.add_directive("speed-chart", SpeedChart)
+    return {"parallel_read_safe": True, "parallel_write_safe": True}

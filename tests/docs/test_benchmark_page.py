@@ -1,0 +1,44 @@
+"""The page of benchmarks shows every stored table once, and its chart follows the figures."""
+
+from __future__ import annotations
+
+import re
+import sys
+
+from benchmarks.row import Settings
+
+from .pages import DOCS
+
+sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
+
+from benchmark_tables import DEFAULT_REPEATS, MEASURED, Table, read_tables, render_chart
+
+ROWS = """| what | measured |
+| --- | --- |
+| a <b> | 10 times (9-11) in wall time |
+| c (TLC estimated) | 500 times in wall time |
+| d | 0.5 times (0.5-0.5) in wall time |
+| median of 3 | 10 times in wall time |
+"""
+
+
+def test_no_table_is_lost_or_shown_twice():
+    assert len(read_tables()) == MEASURED.read_text(encoding="utf-8").count("Made by")
+    page = (DOCS / "reference" / "evidence.md").read_text(encoding="utf-8")
+    named = " ".join(re.findall(r"\{measured\} (.*)", page)).split()
+    assert len(named) == len(set(named))
+    assert page.count("{measured}\n") == 1
+
+
+def test_a_table_says_how_many_runs_made_it():
+    once = Table("python -m benchmarks x --repeats 1", "Linux", ROWS).render()
+    assert "One run of" in once
+    assert ("(9-11)" in once, "(0.5-0.5)" in once) == (True, False)
+    assert "Median of 3 runs" in Table("python -m benchmarks x", "Linux", ROWS).render()
+    assert Settings.repeats == DEFAULT_REPEATS
+
+
+def test_the_chart_plots_measured_models_on_a_logarithmic_axis():
+    chart = render_chart({"peer": Table("", "", ROWS).list_speedups()})
+    dots = re.findall(r'class="dot" style="left:(.*?)%" title="(.*?):', chart)
+    assert dots == [("66.7", "a &lt;b&gt;"), ("23.3", "d")]  # the axis runs from 0.1 to 100
