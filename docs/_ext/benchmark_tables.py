@@ -1,7 +1,7 @@
 """Show the figures that ``python -m benchmarks --write`` has stored in reference/measured.inc.
 
-``{measured} NAME ...`` is the tables of these benchmarks; without a name, all that the page does not
-name. ``{speed-chart}`` plots the tables that its lines name, as ``NAME: label``.
+``{measured} NAME ...`` is the tables of these benchmarks; without a name, all that the page does
+not name. ``{speed-chart}`` plots the tables that its lines name, as ``NAME: label``.
 """
 
 from __future__ import annotations
