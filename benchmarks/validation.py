@@ -53,7 +53,7 @@ TIMED = {
     "tla": {"tla.native.search.TlaSearch._validate": 1},
     "simulate": SEARCH,
     "bound": SEARCH | {"bound.simulate_circuit": 1},
-    "prove": {"prove._validate_encodings": 1},
+    "prove": {"prove.validate_encodings": 1},
 }
 """For each command, the functions whose time is added, or subtracted."""
 

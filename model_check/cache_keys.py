@@ -16,6 +16,7 @@ from ..spec.lang.errors import shown_path
 from ..spec.lang.model import Model
 from ..spec.lang.proof import Proof
 from ..spec.lang.protocol import Protocol
+from ..spec.lang.restriction import dropped_properties, restrictions_of
 from ..spec.lang.values import SubsetOf
 from .answers.rendering import render
 from .engine import universe_of
@@ -77,7 +78,8 @@ class CacheKeys:
             parts = (spec, spec.init, *spec.actions, *spec.functions, *spec.properties)
             files = dict.fromkeys(part.span.file for part in (*parts, *spec.refinements))
             texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
-            self._read[model.protocol] = key([repr(spec), *texts])
+            declared = restrictions_of(model.protocol), dropped_properties(model.protocol)
+            self._read[model.protocol] = key([repr(spec), repr(declared), *texts])
         return self._read[model.protocol]
 
 

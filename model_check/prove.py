@@ -31,7 +31,7 @@ from .induction.strategies import alternative_styles, first_attempt_style
 from .induction.witnesses import VacuityWitnesses, find_witnesses
 from .validation.proofs.instances import ValidationSummary, validate_proof
 
-__all__ = ["ProofResult", "cpu_time_s", "prove"]
+__all__ = ["ProofResult", "cpu_time_s", "prove", "validate_encodings"]
 
 CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache."""
@@ -181,7 +181,7 @@ def prove(
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
-        validated = _validate_encodings(prover, results.values(), found)
+        validated = validate_encodings(prover, results.values(), found)
     fragment = _logic_fragment(
         prover, _obligations_needing_solver(conditions, cells, results), results.values()
     )
@@ -199,7 +199,7 @@ def prove(
     )
 
 
-def _validate_encodings(
+def validate_encodings(
     prover: Prover, results: Collection[ObligationResult], found: VacuityWitnesses
 ) -> ValidationSummary:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.

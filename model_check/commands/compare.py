@@ -38,6 +38,7 @@ from ..inclusion import Inclusion
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
 from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
+from ..prove import validate_encodings
 from .common import describe_error, echo_lines
 from .options import Options
 from .run import apply_options
@@ -101,7 +102,8 @@ def plan_protocol_comparison(
         partial(compare_instance, base, one.model, options, paint) for one in reversed(found)
     ]
     if proof_s is not None:
-        tasks.insert(0, partial(check_proof_on_variant, base, mine, proof_s, cache=options.cache))
+        reuse = partial(check_proof_on_variant, base, found[0].model, proof_s, validate_encodings)
+        tasks.insert(0, partial(reuse, cache=options.cache))
     return Comparison(base=base.__name__, mine=mine.__name__), tasks
 
 

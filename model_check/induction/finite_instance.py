@@ -31,6 +31,7 @@ from ..backends.z3.free_states import FreeStateFactory, ValueEnumerator
 from ..backends.z3.orbits import NO_SYMMETRY, instance_symmetries
 from ..backends.z3.solver import SatAnswer, SolverName, create_solver
 from ..ir import nodes as n
+from ..passes.strict_quantifiers import has_order_dependent_loop
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
@@ -189,7 +190,8 @@ class FiniteInstance:
             before, outcomes = None, self.evaluator.initial_outcomes()
         else:
             before = self.before
-            outcomes = list(self.evaluator.action_outcomes(action, before, self.alike))
+            group = NO_SYMMETRY if has_order_dependent_loop(action) else self.alike
+            outcomes = list(self.evaluator.action_outcomes(action, before, group))
         mistake = self.evaluator.take_error_literal()
         only = len(outcomes) == 1
         chosen = [(o.enabled if only else self.circuit.new_input(), o) for o in outcomes]

@@ -10,12 +10,13 @@ from __future__ import annotations
 import linecache
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 from types import ModuleType
 
 from ...spec.lang.errors import SpecError, Unsupported
+from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ..answers.comparison import ProofReuse
@@ -25,6 +26,7 @@ from .cache import ProofCache
 from .conditions import ProofObligation, VerificationConditions, conditions_of
 from .prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .strategies import FIRST_TRY_RESOURCES, Strategy
+from .witnesses import VacuityWitnesses, find_witnesses
 
 __all__ = ["check_proof_on_variant", "find_proof"]
 
@@ -55,16 +57,28 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
 
 
 def check_proof_on_variant(
-    base: type[Protocol], mine: type[Protocol], seconds: float, *, cache: bool = True
+    base: type[Protocol],
+    variant: Model,
+    seconds: float,
+    validate: Callable[[Prover, Collection[ObligationResult], VacuityWitnesses], object],
+    *,
+    cache: bool = True,
 ) -> ProofReuse:
-    """Check the proof of ``base`` on its variant ``mine``, in about ``seconds`` of CPU time."""
+    """Check the proof of ``base`` on a variant of it, in about ``seconds`` of CPU time.
+
+    If the solver completes the proof, ``validate`` compares its formulas with plain Python.
+    """
+    mine = variant.protocol
     proof = find_proof(base)
     if proof is None:
         return ProofReuse(reason=f"{base.__name__} has none.")
     try:
         before = conditions_of(proof)
         protocol = _combine_proof_with_variant(proof.protocol, base, mine)
-        after = conditions_of(replace(proof, protocol=protocol, of=mine, instances=(), goals=None))
+        instances = [_instance_of_combined_proof(proof, protocol, variant)]
+        after = conditions_of(
+            replace(proof, protocol=protocol, of=mine, instances=instances, goals=None)
+        )
     except (SpecError, Unsupported) as error:
         said = getattr(error, "message", error)
         return ProofReuse(reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}")
@@ -84,6 +98,8 @@ def check_proof_on_variant(
         cell.name for cell in cells if _is_fully_proved(cell.action_label, cell.name, results)
     ]
     rest = [cell.name for cell in cells if cell.name not in proved]
+    if proved and not rest:
+        validate(prover, results.values(), find_witnesses(after))
     return ProofReuse(
         name=proof.protocol.__name__,
         untouched=tuple(untouched),
@@ -91,6 +107,19 @@ def check_proof_on_variant(
         unproved=tuple(name for name in rest if name not in prover.cut_short),
         waiting=tuple(name for name in rest if name in prover.cut_short),
         seconds=time.process_time() - start_s,
+    )
+
+
+def _instance_of_combined_proof(proof: Proof, protocol: type[Protocol], variant: Model) -> Model:
+    """Return the variant's instance, completed by the sizes and constants that the lemmas add."""
+    first = next(iter(proof.instances), variant)
+    return Model(
+        name=variant.name,
+        protocol=protocol,
+        sizes={**first.sizes, **variant.sizes},
+        quorums=variant.quorums,
+        constants={**first.constants, **variant.constants},
+        network=proof.network,
     )
 
 

@@ -17,7 +17,7 @@ from ..ir import sorts as s
 from ..ir import walk
 from .memoise import memoise_per_spec
 
-__all__ = ["strict_quantifiers"]
+__all__ = ["has_order_dependent_loop", "strict_quantifiers"]
 
 ZERO, ONE = n.Literal(0, s.INT), n.Literal(1, s.INT)
 FALSE, TRUE = n.Literal(False, s.BOOL), n.Literal(True, s.BOOL)
@@ -55,6 +55,15 @@ def strict_quantifiers(spec: n.Spec) -> n.Spec | None:
         replace(r, abstract=strict_quantifiers(r.abstract) or r.abstract) for r in made.refinements
     )
     return replace(made, refinements=tuple(refinements))
+
+
+def has_order_dependent_loop(action: n.Action) -> bool:
+    """Return whether a permutation of elements can change which errors a loop of it raises."""
+    return any(map(_is_order_dependent_loop, walk.statements_in(action.body)))
+
+
+def _is_order_dependent_loop(x: n.Stmt) -> bool:
+    return isinstance(x, n.Loop) and _is_permutable(x) and _has_guard(x) and _loop_may_raise(x)
 
 
 def _rewrite(e: n.Expr, required: bool | None = None) -> n.Expr:
@@ -102,7 +111,7 @@ def _make_loops_strict(body: Block, flags: Iterator[n.Var]) -> Block:
     """Let each loop over interchangeable elements that can raise an error run all iterations."""
     result: list[n.Stmt] = []
     for x in body:
-        if isinstance(x, n.Loop) and _is_permutable(x) and _has_guard(x) and _loop_may_raise(x):
+        if isinstance(x, n.Loop) and _is_order_dependent_loop(x):
             result += _postpone_guards(x, flags)
         elif isinstance(x, n.Loop):
             result.append(replace(x, body=_make_loops_strict(x.body, flags)))
@@ -136,14 +145,28 @@ def _guards_to_branches(body: Block, flag: n.Var, flags: Iterator[n.Var]) -> Blo
         return body
     before, x, rest = body[:at], body[at], body[at + 1 :]
     if isinstance(x, n.Require):
-        then, orelse = _guards_to_branches(rest, flag, flags), (n.Let(flag.name, FALSE),)
-        return *before, n.Branch(x.condition, then, orelse, span=x.span)
+        # Earlier iterations fill a network, so in another order this one would have gone on.
+        cleared = (n.Let(flag.name, FALSE),)
+        if rest and _is_bounded_send(x, rest[0]):
+            send = n.Branch(x.condition, rest[:1], cleared, span=x.span)
+            return *before, send, *_guards_to_branches(rest[1:], flag, flags)
+        then = _guards_to_branches(rest, flag, flags)
+        return *before, n.Branch(x.condition, then, cleared, span=x.span)
     if isinstance(x, n.Branch) and any(isinstance(y, n.Let) for y in walk.statements_in((x,))):
         # The rest may read a local that is assigned after a guard, so it moves into both branches.
         taken, other = (_guards_to_branches((*b, *rest), flag, flags) for b in (x.then, x.orelse))
         return *before, replace(x, then=taken, orelse=other)
     assert isinstance(x, n.Loop | n.Branch), "a Choose is at the top level"
     return *before, *_guards_to_branches((*_postpone_guards(x, flags), *rest), flag, flags)
+
+
+def _is_bounded_send(guard: n.Require, following: n.Stmt) -> bool:
+    """Return whether a guard tests the capacity of the bag that the next statement adds to."""
+    match guard.condition, following:
+        case n.Lt(left=n.Size(of=tested)), n.Assign(value=n.With(collection=n.Field() as bag)):
+            return tested == bag
+        case _:
+            return False
 
 
 def _has_guard(x: n.Stmt) -> bool:

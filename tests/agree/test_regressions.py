@@ -846,7 +846,7 @@ def test_engines_agree(name: str) -> None:
             spec = read(model.protocol, model)
             system = Interpreter(spec, model)
             compare(model, lambda *_, made=system: made, spec=spec)
-            by_formulas(spec, model, system)
+            assert by_formulas(spec, model, system) != "no formula"
 
 
 @pytest.mark.parametrize("name", REFUSED)

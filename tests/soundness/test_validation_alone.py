@@ -79,7 +79,7 @@ def closes(proof):
 
 
 def unvalidated():
-    return patch.object(proving, "_validate_encodings", return_value=proving.NOT_VALIDATED)
+    return patch.object(proving, "validate_encodings", return_value=proving.NOT_VALIDATED)
 
 
 def test_proofs_are_stopped():

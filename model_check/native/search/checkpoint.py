@@ -426,6 +426,8 @@ def _values_path(folder: Path, generation: int) -> Path:
 
 def discard(folder: Path) -> None:
     """Remove a checkpoint, its header first."""
+    if not folder.is_dir():  # the search ended before its first checkpoint
+        return
     (folder / HEADER).unlink(missing_ok=True)
     _sync_folder(folder)
     _remove_unneeded_files(folder, set())

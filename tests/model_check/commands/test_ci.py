@@ -27,8 +27,13 @@ from ballotproof.model_check.answers.reports import (
     SourceLocation,
     format_github_annotations,
 )
+from ballotproof.model_check.cache_keys import CacheKeys
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.commands.repository_paths import find_repository_root
+from ballotproof.spec.commit.transaction_commit import ResourceManager
+from ballotproof.spec.commit.two_phase import TwoPhase
+from ballotproof.spec.lang import Model
+from ballotproof.spec.lang.restriction import restrict
 from tests.docs.pages import DOCS, ROOT, blocks
 
 SCHEMAS = ROOT / "tests" / "data" / "schemas"
@@ -475,3 +480,14 @@ def test_mistakes_name_what_to_write(project: Path, table: str, advice: str) -> 
     code, said = ci()
     assert code == 64
     assert advice in said
+
+
+def test_a_restriction_that_another_file_declares_is_part_of_the_key() -> None:
+    """The headline names it, so a cached headline without it would claim too much."""
+
+    class Restricted(TwoPhase): ...
+
+    model = Model(name="m", protocol=Restricted, sizes={ResourceManager: 2})
+    before = CacheKeys().key_for(model)
+    restrict(Restricted, conditions=["nobody fails"])
+    assert CacheKeys().key_for(model) != before

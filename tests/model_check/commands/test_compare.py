@@ -5,6 +5,7 @@ import json
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.cli import main
 
 TEXT = """\
@@ -55,6 +56,12 @@ class Fenced(Counter):
     def fence(self) -> bool:
         return self.count == 0
 
+class Evens(Counter):
+    @action
+    def up(self) -> None:
+        require(self.count == 0)
+        self.count += 2
+
 PROOFS = [Proof(name="all", protocol=Counter, of=Counter)]
 """
 
@@ -82,6 +89,13 @@ def test_claims_gained_and_lost(compare):
         "not proved: up/small",
     } <= set(lines)
     assert "0 are untouched" in run.output  # nobody has shown this proof
+
+
+def test_a_proof_that_still_holds_is_validated(compare, monkeypatch):
+    assert "not proved" not in compare("Evens", "--proof-time", "1m").output
+    monkeypatch.setattr(terms, "add", lambda left, *_: left)  # `up` changes nothing
+    run = compare("Leaps", "--proof-time", "1m", "--no-cache")
+    assert (run.exit_code, "still hold" in run.output) == (70, False), run.output
 
 
 def test_the_verdict_says_how_the_variant_has_changed_the_question(compare):

@@ -8,15 +8,21 @@ from click.testing import CliRunner
 from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.finite_instance import FiniteInstance
 from ballotproof.model_check.validation import search
 from ballotproof.spec.lang import (
+    BagNetwork,
     Map,
     Model,
+    Network,
+    Proof,
     Protocol,
     Sort,
     action,
     fill,
     invariant,
+    record,
     refines,
     require,
     terminal,
@@ -289,3 +295,66 @@ def test_the_command_validates_the_circuit_of_bounded_induction(tmp_path):
     file.write_text(COUNTER.format(claim="self.x < 7", limits="integers=(0, 3)"))
     result = CliRunner().invoke(main, ["prove", "--bounded", "-j", "1", str(file)])
     assert "4 states cross-checked against plain Python" in result.output
+
+
+@record
+class Ping:
+    to: Node
+
+
+class FullBag(LateLog):
+    """The bag has room for one iteration, which raises only if the node with the log is first."""
+
+    net: Network[Ping]
+
+    def init(self) -> None:
+        super().init()
+        self.net = Network()
+
+    @action
+    def read(self) -> None:
+        for n in Node:
+            self.net.send(Ping(n))
+            require(not self.log[n] or self.log[n][1])
+
+
+class FullBagOtherOrder(FullBag):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        for n in Node:
+            self.net.send(Ping(n))
+            require(self.log[n][0])
+
+
+@pytest.mark.usefixtures("_without_a_sample")
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("protocol", [FullBag, FullBagOtherOrder])
+def test_an_error_behind_a_full_network_is_found_without_a_sample(protocol, engine):
+    model = Model(
+        name="m", protocol=protocol, sizes={Node: 3}, symmetry=True, network=BagNetwork(capacity=1)
+    )
+    with pytest.raises(SpecError, match="BP504"):
+        check(model, engine=engine)
+
+
+class SkipsItself(OneLog):
+    """Python raises only if another node comes before the argument."""
+
+    @action
+    def read(self, p: Node) -> None:
+        for n in Node:
+            require(n != p)
+            require(self.log[n][0])
+
+    @invariant
+    def short(self) -> bool:
+        return all(len(self.log[n]) < 2 for n in Node)
+
+
+def test_bounded_induction_tries_every_argument_of_an_action_with_such_a_loop():
+    model = Model(name="m", protocol=SkipsItself, sizes={Node: 3}, lengths=1)
+    conditions = conditions_of(Proof(name="p", protocol=SkipsItself, of=SkipsItself))
+    finite = FiniteInstance(conditions, model)
+    failed = [c for c in conditions.obligations if finite.check_obligation(c).value == "fails"]
+    assert [c.name for c in failed] == ["read/defined"]

@@ -405,3 +405,9 @@ def test_limits_are_remembered(tmp_path: Path) -> None:
     output, errors = process.communicate(timeout=60)
     assert process.returncode == 0, errors
     assert counts(output) == COUNTS
+
+
+def test_discarding_a_checkpoint_that_was_never_written(tmp_path: Path) -> None:
+    """A violation in an initial state ends the search before the folder exists."""
+    checkpoint.discard(tmp_path / "absent")
+    assert not (tmp_path / "absent").exists()
