@@ -418,22 +418,32 @@ class Replica:
                 self.session = None
             # Without results, the batch may have been executed in entries that this server skipped
             # by installing a snapshot.
+            results = results or self.machine.recall_results(outcome)
             for n, task in enumerate(self.flights.pop(operation.sequence).tasks):
                 task.resume(results[n] if results else EtcdError.TIMEOUT())
 
     @property
     def is_snapshot_due(self) -> bool:
         """Whether a snapshot is due. The log since the last one must be at least as large as that
-        snapshot. A server that joined waits until it knows the configuration at that index."""
-        last, index = self.core.snapshot, self.machine.index
+        snapshot."""
+        last, index = self.core.snapshot, self.machine.snapshot_index
         since, size = (index, 0) if last is None else (index - last.index, len(last.data))
         return (
             (since >= self.home.tuning.snapshot_entries or self.log_bytes > SNAPSHOT_BYTES)
             and self.log_bytes + since * ENTRY_BYTES >= size
-            and index <= self.core.commit
+            and self.can_compact
+        )
+
+    @property
+    def can_compact(self) -> bool:
+        """Whether the state machine has a newer snapshot that the core would accept. A server that
+        joined waits until it knows the configuration at that index."""
+        last, index = self.core.snapshot, self.machine.snapshot_index
+        return (
+            (0 if last is None else last.index) < index <= self.core.commit
             and any(p.index <= index and p.configuration.voters for p in self.core.configurations)
         )
 
     def compact(self) -> None:
         self.log_bytes = 0
-        self.step_core(Compact(self.machine.index, self.machine.snapshot()))
+        self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))

@@ -154,6 +154,15 @@ class StateMachine:
         """The leases that were granted or renewed since the lease timers last looked. This is not
         part of the state."""
 
+    @property
+    def snapshot_index(self) -> int:
+        """The index of the state that :meth:`snapshot` returns. A subclass may keep an older one."""
+        return self.index
+
+    def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
+        """Return the results of a batch that was applied earlier, if the session has kept them."""
+        return []
+
     def snapshot(self) -> bytes:
         return msgpack.encode((self.state, self.keys.to_snapshot()))
 

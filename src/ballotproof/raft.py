@@ -1,4 +1,25 @@
-"""Raft inside a program of yours: a node that says what to do, and does no input or output itself.
+"""Raft inside your program: replicate a Python object, or drive the bare protocol yourself.
+
+Mark the methods of an ordinary class. :class:`Replica` and :class:`AsyncReplica` run it on real
+servers, and :class:`Simulation` runs it in a test:
+
+>>> from ballotproof.raft import Simulation, command
+>>> class Counter:
+...     value: int = 0
+...
+...     @command
+...     def add(self, n: int) -> int:
+...         self.value += n
+...         return self.value
+>>> with Simulation(Counter, seed=1) as cluster:
+...     cluster.call("s1", Counter.add, 2)
+...     cluster.crash("s1")
+...     cluster.call("s2", Counter.add, 3)
+2
+5
+
+A :class:`Node` is the protocol alone. It does no I/O, and returns effects to carry out in order;
+:mod:`ballotproof.impl.core` has the contract.
 
 >>> from ballotproof.raft import Deliver, Node, Timer
 >>> node = Node(1, voters=(1,))
@@ -6,13 +27,13 @@
 >>> effects = node.propose(b"x = 1")
 >>> [e.value for e in effects if isinstance(e, Deliver)][-1]
 Applied(index=2, entry=Entry(term=1, payload=b'x = 1'))
-
-The effects are to be carried out in their order; :mod:`ballotproof.impl.core` has the contract.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from importlib import import_module
+from typing import TYPE_CHECKING, cast
 
 from .impl.core import (
     Deliver,
@@ -23,6 +44,19 @@ from .impl.core import (
     Send,
     SetTimer,
     TimerExpired,
+)
+from .impl.embedded.definition import command, query
+from .impl.embedded.errors import (
+    CommandFailed,
+    Diverged,
+    EncodingError,
+    IncompatibleClass,
+    InvalidClass,
+    InvalidSettings,
+    OutcomeUnknown,
+    ReplicationError,
+    Stopped,
+    Unavailable,
 )
 from .impl.raft.config import FIGURE_2, Config
 from .impl.raft.configuration import Configuration
@@ -48,7 +82,57 @@ from .impl.raft.restart import recovered
 from .impl.raft.server import Effect, Input, Role, Server, Timer
 from .impl.raft.step import step
 
+_LAZY = {
+    "AsyncReplica": "host.embedded.async_replica",
+    "Credentials": "host.transport.security",
+    "Replica": "host.embedded.replica",
+    "SimulatedCall": "host.simulator.objects",
+    "Simulation": "host.simulator.objects",
+    "Status": "embedded.service",
+    "Tuning": "cluster.settings",
+}
+"""Names that are imported on first use, so that a Node or a Simulation loads no network code."""
+
+if TYPE_CHECKING:
+    from .impl.cluster.settings import Tuning
+    from .impl.embedded.service import Status
+    from .impl.host.embedded.async_replica import AsyncReplica
+    from .impl.host.embedded.replica import Replica
+    from .impl.host.simulator.objects import SimulatedCall, Simulation
+    from .impl.host.transport.security import Credentials
+else:
+
+    def __getattr__(name: str) -> object:
+        if name not in _LAZY:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(f".impl.{_LAZY[name]}", __package__), name)
+
+    def __dir__() -> list[str]:
+        return sorted({*globals(), *_LAZY})
+
+
 __all__ = [
+    # A replicated object.
+    "AsyncReplica",
+    "CommandFailed",
+    "Credentials",
+    "Diverged",
+    "EncodingError",
+    "IncompatibleClass",
+    "InvalidClass",
+    "InvalidSettings",
+    "OutcomeUnknown",
+    "Replica",
+    "ReplicationError",
+    "SimulatedCall",
+    "Simulation",
+    "Status",
+    "Stopped",
+    "Tuning",
+    "Unavailable",
+    "command",
+    "query",
+    # The protocol alone.
     "FIGURE_2",
     "Accepted",
     "AddLearner",
@@ -150,6 +234,12 @@ class Node:
 
     def give(self, given: Input) -> Sequence[Effect]:
         """Anything else: :class:`Read`, :class:`ChangeMembership`, :class:`Transfer`,
-        :class:`Compact`."""
+        :class:`Compact`. **Errors** TypeError unless a command or snapshot is ``bytes``; it could
+        be stored, but not read back."""
+        data = b""
+        if isinstance(given, Propose | Compact):
+            data = given.command if isinstance(given, Propose) else given.data
+        if not isinstance(cast("object", data), bytes | bytearray):
+            raise TypeError(f"{type(given).__name__} takes bytes, not {type(data).__name__}")
         self.state, effects = step(self.state, given)
         return (*self.start(), *effects)

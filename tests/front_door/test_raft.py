@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ballotproof.raft import (
     Accepted,
+    Compact,
     Deliver,
     Message,
     Node,
@@ -73,3 +76,13 @@ def test_the_first_effects_are_not_lost() -> None:
     (refused,) = node.propose(b"")
     assert isinstance(refused, Deliver)
     assert isinstance(refused.value, Rejected)
+
+
+def test_a_command_or_snapshot_that_is_not_bytes_is_refused_at_once() -> None:
+    node = Node(1, voters=(1,))
+    before = node.state
+    with pytest.raises(TypeError, match="Propose takes bytes, not str"):
+        node.propose("x = 1")  # type: ignore[arg-type]
+    with pytest.raises(TypeError, match="Compact takes bytes, not NoneType"):
+        node.give(Compact(1, None))  # type: ignore[arg-type]
+    assert node.state is before

@@ -83,6 +83,8 @@ class Link:
         self.way = Dialer(address)
         self.waiting: asyncio.Queue[Struct] = asyncio.Queue(MOST_WAITING)
         self.connected = False
+        self.failure = ""
+        """Why the last attempt failed; empty once a handshake has succeeded."""
         self.chance = random.SystemRandom()
 
     def send(self, packet: Struct) -> None:
@@ -97,7 +99,6 @@ class Link:
     async def run(self) -> None:
         """Connect, and reconnect after every failure, until cancelled."""
         delay = FIRST_DELAY_S
-        said = ""
         while True:
             most = MOST_DELAY_S
             why = "the other side has closed it"
@@ -107,7 +108,7 @@ class Link:
                     with send_refusal_on_error(writer):
                         async with asyncio.timeout(TIMEOUT_S):
                             version = await self.handshake(reader, writer)
-                        delay, said = FIRST_DELAY_S, ""
+                        delay, self.failure = FIRST_DELAY_S, ""
                         log.info(
                             "%s reaches %s",
                             format_server_name(self.me),
@@ -121,11 +122,11 @@ class Link:
                 why = describe_error(error)
                 if isinstance(error, (PeerRefused, ssl.SSLError, MalformedFrame)):
                     most = REFUSED_DELAY_S
-            if why != said:
+            if why != self.failure:
                 log.warning(
                     "%s to %s: %s", format_server_name(self.me), format_server_name(self.to), why
                 )
-                said = why
+                self.failure = why
             await asyncio.sleep(delay * self.chance.uniform(0.5, 1.0))
             delay = min(2 * delay, most)
 

@@ -1,0 +1,11 @@
+import asyncio
+
+from counter import Counter
+
+from ballotproof.raft import AsyncReplica
+
+
+async def count(name: str, peers: dict[str, str]) -> int:
+    async with AsyncReplica(Counter, name, peers, f"data/{name}", tls="certs") as replica:
+        await asyncio.gather(*(replica.call(Counter.add, 1) for _ in range(100)))
+        return await replica.call(Counter.get)

@@ -1,0 +1,368 @@
+"""An exact encoding of plain Python values in MessagePack.
+
+A replica that restores a snapshot must get the same object as one that applied every command. So
+the encoding preserves what a command can observe: types (a tuple stays a tuple), the order of
+dictionaries, and which mutable objects are shared. Other types are refused by name. Decoding
+imports nothing, and creates only built-in types and the classes that the codec was given.
+
+A scalar is encoded as itself, and anything else as an array that begins with a tag. Sets are sorted
+by the encodings of their elements, so equal states have equal bytes in every process.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections import Counter, OrderedDict, defaultdict, deque
+from collections.abc import Callable, Iterable
+from datetime import date, datetime, timedelta, timezone
+from decimal import Decimal
+from enum import Enum
+from fractions import Fraction
+from functools import cache
+from typing import Any
+from uuid import UUID
+from zoneinfo import ZoneInfo
+
+from msgspec import NODEFAULT, Struct, msgpack, structs
+
+from .errors import EncodingError, IncompatibleClass
+
+__all__ = ["SCALARS", "Codec", "EncodedAttribute", "is_record_class", "read_attributes"]
+
+SCALARS = frozenset({type(None), bool, int, float, str, bytes})
+MAX_DEPTH = 64
+"""Deeper values are refused, so that decoding never depends on a replica's recursion limit."""
+
+_SEQUENCES: dict[type, str] = {list: "list", tuple: "tuple", deque: "deque"}
+_SETS: dict[type, str] = {set: "set", frozenset: "frozenset"}
+_MAPPINGS: dict[type, str] = {
+    dict: "dict",
+    OrderedDict: "OrderedDict",
+    Counter: "Counter",
+    defaultdict: "defaultdict",
+}
+_CONTAINERS = {tag: kind for kind, tag in (_SEQUENCES | _SETS | _MAPPINGS).items()}
+_FACTORIES = {x.__name__: x for x in (int, float, str, bytes, bool, *_CONTAINERS.values())}
+_MUTABLE = frozenset({list, deque, set, bytearray, *_MAPPINGS})
+
+
+def _split_datetime(x: datetime) -> list[Any]:
+    zone: str | float | None = None
+    if isinstance(x.tzinfo, timezone):
+        zone = x.tzinfo.utcoffset(None).total_seconds()
+    elif isinstance(x.tzinfo, ZoneInfo) and x.tzinfo.key:
+        zone = x.tzinfo.key
+    elif x.tzinfo is not None:
+        raise EncodingError(f"the time zone {x.tzinfo!r} cannot be encoded; use zoneinfo")
+    return [x.replace(tzinfo=None).isoformat(), x.fold, zone]
+
+
+def _join_datetime(text: str, fold: int, zone: str | float | None) -> datetime:
+    naive = datetime.fromisoformat(text).replace(fold=fold)
+    if isinstance(zone, str):
+        return naive.replace(tzinfo=ZoneInfo(zone))
+    return naive if zone is None else naive.replace(tzinfo=timezone(timedelta(seconds=zone)))
+
+
+_ATOMS: dict[type, tuple[Callable[[Any], list[Any]], Callable[..., object]]] = {
+    int: (lambda x: [hex(x)], lambda text: int(text, 16)),  # beyond MessagePack's 64 bits
+    bytearray: (lambda x: [bytes(x)], bytearray),
+    Decimal: (lambda x: [str(x)], Decimal),
+    Fraction: (lambda x: [str(x)], Fraction),
+    UUID: (lambda x: [str(x)], UUID),
+    date: (lambda x: [x.toordinal()], date.fromordinal),
+    timedelta: (lambda x: [x.days, x.seconds, x.microseconds], timedelta),
+    datetime: (_split_datetime, _join_datetime),
+}
+"""For each type without parts: the functions to and from a list of scalars."""
+_ATOM_READERS = {kind.__name__: read for kind, (_, read) in _ATOMS.items()}
+
+_pack, _unpack = msgpack.encode, msgpack.decode
+
+
+class EncodedAttribute(Struct, frozen=True, array_like=True):
+    """An attribute of the state. ``layout`` lists the record classes in it with their fields; two
+    encodings are comparable only if their layouts are equal."""
+
+    data: bytes
+    layout: str
+
+
+def is_record_class(kind: object) -> bool:
+    """Return whether this is a dataclass, a msgspec Struct, a named tuple or an enumeration."""
+    return isinstance(kind, type) and (
+        dataclasses.is_dataclass(kind)
+        or issubclass(kind, Struct | Enum)
+        or (issubclass(kind, tuple) and hasattr(kind, "_fields"))
+    )
+
+
+@cache
+def _list_slots(kind: type) -> tuple[str, ...]:
+    return tuple(
+        name
+        for base in reversed(kind.__mro__)
+        for name, member in vars(base).items()
+        if type(member).__name__ == "member_descriptor" and not name.startswith("__")
+    )
+
+
+def read_attributes(x: object) -> dict[str, Any]:
+    """Return the attributes of an instance, from its slots and its ``__dict__``."""
+    slots = {name: getattr(x, name) for name in _list_slots(type(x)) if hasattr(x, name)}  # type: ignore[arg-type]  # classes are hashable
+    return slots | getattr(x, "__dict__", {})
+
+
+@cache
+def _list_fields(kind: Any) -> dict[str, Callable[[], object] | None]:
+    """Map each field of a record class to the function that gives its default, or to None."""
+    if issubclass(kind, tuple):
+        defaults: dict[str, object] = getattr(kind, "_field_defaults")  # noqa: B009  # untyped
+        rows = [(n, defaults.get(n, NODEFAULT), NODEFAULT) for n in getattr(kind, "_fields")]  # noqa: B009
+    elif issubclass(kind, Struct):
+        names, given = kind.__struct_fields__, kind.__struct_defaults__
+        rows = [
+            (n, NODEFAULT, x.factory) if type(x).__name__ == "Factory" else (n, x, NODEFAULT)
+            for n, x in zip(names, (NODEFAULT,) * (len(names) - len(given)) + given, strict=True)
+        ]
+    else:
+        rows = [(f.name, f.default, f.default_factory) for f in dataclasses.fields(kind)]
+
+    def make_default(value: object, factory: Any) -> Callable[[], object] | None:
+        if value is not NODEFAULT and value is not dataclasses.MISSING:
+            return lambda: value
+        return factory if callable(factory) else None
+
+    return {name: make_default(value, factory) for name, value, factory in rows}
+
+
+def _is_mutable_record(kind: Any) -> bool:
+    if issubclass(kind, Struct):
+        return not kind.__struct_config__.frozen
+    return hasattr(kind, "__dataclass_params__") and not kind.__dataclass_params__.frozen
+
+
+class Codec:
+    """Encodes built-in values and instances of the given record classes, which are stored by name.
+
+    >>> codec = Codec([])
+    >>> codec.decode(codec.encode({(1, 2): {2**70}}))
+    {(1, 2): {1180591620717411303424}}
+    """
+
+    def __init__(self, classes: Iterable[type]) -> None:
+        self.classes: dict[str, type] = {}
+        for kind in classes:
+            self.classes.setdefault(kind.__name__, kind)
+
+    def encode(self, value: object) -> bytes:
+        """Encode a value. **Errors** EncodingError."""
+        try:
+            try:
+                if type(value) is tuple and SCALARS.issuperset(map(type, value)):
+                    return _pack(("tuple", value, None))  # the usual arguments of a call
+                return _pack(value if type(value) in SCALARS else _Writer(self).write(value, 0))
+            except OverflowError:
+                return _pack(_Writer(self, fast=False).write(value, 0))
+        except UnicodeEncodeError:
+            raise EncodingError("a string with a lone surrogate cannot be encoded") from None
+
+    def decode(self, data: bytes) -> Any:
+        """Decode a value. **Errors** IncompatibleClass if a record class has changed."""
+        tree = _unpack(data)
+        if type(tree) is not list:
+            return tree
+        if tree[0] == "tuple" and list not in map(type, tree[1]):
+            return tuple(tree[1])
+        return _Reader(self).read(tree)
+
+    def encode_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
+        """Encode each attribute of an object, sorted by name. **Errors** EncodingError."""
+        try:
+            return _Writer(self).write_attributes(attributes)
+        except OverflowError:
+            return _Writer(self, fast=False).write_attributes(attributes)
+
+    def decode_attributes(self, encoded: dict[str, EncodedAttribute]) -> dict[str, Any]:
+        """Invert :meth:`encode_attributes`. **Errors** IncompatibleClass."""
+        reader, found = _Reader(self), dict[str, Any]()
+        for name, attribute in encoded.items():
+            reader.current = reader.shared[name] = []
+            found[name] = reader.read(_unpack(attribute.data))
+        return found
+
+
+class _Writer:
+    """Converts values to trees of lists and scalars. If it is ``fast``, containers of scalars are
+    passed on without a walk, and MessagePack raises OverflowError for a large integer in them."""
+
+    def __init__(self, codec: Codec, *, fast: bool = True) -> None:
+        self.classes, self.fast = codec.classes, fast
+        self.attribute, self.count, self.in_set = "", 0, False
+        self.shared: dict[int, list[Any] | None] = {}
+        """The reference to each mutable object, by identity; None while it is being written."""
+        self.records: set[type] = set()
+
+    def write_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
+        found: dict[str, EncodedAttribute] = {}
+        for name in sorted(attributes):
+            self.attribute, self.count, self.records = name, 0, set()
+            try:
+                data = _pack(self.write(attributes[name], 0))
+            except (EncodingError, UnicodeEncodeError) as error:
+                raise EncodingError(f"attribute {name}: {error}") from None
+            layout = sorted(f"{k.__name__}({','.join(_list_fields(k))})" for k in self.records)
+            found[name] = EncodedAttribute(data, "".join(layout))
+        return found
+
+    def write(self, x: Any, depth: int) -> Any:
+        kind = type(x)
+        if kind in SCALARS and (kind is not int or -(1 << 63) <= x < 1 << 64):
+            return x
+        if depth > MAX_DEPTH:
+            raise EncodingError(f"a value nested more than {MAX_DEPTH} deep cannot be encoded")
+        if kind not in _MUTABLE and (kind is tuple or not _is_mutable_record(kind)):
+            return self._write_contents(x, kind, depth + 1)
+        if self.in_set:
+            raise EncodingError(f"a set of mutable {kind.__name__} objects cannot be encoded")
+        if id(x) in self.shared:
+            if (reference := self.shared[id(x)]) is None:
+                raise EncodingError(f"a {kind.__name__} that contains itself cannot be encoded")
+            return reference
+        self.shared[id(x)] = None
+        tree = self._write_contents(x, kind, depth + 1)
+        if tree[0] == "record":
+            tree[0] = "object"
+        self.shared[id(x)] = ["shared", self.attribute, self.count]
+        self.count += 1
+        return tree
+
+    def _write_contents(self, x: Any, kind: type, depth: int) -> list[Any]:
+        if kind in _SEQUENCES:
+            return [_SEQUENCES[kind], self._write_all(x, depth), getattr(x, "maxlen", None)]
+        if kind in _MAPPINGS:
+            factory = self._name_factory(getattr(x, "default_factory", None))
+            keys = self._write_all(x, depth)
+            return [_MAPPINGS[kind], keys, self._write_all(x.values(), depth), factory]
+        if kind in _SETS:
+            outer, self.in_set = self.in_set, True
+            elements = sorted(map(_pack, self._write_all(x, depth)))
+            self.in_set = outer
+            return [_SETS[kind], elements]
+        if kind in _ATOMS:
+            return [kind.__name__, *_ATOMS[kind][0](x)]
+        name = self._name_class(kind)
+        if isinstance(x, Enum):
+            return ["enum", name, self.write(x.value, depth)]
+        self.records.add(kind)
+        fields = _list_fields(kind)  # type: ignore[arg-type]  # classes are hashable
+        values = {n: self.write(getattr(x, n), depth) for n in fields if hasattr(x, n)}
+        others = sorted(getattr(x, "__dict__", {}).keys() - fields.keys())
+        return ["record", name, values, {n: self.write(getattr(x, n), depth) for n in others}]
+
+    def _write_all(self, items: Iterable[Any], depth: int) -> list[Any]:
+        if self.fast and SCALARS.issuperset(map(type, items)):
+            return list(items)
+        return [self.write(x, depth) for x in items]
+
+    def _name_factory(self, factory: Any) -> str | None:
+        if factory is None:
+            return None
+        if factory in _FACTORIES.values():
+            return str(factory.__name__)
+        if not isinstance(factory, type):
+            raise EncodingError(
+                "a defaultdict can be encoded only if its factory is a class, such as list or int"
+            )
+        return self._name_class(factory)
+
+    def _name_class(self, kind: type) -> str:
+        name = kind.__name__
+        if self.classes.get(name) is kind:
+            return name
+        if not is_record_class(kind):
+            raise EncodingError(
+                f"a value of type {name} cannot be encoded; use numbers, strings, bytes, built-in "
+                "containers, dataclasses, named tuples or enumerations"
+            )
+        if name in self.classes:
+            raise EncodingError(f"two classes are named {name}; rename one")
+        raise EncodingError(
+            f"class {name} is unknown; name it in a type annotation of the replicated class"
+        )
+
+
+class _Reader:
+    """Converts trees back to values. It numbers mutable objects in the writer's order."""
+
+    def __init__(self, codec: Codec) -> None:
+        self.classes = codec.classes
+        self.current: list[object] = []
+        self.shared = {"": self.current}
+
+    def read(self, tree: Any) -> Any:
+        if type(tree) is not list:
+            return tree
+        if tree[0] == "shared":
+            return self.shared[tree[1]][tree[2]]
+        value = self._read_contents(*tree)
+        if type(value) in _MUTABLE or tree[0] == "object":
+            self.current.append(value)
+        return value
+
+    def _read_contents(self, tag: str, *parts: Any) -> Any:
+        kind = _CONTAINERS.get(tag)
+        if kind is deque:
+            return deque(self._read_all(parts[0]), parts[1])
+        if kind in _SEQUENCES:
+            return kind(self._read_all(parts[0]))
+        if kind in _SETS:
+            return kind(self._read_all(list(map(_unpack, parts[0]))))
+        if kind in _MAPPINGS:
+            items = dict(zip(self._read_all(parts[0]), self._read_all(parts[1]), strict=True))
+            if parts[2] is not None:
+                return defaultdict(_FACTORIES.get(parts[2]) or self._find_class(parts[2]), items)
+            return defaultdict(None, items) if kind is defaultdict else kind(items)
+        if tag in _ATOM_READERS:
+            return _ATOM_READERS[tag](*parts)
+        if tag == "enum":
+            value = self.read(parts[1])
+            try:
+                return self._find_class(parts[0])(value)
+            except ValueError:
+                raise IncompatibleClass(f"{parts[0]} has no member with value {value!r}") from None
+        return self._read_record(*parts)
+
+    def _read_all(self, trees: list[Any]) -> list[Any]:
+        return [self.read(x) for x in trees] if list in map(type, trees) else trees
+
+    def _find_class(self, name: str) -> Any:
+        if name not in self.classes:
+            raise IncompatibleClass(f"class {name} is stored, but no longer defined")
+        return self.classes[name]
+
+    def _read_record(self, name: str, stored: dict[str, Any], others: dict[str, Any]) -> Any:
+        kind = self._find_class(name)
+        fields, values = _list_fields(kind), {n: self.read(x) for n, x in stored.items()}
+        if removed := values.keys() - fields.keys():
+            raise IncompatibleClass(f"field {name}.{min(removed)} is stored, but no longer defined")
+        for field, default in fields.items():
+            if field not in values:
+                if default is None:
+                    raise IncompatibleClass(
+                        f"field {name}.{field} is not stored, and has no default"
+                    )
+                values[field] = default()
+        if issubclass(kind, tuple):
+            return tuple.__new__(kind, [values[n] for n in fields])
+        if issubclass(kind, Struct):
+            record = kind(**values)
+            for field, value in values.items():  # undoes whatever __post_init__ changed
+                structs.force_setattr(record, field, value)
+        else:
+            record = object.__new__(kind)
+            for field, value in values.items():
+                object.__setattr__(record, field, value)
+        for field, tree in others.items():
+            vars(record)[field] = self.read(tree)
+        return record

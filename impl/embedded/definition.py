@@ -1,0 +1,278 @@
+"""The user's class: its commands and queries, and how its instances and calls are encoded.
+
+The class stays an ordinary class. The decorators only mark methods, so it can be used and tested
+without replication, and plain Python defines what each command means.
+"""
+
+from __future__ import annotations
+
+import inspect
+import re
+import sys
+import typing
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any, Generic, TypeVar
+
+from msgspec import Struct
+
+from .codec import SCALARS, Codec, EncodedAttribute, is_record_class, read_attributes
+from .errors import EncodingError, IncompatibleClass, InvalidClass
+from .source_analysis import compute_fingerprint, find_nondeterministic_call
+
+__all__ = ["Call", "Definition", "EncodedState", "Method", "command", "query"]
+
+T = TypeVar("T")
+F = TypeVar("F", bound=Callable[..., Any])
+
+MARK = "__ballotproof_kind__"
+
+
+def command(method: F) -> F:
+    """Mark a method that changes the object. Every replica runs it, in the same order, so it must
+    depend only on the object and its arguments."""
+    return _mark_method(method, "command")
+
+
+def query(method: F) -> F:
+    """Mark a method that only reads the object. It runs on one replica, and is not logged."""
+    return _mark_method(method, "query")
+
+
+def _mark_method(method: F, kind: str) -> F:
+    if not inspect.isfunction(method):
+        raise InvalidClass(f"@{kind} marks an ordinary method, not a {type(method).__name__}")
+    suspends = inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
+    if method.__code__.co_flags & suspends:
+        raise InvalidClass(
+            f"{method.__qualname__}: a {kind} runs in one step, so it cannot be async or yield"
+        )
+    setattr(method, MARK, kind)
+    return typing.cast("F", method)
+
+
+class Call(Struct, frozen=True, array_like=True, tag=0):
+    """A command in the log. ``fingerprint`` identifies the caller's version of its code."""
+
+    name: str
+    fingerprint: int
+    arguments: bytes
+    keywords: bytes = b""
+
+
+class EncodedState(Struct, frozen=True, array_like=True):
+    """An instance. ``declared`` lists the attributes that its class defined at the time."""
+
+    attributes: dict[str, EncodedAttribute]
+    declared: list[str]
+
+    @property
+    def size_bytes(self) -> int:
+        return sum(len(x.data) for x in self.attributes.values())
+
+
+@dataclass(slots=True)
+class Method:
+    """A command or a query. ``title`` is its name in messages, such as ``Counter.add``."""
+
+    name: str
+    title: str
+    function: Callable[..., Any]
+    is_command: bool
+    fingerprint: int
+    accepted: set[tuple[object, ...]] = field(default_factory=set)
+
+    def check_arguments(self, arguments: tuple[Any, ...], keywords: dict[str, Any]) -> None:
+        """Check that the arguments fit the parameters. **Errors** TypeError."""
+        shape = (len(arguments), *keywords)
+        if shape not in self.accepted:
+            try:
+                inspect.signature(self.function).bind(None, *arguments, **keywords)
+            except TypeError as error:
+                raise TypeError(f"{self.title}: {error}") from None
+            if len(self.accepted) < 100:
+                self.accepted.add(shape)
+
+
+class Definition(Generic[T]):
+    """A validated class. **Errors** InvalidClass."""
+
+    def __init__(self, kind: type[T]) -> None:
+        if not isinstance(typing.cast("object", kind), type):
+            raise InvalidClass(f"pass the class {type(kind).__name__}, not an instance of it")
+        self.kind, self.name = kind, kind.__name__
+        self.codec = Codec(_find_record_classes(kind))
+        self.methods = {x.name: x for x in self._find_methods()}
+        self._by_function = {x.function: x for x in self.methods.values()}
+        self._defaults = self._find_defaults()
+        try:
+            inspect.signature(kind).bind()
+        except TypeError as error:
+            raise InvalidClass(f"{self.name}() must work without arguments: {error}") from None
+        self._declared = sorted(read_attributes(self.create_instance()))
+        try:
+            first, second = (self.encode_state(self.create_instance()) for _ in range(2))
+        except EncodingError as error:
+            raise InvalidClass(f"{self.name}: {error}") from None
+        for name, value in first.attributes.items():
+            if second.attributes.get(name) != value:
+                raise InvalidClass(
+                    f"{self.name}.{name} starts with a different value each time, so the replicas "
+                    "would differ; set it with a command"
+                )
+        if not any(x.is_command for x in self.methods.values()):
+            raise InvalidClass(f"{self.name} has no command; mark a method with @command")
+
+    def _find_methods(self) -> Iterator[Method]:
+        for name in dir(self.kind):
+            members = [vars(base)[name] for base in self.kind.__mro__ if name in vars(base)]
+            marks = [getattr(getattr(x, "__func__", x), MARK, None) for x in members]
+            mark, title = next(filter(None, marks), None), f"{self.name}.{name}"
+            if mark not in ("command", "query"):
+                continue
+            _mark_method(members[0], mark)  # validates an override, which inherits the mark
+            if mark == "query":
+                yield Method(name, title, members[0], False, 0)
+            elif found := find_nondeterministic_call(self.kind, name):
+                raise InvalidClass(
+                    f"{found[0]}: {title} calls {found[1]}, which differs on each replica; compute "
+                    "the value in the caller, and pass it as an argument"
+                )
+            else:
+                yield Method(name, title, members[0], True, compute_fingerprint(self.kind, name))
+
+    def _find_defaults(self) -> dict[str, object]:
+        """Return the annotated class attributes, which are initial values of the state."""
+        defaults: dict[str, object] = {}
+        for base in reversed(self.kind.__mro__[:-1]):
+            annotations = _read_annotations(base)
+            for name, value in vars(base).items():
+                constant = re.search(r"\b(ClassVar|Final)\b", str(annotations.get(name)))
+                if name.startswith("__") or name.isupper() or constant or hasattr(value, "__get__"):
+                    continue
+                if not isinstance(value, Hashable):
+                    raise InvalidClass(
+                        f"{base.__name__}.{name} is a {type(value).__name__} that all instances "
+                        "share; create it in __init__, or annotate a constant with ClassVar"
+                    )
+                if name in annotations or name in defaults:
+                    defaults[name] = value
+        return defaults
+
+    def find_method(self, function: Callable[..., Any]) -> Method:
+        """Return the method that a caller names as ``Class.method``. **Errors** InvalidClass."""
+        if (found := self._by_function.get(function)) is not None:
+            return found
+        name = getattr(function, "__name__", "")
+        if any(vars(base).get(name) is function for base in self.kind.__mro__):
+            if name in self.methods:  # the caller names the method of a base class
+                return self.methods[name]
+            raise InvalidClass(f"mark {self.name}.{name} with @command or @query")
+        titles = ", ".join(x.title for x in self.methods.values())
+        raise InvalidClass(f"the first argument must be one of {titles}, not {function!r}")
+
+    # -------------------------------------------------------------------------------- state
+    def create_instance(self) -> T:
+        instance = self.kind()
+        present = read_attributes(instance)
+        for name, value in self._defaults.items():
+            if name not in present:
+                object.__setattr__(instance, name, value)
+        return instance
+
+    def encode_state(self, instance: T) -> EncodedState:
+        """Encode all attributes of an instance. **Errors** EncodingError."""
+        attributes = read_attributes(instance)
+        declared = sorted({*self._declared, *(n for n in attributes if hasattr(self.kind, n))})
+        return EncodedState(self.codec.encode_attributes(attributes), declared)
+
+    def decode_state(self, state: EncodedState) -> T:
+        """Create an instance with the stored attributes. Those that the class has gained since keep
+        their initial values. **Errors** IncompatibleClass."""
+        instance = self.create_instance()
+        for name in state.declared:
+            if name not in state.attributes:  # a command has deleted it
+                with suppress(AttributeError):
+                    object.__delattr__(instance, name)
+            elif not hasattr(instance, name):
+                raise IncompatibleClass(
+                    f"attribute {self.name}.{name} is stored, but no longer defined"
+                )
+        for name, value in self.codec.decode_attributes(state.attributes).items():
+            if isinstance(instance, Struct):
+                setattr(instance, name, value)
+            else:
+                object.__setattr__(instance, name, value)
+        return instance
+
+    # -------------------------------------------------------------------------------- calls
+    def encode_call(
+        self, method: Method, arguments: tuple[Any, ...], keywords: dict[str, Any]
+    ) -> Call:
+        """Encode a command. **Errors** EncodingError, also if it could not be decoded again: such a
+        command would stop every replica."""
+        encode = self.codec.encode
+        try:
+            call = Call(
+                method.name,
+                method.fingerprint,
+                encode(arguments),
+                encode(keywords) if keywords else b"",
+            )
+            if keywords or not SCALARS.issuperset(map(type, arguments)):
+                self.decode_call(call)
+        except Exception as error:
+            raise EncodingError(f"{method.title} was not called: {error}") from None
+        return call
+
+    def decode_call(self, call: Call) -> tuple[Method, tuple[Any, ...], dict[str, Any]]:
+        """Return the method and the arguments of a logged command. **Errors** IncompatibleClass."""
+        method = self.methods.get(call.name)
+        if method is None or not method.is_command:
+            raise IncompatibleClass(f"{self.name}.{call.name} is in the log, but is not a command")
+        arguments = self.codec.decode(call.arguments)
+        keywords = self.codec.decode(call.keywords) if call.keywords else {}
+        try:
+            method.check_arguments(arguments, keywords)
+        except TypeError as error:
+            raise IncompatibleClass(f"a call in the log does not fit {error}") from None
+        return method, arguments, keywords
+
+
+def _read_annotations(owner: object) -> dict[str, Any]:
+    try:
+        return dict(inspect.get_annotations(typing.cast("Any", owner)))
+    except (NameError, TypeError):
+        return {}
+
+
+def _find_record_classes(kind: type) -> list[type]:
+    """List the record classes that the annotations of a class name, directly or through other such
+    classes, followed by those that their modules define or import."""
+    found: list[type] = []
+    owners, modules = [kind], list[str]()
+
+    def visit(x: object) -> None:
+        if isinstance(x, type) and is_record_class(x) and x not in found:
+            found.append(x)
+            owners.append(x)
+        for part in (*typing.get_args(x), *filter(None, [typing.get_origin(x)])):
+            visit(part)
+
+    for owner in owners:
+        for base in owner.__mro__[:-1]:
+            modules.append(base.__module__)
+            for member in (base, *vars(base).values()):
+                if isinstance(member, type) and member is not base:
+                    visit(member)
+                elif member is base or inspect.isfunction(member):
+                    hints = _read_annotations(member)
+                    with suppress(Exception):  # names that exist only for a type checker
+                        hints = typing.get_type_hints(member)
+                    for hint in hints.values():
+                        visit(hint)
+    own = [m for m in dict.fromkeys(modules) if m.partition(".")[0] not in sys.stdlib_module_names]
+    for module in filter(None, map(sys.modules.get, own)):
+        found += [x for x in vars(module).values() if is_record_class(x)]
+    return found

@@ -1,0 +1,282 @@
+"""The state machine of a replicated object: it applies the log to an instance of the user's class.
+
+It extends the cluster's state machine, which supplies the client sessions that make each command
+take effect once, and the directory of members.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Sized
+from dataclasses import dataclass
+from typing import Any
+
+from msgspec import DecodeError, Struct, msgpack
+
+from ..cluster.api import Answer
+from ..cluster.commands import Command, Invoke, Proposal
+from ..cluster.errors import EtcdError
+from ..cluster.state_machine import Result, Run, StateMachine, find_commands
+from ..raft import sessions
+from ..raft.records import Durable
+from .audit import Audit, Check, Report, compute_digests
+from .codec import read_attributes
+from .definition import Call, Definition, EncodedState, Method
+from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass
+
+__all__ = ["ObjectMachine", "Observer", "check_logged_calls", "encode_operation"]
+
+SMALL_BYTES = 1024
+"""A state up to this size is compared in full before and after every query."""
+RECALL_BYTES = 64 << 10
+"""A session remembers a batch's results up to this size."""
+KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that has it"
+
+Observer = Callable[["ObjectMachine", Call], None]
+"""Called after each command. The simulator uses it to compare the replicas at every step."""
+
+
+class ObjectSnapshot(Struct, frozen=True, array_like=True):
+    cluster: bytes
+    state: EncodedState
+    commands: int
+
+
+@dataclass(frozen=True, slots=True)
+class Confirmed:
+    """The latest snapshot that a majority agreed on."""
+
+    index: int
+    commands: int
+    data: bytes
+
+
+_decode_operation = msgpack.Decoder(Call | Check | Report).decode
+_decode_snapshot = msgpack.Decoder(ObjectSnapshot).decode
+_encode = msgpack.Encoder().encode
+
+
+def encode_operation(operation: Call | Check | Report) -> Invoke:
+    return Invoke(_encode(operation))
+
+
+def _describe_exception(error: BaseException) -> str:
+    try:
+        return f"{type(error).__name__}: {error}".encode(errors="replace").decode()
+    except Exception:
+        return type(error).__name__
+
+
+_encode_results = msgpack.Encoder(enc_hook=_describe_exception).encode
+
+
+def check_logged_calls(definition: Definition[Any], disk: Durable, *, changed: bool) -> None:
+    """Check that the class can replay the commands after the snapshot. Unless ``changed`` is set,
+    their code must be the same as when they were called. **Errors** IncompatibleClass."""
+    covered = 0 if disk.snapshot is None else disk.snapshot.index - disk.log.base
+    for logged in find_commands(disk.log.entries[covered:], Invoke):
+        if isinstance(call := _decode_operation(logged.call), Call):
+            try:
+                method = definition.decode_call(call)[0]
+            except IncompatibleClass as error:
+                raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
+            if not changed and len({0, call.fingerprint, method.fingerprint}) == 3:
+                raise IncompatibleClass(
+                    f"the code of {method.title} has changed, and the log has calls of it that no "
+                    "snapshot covers. Start and close the replica with the old code, or pass "
+                    "replay_changed_commands=True to replay them with the new code"
+                )
+
+
+class ObjectMachine(StateMachine):
+    """One replica of the object. **Errors** IncompatibleClass, after which it must stop."""
+
+    def __init__(
+        self,
+        definition: Definition[Any],
+        observer: Observer | None,
+        group: int,
+        index: int,
+        snapshot: bytes | None,
+    ) -> None:
+        self.definition, self.observer = definition, observer
+        try:
+            saved = None if snapshot is None else _decode_snapshot(snapshot)
+        except DecodeError:
+            raise IncompatibleClass("the snapshot is not that of a replicated object") from None
+        super().__init__(group, index, None if saved is None else saved.cluster)
+        self.commands = 0 if saved is None else saved.commands
+        self.confirmed = Confirmed(index, self.commands, snapshot or b"")
+        self.audit: Audit | None = None
+        self.encoding_error: EncodingError | None = None
+        """Why the last audit could not encode the state."""
+        try:
+            self.instance = (
+                definition.create_instance()
+                if saved is None
+                else definition.decode_state(saved.state)
+            )
+        except IncompatibleClass as error:
+            raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
+        self._base = definition.encode_state(self.instance) if saved is None else saved.state
+        self._since_base: list[Call] = []
+        """The commands that lead from ``_base`` to the current state."""
+        self.size_bytes = self._base.size_bytes
+        self._check: Check | None = None
+        self._queries: Counter[str] = Counter()
+
+    # ------------------------------------------------------------------------------ the log
+    def apply(
+        self, data: bytes, run: Run
+    ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
+        done = super().apply(data, run)
+        if self._check is not None:  # only now is the state that of a whole entry
+            check, self._check = self._check, None
+            self._start_audit(check)
+        return done
+
+    def execute_command(self, command: Command) -> Answer:
+        """Execute a command. The answer to a call has its encoded ``value``, or its ``error``."""
+        if type(command) is not Invoke:
+            return super().execute_command(command)
+        operation = _decode_operation(command.call)
+        if type(operation) is Call:
+            answer = self.execute_call(self.instance, operation)
+            self.commands += 1
+            self._since_base.append(operation)
+            if self.observer is not None:
+                self.observer(self, operation)
+            return answer
+        if isinstance(operation, Check):
+            self._check = operation
+        elif self.audit is not None and self.audit.index == operation.index:
+            self.audit.reports[operation.node] = operation.digests
+        return {}
+
+    def execute_call(self, instance: object, call: Call) -> Answer:
+        """Run a command on an instance. As in plain Python, what it changed before raising an
+        exception stays changed; that is the same on every replica."""
+        try:
+            method, arguments, keywords = self.definition.decode_call(call)
+        except IncompatibleClass as error:
+            raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
+        return self._run_method(method, instance, arguments, keywords)
+
+    def _run_method(
+        self, method: Method, instance: object, arguments: Iterable[Any], keywords: dict[str, Any]
+    ) -> Answer:
+        try:
+            value = method.function(instance, *arguments, **keywords)
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:
+            if isinstance(error, Exception) and not isinstance(error, StopIteration):
+                return {"error": error}
+            # These would end the caller's event loop or coroutine.
+            return {"error": CommandFailed(f"{method.title} raised {_describe_exception(error)}")}
+        try:
+            return {"value": self.definition.codec.encode(value)}
+        except EncodingError as error:
+            ran = "took effect" if method.is_command else "ran"
+            return {
+                "error": EncodingError(f"{method.title} {ran}, but its result is lost: {error}")
+            }
+
+    def _apply_batch(
+        self, run: Run, results: list[Result], data: bytes
+    ) -> tuple[list[Result], bytes]:
+        """Also keep the results in the session, for a caller whose replica skips this entry by
+        installing a snapshot."""
+        results, _ = super()._apply_batch(run, results, data)
+        response = _encode_results(results)
+        return results, response if len(response) <= RECALL_BYTES else b""
+
+    def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
+        if not isinstance(outcome, sessions.Answered) or not outcome.response:
+            return []
+        results: list[Result] = []
+        for answer in msgpack.decode(outcome.response):
+            if isinstance(answer, str):
+                results.append(EtcdError.TIMEOUT())
+            elif "error" in answer:
+                results.append({"error": CommandFailed(f"the command raised {answer['error']}")})
+            else:
+                results.append(answer)
+        return results
+
+    # ------------------------------------------------------------------------------ queries
+    def run_query(
+        self, method: Method, arguments: tuple[Any, ...], keywords: dict[str, Any]
+    ) -> Answer:
+        """Run a query. If it changes the object, undo that and answer with an error.
+
+        A full comparison costs as much as a snapshot. So a large state gets one only at the 1st,
+        2nd, 4th, ... call of a query, and otherwise a comparison of the attributes' identities and
+        lengths. An audit finds what that misses.
+        """
+        calls = self._queries[method.name] = self._queries[method.name] + 1
+        thorough = self.observer or self.size_bytes <= SMALL_BYTES or calls.bit_count() == 1
+        before = self._try_encoding() if thorough else None
+        outline = self._outline_state()
+        answer = self._run_method(method, self.instance, arguments, keywords)
+        after = self._outline_state()
+        changed = [n for n in outline | after if outline.get(n, [0])[:2] != after.get(n, [0])[:2]]
+        if before is not None:
+            now = self._try_encoding(keep=False)
+            new = {} if now is None else now.attributes
+            changed = [n for n in before.attributes | new if before.attributes.get(n) != new.get(n)]
+        if not changed:
+            return answer
+        self.instance = self.definition.decode_state(self._base)
+        for call in self._since_base:
+            self.execute_call(self.instance, call)
+        return {
+            "error": InvalidClass(
+                f"{method.title} is a query, but changed attribute {changed[0]}. The change was "
+                "undone; mark the method with @command, or only read in it"
+            )
+        }
+
+    def _outline_state(self) -> dict[str, list[object]]:
+        """Return each attribute's identity and length, and its value to keep the identity valid."""
+        return {
+            name: [id(x), len(x) if isinstance(x, Sized) else 0, x]
+            for name, x in read_attributes(self.instance).items()
+        }
+
+    def _try_encoding(self, *, keep: bool = True) -> EncodedState | None:
+        try:
+            state = self.definition.encode_state(self.instance)
+        except EncodingError:
+            return None
+        if keep:
+            self.size_bytes = state.size_bytes
+        return state
+
+    # ---------------------------------------------------------------------------- snapshots
+    def _start_audit(self, check: Check) -> None:
+        try:
+            state = self.definition.encode_state(self.instance)
+            self.definition.decode_state(state)  # a snapshot replaces the log, so it must be usable
+        except Exception as error:
+            self.audit = None
+            self.encoding_error = EncodingError(
+                f"the state of {self.definition.name} cannot be saved: {error}. Nothing is lost, "
+                "but the log grows until a command removes that value"
+            )
+            return
+        self._base, self._since_base, self.encoding_error = state, [], None
+        self.size_bytes = state.size_bytes
+        data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
+        self.audit = Audit(self.index, self.commands, check.voters, compute_digests(state), data)
+
+    def confirm(self, audit: Audit) -> None:
+        """Accept the audited state as the snapshot that may replace the log."""
+        self.confirmed = Confirmed(audit.index, audit.commands, audit.snapshot)
+
+    @property
+    def snapshot_index(self) -> int:
+        return self.confirmed.index
+
+    def snapshot(self) -> bytes:
+        return self.confirmed.data

@@ -1,0 +1,348 @@
+"""The calls of a replicated object on one node, and its audits and membership changes.
+
+Both hosts, the real one and the simulator, pass calls to an :class:`ObjectService` and wake the
+node. Each call ends with exactly one invocation of its callback, during a turn of the node.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections import deque
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from ..cluster.commands import Command
+from ..cluster.directory import AddMember, RemoveMember
+from ..cluster.errors import EtcdError, GrpcCode, RequestError
+from ..cluster.maintenance import Maintenance
+from ..cluster.node import Node
+from ..core import NodeId
+from ..host.transport.address import format_server_name
+from ..raft.configuration import majority
+from .audit import Audit, Check, Report
+from .definition import Definition, Method
+from .errors import (
+    Diverged,
+    EncodingError,
+    InvalidSettings,
+    OutcomeUnknown,
+    ReplicationError,
+    Unavailable,
+)
+from .machine import ObjectMachine, encode_operation
+
+__all__ = ["Callback", "ObjectService", "Request", "Status", "prepare_request"]
+
+log = logging.getLogger(__name__)
+
+COMMAND_BYTES = 2 << 20
+AUDIT_BYTES_PER_MS = 100
+"""Audits are spaced so that they encode at most this much state on average."""
+AUDIT_LOG_BYTES = 8 << 20
+"""An audit comes earlier if the log has grown by this much, and by the size of the state."""
+AUDIT_PATIENCE = 5
+"""An undecided audit is replaced after this many intervals."""
+
+Callback = Callable[[Any, BaseException | None], object]
+"""Receives a call's result and None, or None and its error."""
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """What one replica knows, without asking the others.
+
+    ``members`` maps names to addresses. ``commands`` counts the commands applied here, and
+    ``snapshot_commands`` those that the latest snapshot covers. ``problem`` says why the replica
+    has stopped, or takes no snapshots.
+    """
+
+    name: str
+    leader: str | None
+    members: dict[str, str]
+    voters: tuple[str, ...]
+    commands: int
+    snapshot_commands: int
+    problem: str | None
+
+
+@dataclass(slots=True)
+class Request:
+    """A validated call. ``command`` is None for a query."""
+
+    method: Method
+    command: Command | None
+    arguments: tuple[Any, ...]
+    keywords: dict[str, Any]
+
+
+def prepare_request(
+    definition: Definition[Any],
+    function: Callable[..., Any],
+    arguments: tuple[Any, ...],
+    keywords: dict[str, Any],
+) -> Request:
+    """Validate and encode a call. **Errors** InvalidClass, EncodingError, TypeError."""
+    method = definition.find_method(function)
+    method.check_arguments(arguments, keywords)
+    if not method.is_command:
+        return Request(method, None, arguments, keywords)
+    command = encode_operation(definition.encode_call(method, arguments, keywords))
+    if len(command.call) > COMMAND_BYTES:
+        raise EncodingError(
+            f"{method.title} was not called: its arguments take {len(command.call):,} bytes, and "
+            f"the limit is {COMMAND_BYTES:,}"
+        )
+    return Request(method, command, (), {})
+
+
+class PendingCall:
+    """A call that waits in the node. It is ``sent`` once the command may reach a log."""
+
+    __slots__ = ("deadline", "done", "over", "request", "sent", "service")
+
+    def __init__(
+        self, service: ObjectService, request: Request, done: Callback, deadline: int
+    ) -> None:
+        self.service, self.request, self.done, self.deadline = service, request, done, deadline
+        self.over = self.sent = False
+        service.node.tasks[self] = None
+
+    def resume(self, value: Any = None) -> None:
+        if self.over:
+            return
+        self.over, service = True, self.service
+        del service.node.tasks[self]
+        if isinstance(value, RequestError):
+            self.done(None, service.explain_failure(self.request.method.title, sent=self.sent))
+        else:
+            service.answer(self.request, value, self.done)
+
+    def end(self, result: Any) -> None:
+        self.resume(result)
+
+
+class ObjectService:
+    """Serves calls on a node whose state machine is an :class:`~.machine.ObjectMachine`.
+
+    ``describe_peer`` says why a member cannot be reached, if the host knows. A turn of the node
+    raises Diverged if an audit goes against this replica.
+    """
+
+    def __init__(self, node: Node, describe_peer: Callable[[NodeId], str] = lambda _: "") -> None:
+        self.node, self.replica, self.describe_peer = node, node.first, describe_peer
+        self.name = format_server_name(node.me)
+        self.failure: ReplicationError | None = None
+        """Why the replica has stopped."""
+        self.closing = False
+        """Whether to audit at once, so that the next start replays no command."""
+        self._maintenance = Maintenance(node, f"raft://{self.name}")
+        node.chores = self.run_periodic_tasks
+        self._unsent: deque[PendingCall] = deque()
+        self._recovered_index = self.replica.core.log.last_index
+        self._audit: Audit | None = None
+        self._audited_at, self._audited_commands = node.now, -1
+        self._problem: str | None = None
+
+    @property
+    def machine(self) -> ObjectMachine:
+        machine = self.replica.machine
+        assert isinstance(machine, ObjectMachine)
+        return machine
+
+    def describe_status(self) -> Status:
+        core, machine = self.replica.core, self.machine
+        return Status(
+            self.name,
+            None if core.leader is None else format_server_name(core.leader),
+            {format_server_name(n): at for n, at in sorted(self.node.peers.items())},
+            tuple(map(format_server_name, core.configuration.voters)),
+            machine.commands,
+            machine.confirmed.commands,
+            self._problem if self.failure is None else str(self.failure),
+        )
+
+    # -------------------------------------------------------------------------------- calls
+    def submit(self, request: Request, done: Callback, deadline: int) -> None:
+        """Start a command or a linearizable query. Without a leader, a command is held back, so
+        that a timeout can report that it had no effect."""
+        call = PendingCall(self, request, done, deadline)
+        if request.command is None:
+            self.replica.readers.append(call)
+        else:
+            self._unsent.append(call)
+            self._send_commands()
+
+    def _send_commands(self) -> None:
+        replica, unsent = self.replica, self._unsent
+        ready = replica.has_leader and replica.session is not None
+        while unsent and (ready or unsent[0].over):
+            call = unsent.popleft()
+            if not call.over and call.request.command is not None:
+                call.sent = True
+                replica.enqueue(call.request.command, None, call)
+
+    def answer(self, request: Request, answer: dict[str, Any] | None, done: Callback) -> None:
+        """Pass on a command's answer; without one, run the query on the current state."""
+        machine = self.machine
+        if answer is None:
+            answer = machine.run_query(request.method, request.arguments, request.keywords)
+        try:
+            value = machine.definition.codec.decode(answer["value"]) if "value" in answer else None
+        except Exception as error:
+            done(
+                None, EncodingError(f"{request.method.title} ran, but its result is lost: {error}")
+            )
+        else:
+            done(value, answer.get("error"))
+
+    def stop(self, failure: ReplicationError) -> None:
+        """End all waiting calls."""
+        self.failure = self.failure or failure
+        self.node.close()
+
+    def explain_failure(self, title: str, *, sent: bool) -> ReplicationError:
+        """Return the error for a call that has timed out, or whose replica has stopped."""
+        if self.failure is not None and not sent:
+            return self.failure
+        why = self._describe_quorum() if self.failure is None else str(self.failure)
+        if sent:
+            return OutcomeUnknown(f"{title} may or may not have taken effect: {why}")
+        return Unavailable(f"{title} timed out and had no effect: {why}")
+
+    def _describe_quorum(self) -> str:
+        node, voters = self.node, self.replica.core.configuration.voters
+        if not voters:
+            return f"no leader has contacted {self.name}; call add_member on a running replica"
+        silent = [n for n in voters if not node.seems_alive(n)]
+        reached = f"{self.name} hears from {len(voters) - len(silent)} of {len(voters)} voters"
+        parts = [f"{reached}, itself included, and needs {majority(voters)}"]
+        for n in silent:
+            why = self.describe_peer(n) or "no answer"
+            parts.append(f"{format_server_name(n)} at {node.peers.get(n, '?')}: {why}")
+        return "; ".join(parts)
+
+    # ------------------------------------------------------------------------------ members
+    def add_member(self, address: str, done: Callback, deadline: int) -> None:
+        """Add a member, unless one has this address already, and return its name."""
+
+        async def add(sent: list[bool]) -> str:
+            for n, member in self.node.directory.members.items():
+                if member.peer == address and not member.leaving:
+                    return format_server_name(n)
+            sent.append(True)
+            return format_server_name((await self.replica.write(AddMember(address, False)))["node"])
+
+        self._change_members("add_member", add, done, deadline)
+
+    def remove_member(self, member: NodeId, done: Callback, deadline: int) -> None:
+        """Remove a member, unless the remaining ones could not form a quorum."""
+        node = self.node
+
+        async def remove(sent: list[bool]) -> None:
+            if node.directory.is_removed(member):
+                return
+            leaving = {member, *(n for n, m in node.directory.members.items() if m.leaving)}
+            rest = set(self.replica.core.configuration.voters) - leaving
+            if sum(map(node.seems_alive, rest)) < majority(rest):
+                raise EtcdError.FEW_MEMBERS()
+            sent.append(True)
+            await self.replica.write(RemoveMember(member))
+            while member != node.me and not node.directory.is_removed(member):
+                await node.pause()
+
+        self._change_members("remove_member", remove, done, deadline)
+
+    def _change_members(
+        self, title: str, change: Callable[[list[bool]], Any], done: Callback, deadline: int
+    ) -> None:
+        sent: list[bool] = []
+
+        async def run() -> object:
+            await self.replica.read_barrier()
+            while not self.node.directory.named:
+                await self.node.pause()
+            return await change(sent)
+
+        def finish(result: object) -> None:
+            if not isinstance(result, RequestError):
+                done(result, None)
+            elif result.code is GrpcCode.UNAVAILABLE:
+                done(None, self.explain_failure(title, sent=bool(sent)))
+            else:
+                done(None, InvalidSettings(f"{title}: {result.text.removeprefix('etcdserver: ')}"))
+
+        self.node.start_task(run(), finish, deadline - self.node.now)
+
+    # ------------------------------------------------------------------------------- audits
+    @property
+    def is_saved(self) -> bool:
+        """Whether a synced snapshot covers every command that this replica has applied."""
+        machine, snapshot = self.machine, self.replica.stable.snapshot
+        stored = 0 if snapshot is None else snapshot.index
+        return machine.confirmed.commands == machine.commands and stored >= machine.confirmed.index
+
+    def run_periodic_tasks(self) -> None:
+        """Send held commands, reconcile members, and advance the audit. **Errors** Diverged."""
+        self._send_commands()
+        self._maintenance.start_due_tasks()
+        machine, replica = self.machine, self.replica
+        if machine.audit is not None:
+            self._advance_audit(machine.audit)
+        elif machine.encoding_error is not None:
+            self._report_problem(str(machine.encoding_error))
+        if replica.can_compact:
+            replica.compact()
+        if self._is_audit_due():
+            self._note_audit(machine.commands)
+            check = Check(replica.core.configuration.voters)
+            self._maintenance.propose(replica, encode_operation(check))
+
+    def _note_audit(self, commands: int) -> None:
+        self._audited_at, self._audited_commands = self.node.now, commands
+
+    def _is_audit_due(self) -> bool:
+        machine, replica, audit = self.machine, self.replica, self.machine.audit
+        if machine.commands == machine.confirmed.commands or not replica.has_leader:
+            return False
+        if self.closing and machine.commands != self._audited_commands:
+            return audit is None or audit.index == machine.confirmed.index
+        interval = max(self.node.tuning.election_ms, machine.size_bytes // AUDIT_BYTES_PER_MS)
+        if machine.encoding_error or (audit and audit.index != machine.confirmed.index):
+            interval *= AUDIT_PATIENCE
+        elif replica.log_bytes > max(AUDIT_LOG_BYTES, machine.size_bytes):
+            interval = self.node.tuning.heartbeat_ms
+        return replica.is_leader and self.node.now >= self._audited_at + interval
+
+    def _advance_audit(self, audit: Audit) -> None:
+        machine, me = self.machine, self.node.me
+        if audit is not self._audit:
+            self._audit = audit
+            self._note_audit(audit.commands)
+            if len(self.replica.core.configuration.members) > 1:
+                report = encode_operation(Report(audit.index, me, audit.digests))
+                self._maintenance.propose(self.replica, report)
+        if audit.is_confirmed(me):
+            machine.confirm(audit)
+            self._problem = None
+        elif dissenters := audit.list_dissenters(me):
+            names = " and ".join(map(format_server_name, dissenters))
+            attributes = ", ".join(sorted({x for found in dissenters.values() for x in found}))
+            message = (
+                f"after command {audit.commands:,}, attribute {attributes} of "
+                f"{machine.definition.name} differs between {self.name} and {names}. A command is "
+                "not deterministic, a query changes the object, or the replicas run different "
+                f"code. The log has all commands after number {machine.confirmed.commands:,}: "
+                "correct the class and restart"
+            )
+            # Reports from before the restart may come from a class that has since been corrected.
+            is_current = audit.index > self._recovered_index
+            if audit.is_outvoted(me) or (is_current and audit.is_hopeless(me)):
+                raise Diverged(message)
+            if self.node.now > self._audited_at + self.node.tuning.election_ms and is_current:
+                self._report_problem(message)
+
+    def _report_problem(self, message: str) -> None:
+        if self._problem is None:
+            log.error("%s: %s", self.name, message)
+        self._problem = message

@@ -1,0 +1,1 @@
+"""``ballotproof.raft``'s replicas: :mod:`ballotproof.impl.embedded` on the host of ``serve``."""

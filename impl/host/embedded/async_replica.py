@@ -1,0 +1,314 @@
+"""A replica on the caller's asyncio event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import logging
+import os
+import random
+import socket
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from functools import partial
+from typing import Any, Concatenate, Generic, ParamSpec, Self, TypedDict, TypeVar, Unpack
+
+from ...cluster.node import Node
+from ...cluster.settings import Tuning
+from ...core import NodeId
+from ...embedded.definition import Definition
+from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
+from ...embedded.machine import ObjectMachine, check_logged_calls
+from ...embedded.service import Callback, ObjectService, Request, Status, prepare_request
+from ...raft.records import Durable
+from ..cluster.config import Config
+from ..cluster.disk import Disk
+from ..cluster.node_host import NodeHost, now_ms
+from ..storage.failures import Damaged, StorageFailure
+from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
+from ..transport.security import Credentials, TlsContexts
+from ..transport.sockets import listen
+from .settings import build_config, open_or_create_store, parse_member_address, parse_member_name
+
+__all__ = ["AsyncReplica", "ReplicaOptions"]
+
+log = logging.getLogger(__name__)
+
+T = TypeVar("T")
+R = TypeVar("R")
+P = ParamSpec("P")
+
+FOREVER_MS = 1 << 60
+POLL_S = 0.01
+
+
+class ReplicaOptions(TypedDict, total=False):
+    """The keyword arguments of a replica; ``docs/how_to/embed.md`` explains each."""
+
+    tls: str | os.PathLike[str] | Credentials | None
+    insecure: bool
+    timeout: float | None
+    cluster: str | None
+    join: bool
+    create: bool
+    listen: str | None
+    tuning: Tuning
+    replay_changed_commands: bool
+
+
+class ObjectHost(NodeHost):
+    """The host of ``serve``, with a replicated object in place of the key-value service."""
+
+    def __init__(
+        self, definition: Definition[Any], config: Config, disk: Disk, security: TlsContexts
+    ) -> None:
+        node = Node(
+            config.me,
+            disk.state,
+            config.tuning,
+            config.limits,
+            random.SystemRandom(),
+            now_ms(),
+            create_machine=partial(ObjectMachine, definition, None),
+        )
+        super().__init__(config, disk, security, node)
+        self.service = ObjectService(node, self._describe_link)
+
+    @property
+    def waiting_requests(self) -> int:
+        return len(self.node.tasks)
+
+    def _describe_link(self, peer: NodeId) -> str:
+        return self.peers.lines[peer].failure if peer in self.peers.lines else ""
+
+    def _finish(self, error: Exception | None = None) -> None:
+        """Record why the replica stops, before the host ends the waiting calls."""
+        name = self.config.name
+        if isinstance(error, ReplicationError):
+            failure = error
+        elif error is not None:
+            failure = Stopped(f"{name} has stopped: {error}")
+            failure.__cause__ = error
+        elif self.config.removal_marker.exists():
+            failure = Stopped(f"{name} was removed from the cluster")
+        else:
+            failure = Stopped(f"{name} is closed")
+        self.service.failure = self.service.failure or failure
+        super()._finish(error)
+
+    async def save_state(self) -> None:
+        """Try for a short while to get a snapshot of all commands, so that none is replayed."""
+        service, node = self.service, self.node
+        service.closing = True
+        deadline = now_ms() + 2 * self.config.tuning.election_ms
+        while not (service.is_saved or self.ended.done()) and now_ms() < deadline:
+            if not node.first.has_leader or service.machine.encoding_error:
+                return
+            await asyncio.sleep(POLL_S)
+
+
+class AsyncReplica(Generic[T]):
+    """One replica of an object of class ``kind``, for use with ``async with``.
+
+    ``name`` is one of ``s1``, ``s2``, ..., and ``peers`` maps the names of all replicas to their
+    ``HOST:PORT``. ``data`` is this replica's directory. The replica shares the event loop, so code
+    that blocks the loop for a second causes an election.
+
+    **Errors** InvalidClass, InvalidSettings.
+    """
+
+    def __init__(
+        self,
+        kind: type[T],
+        name: str,
+        peers: Mapping[str, str],
+        data: str | os.PathLike[str],
+        **options: Unpack[ReplicaOptions],
+    ) -> None:
+        if unknown := options.keys() - ReplicaOptions.__optional_keys__:
+            known = ", ".join(ReplicaOptions.__annotations__)
+            raise InvalidSettings(f"there is no option {min(unknown)}; there are {known}")
+        self.definition, self._options = Definition(kind), options
+        self.config = build_config(
+            self.definition,
+            name,
+            peers,
+            data,
+            tls=options.get("tls"),
+            insecure=options.get("insecure", False),
+            cluster=options.get("cluster"),
+            join=options.get("join", False),
+            listen=options.get("listen"),
+            tuning=options.get("tuning", Tuning()),
+        )
+        self.timeout = options.get("timeout", 30.0)
+        """The seconds that a call waits for a quorum, or None for no limit."""
+        if self.timeout is not None and not 0 < self.timeout < 1e12:
+            raise InvalidSettings("timeout is a positive number of seconds, or None")
+        self._host: ObjectHost | None = None
+        self._running: asyncio.Task[None] | None = None
+        self._crashed = False
+
+    # ---------------------------------------------------------------------------- lifecycle
+    async def __aenter__(self) -> Self:
+        await self.start()
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def start(self) -> None:
+        """Open or create the store, and listen for the other replicas, without waiting for them.
+
+        **Errors** InvalidSettings, IncompatibleClass; Stopped if the store is damaged.
+        """
+        config, options = self.config, self._options
+        if self._running is not None and not self._running.done():
+            raise InvalidSettings(f"{config.name} is running already")
+        with ExitStack() as stack:
+            try:
+                security = TlsContexts(config.credentials, config.name)
+                if security.certificate is not None:
+                    names = security.certificate.names
+                    ClusterIdentity(config.cluster).verify_peer("the certificate", None, names)
+                sockets = [stack.enter_context(sock) for sock in listen(config.listen)]
+                disk = open_or_create_store(config, create=options.get("create", True))
+            except (OSError, ClusterMismatch, StorageFailure) as error:
+                raise InvalidSettings(f"{config.name} cannot start: {error}") from None
+            except Damaged as error:
+                raise Stopped(
+                    f"{config.name} cannot start, because {config.data} is damaged ({error}); "
+                    "replace it with remove_member and add_member"
+                ) from None
+            stack.callback(disk.close)
+            disk.aside = stack.enter_context(ThreadPoolExecutor(1))
+            changed = options.get("replay_changed_commands", False)
+            check_logged_calls(
+                self.definition, disk.state.groups.get(0, Durable()), changed=changed
+            )
+            self._host = ObjectHost(self.definition, config, disk, security)
+            self._crashed = False
+            self._running = asyncio.create_task(self._run(self._host, sockets, stack.pop_all()))
+        await asyncio.sleep(0)
+
+    async def _run(self, host: ObjectHost, sockets: list[socket.socket], stack: ExitStack) -> None:
+        try:
+            with stack:
+                await host.run_node(sockets)
+        except Exception as error:
+            log.error("%s stops: %s", self.config.name, error)
+            host.service.failure = host.service.failure or Stopped(str(error))
+            self._crashed = True
+        finally:
+            host.service.stop(Stopped(f"{self.config.name} is closed"))
+
+    async def close(self) -> None:
+        """Save a snapshot if a quorum is reachable, hand over leadership, and stop."""
+        if self._host is not None and self._running is not None:
+            try:
+                await self._host.save_state()
+            finally:
+                self._host.stop()
+            await asyncio.wait([self._running])
+
+    async def wait(self) -> None:
+        """Serve the other replicas until this one is closed or removed. **Errors** Whatever else
+        stops it: Diverged, IncompatibleClass, Stopped."""
+        host = self._require_started()
+        assert self._running is not None
+        await asyncio.wait([self._running])
+        if self._crashed:
+            raise _copy_error(host.service.failure)
+
+    def _require_started(self) -> ObjectHost:
+        if self._host is None:
+            raise Stopped(f"{self.config.name} is not started; use it in a `with` statement")
+        return self._host
+
+    def _require_running(self) -> ObjectHost:
+        host = self._require_started()
+        if host.service.failure is not None:
+            raise _copy_error(host.service.failure)
+        return host
+
+    # -------------------------------------------------------------------------------- calls
+    async def call(
+        self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
+    ) -> R:
+        """Run a command exactly once on every replica, or a linearizable query, and return its
+        result. A cancelled command may still take effect.
+
+        **Errors** Whatever the method raises; EncodingError, Unavailable, OutcomeUnknown, Stopped.
+        """
+        request = prepare_request(self.definition, method, args, kwargs)
+        future: asyncio.Future[R] = self._create_future()
+        self.submit(request, partial(_resolve_future, future))
+        return await future
+
+    def submit(self, request: Request, done: Callback) -> None:
+        """Start a prepared call, on the replica's event loop. **Errors** Why it has stopped."""
+        host = self._require_running()
+        host.service.submit(request, done, self._compute_deadline())
+        host.wake()
+
+    async def read_stale(
+        self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
+    ) -> R:
+        """Run a query on this replica's state without a quorum. It may miss recent commands."""
+        request = prepare_request(self.definition, method, args, kwargs)
+        if request.command is not None:
+            raise InvalidClass(f"{request.method.title} is a command; read_stale takes a query")
+        future: asyncio.Future[R] = self._create_future()
+        self._require_running().service.answer(request, None, partial(_resolve_future, future))
+        return await future
+
+    async def add_member(self, address: str) -> str:
+        """Add a member at ``HOST:PORT`` and return its name. Start it with ``join=True``; it votes
+        once it has caught up. **Errors** InvalidSettings, Unavailable, OutcomeUnknown."""
+        host, peer = self._require_running(), str(parse_member_address(address))
+        future: asyncio.Future[str] = self._create_future()
+        host.service.add_member(peer, partial(_resolve_future, future), self._compute_deadline())
+        host.wake()
+        return await future
+
+    async def remove_member(self, name: str) -> None:
+        """Remove a member, which then stops. **Errors** As for :meth:`add_member`."""
+        host, member = self._require_running(), parse_member_name(name)
+        future: asyncio.Future[None] = self._create_future()
+        done = partial(_resolve_future, future)
+        host.service.remove_member(member, done, self._compute_deadline())
+        host.wake()
+        await future
+
+    def status(self) -> Status:
+        """Return what this replica knows about the cluster and about itself."""
+        return self._require_started().service.describe_status()
+
+    def _create_future(self) -> asyncio.Future[Any]:
+        loop = asyncio.get_running_loop()
+        if loop is not self._require_running().loop:
+            raise InvalidSettings("an AsyncReplica belongs to one event loop; threads need Replica")
+        return loop.create_future()
+
+    def _compute_deadline(self) -> int:
+        return now_ms() + (FOREVER_MS if self.timeout is None else int(1000 * self.timeout))
+
+
+def _resolve_future(
+    future: asyncio.Future[Any], value: object, error: BaseException | None
+) -> None:
+    if future.done():
+        return
+    if error is None:
+        future.set_result(value)
+    else:
+        future.set_exception(error)
+
+
+def _copy_error(error: ReplicationError | None) -> ReplicationError:
+    """Copy an error, because its traceback would grow each time it is raised."""
+    assert error is not None
+    again = copy.copy(error)
+    again.__cause__ = error.__cause__
+    return again

@@ -1,0 +1,61 @@
+"""The replicated classes of the tests."""
+
+from __future__ import annotations
+
+import itertools
+import sys
+import threading
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any
+
+from ballotproof.raft import command, query
+
+_TICKETS = itertools.count()
+
+
+@dataclass(frozen=True)
+class Item:
+    number: int
+    tags: frozenset[str] = frozenset()
+
+
+class Ledger:
+    def __init__(self) -> None:
+        self.items: list[Item] = []
+        self.notes: defaultdict[str, list[Any]] = defaultdict(list)
+
+    @command
+    def append(self, item: Item) -> int:
+        self.items.append(item)
+        return len(self.items)
+
+    @query
+    def read(self) -> list[Item]:
+        return self.items
+
+    @command
+    def append_and_fail(self, item: Item) -> None:
+        self.items.append(item)
+        raise KeyError(item.number)
+
+    @command
+    def leave(self) -> None:
+        sys.exit(3)
+
+    @command
+    def return_lock(self) -> object:
+        self.items.append(Item(-1))
+        return threading.Lock()
+
+    @command
+    def store_lock(self, keep: bool) -> None:
+        self.notes["lock"] = [threading.Lock()] * keep
+
+    @command
+    def draw_ticket(self) -> None:
+        self.notes["tickets"].append(next(_TICKETS))
+
+    @query
+    def look_up(self, name: str) -> list[Any]:
+        return self.notes[name]  # inserts a missing name

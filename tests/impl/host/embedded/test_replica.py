@@ -1,0 +1,290 @@
+"""Replicas with real sockets and disks, and the programs of the embedding guide."""
+
+from __future__ import annotations
+
+import asyncio
+import importlib
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ballotproof.impl.host.transport.demo_certificates import generate_certificates
+from ballotproof.raft import (
+    AsyncReplica,
+    Diverged,
+    IncompatibleClass,
+    InvalidClass,
+    InvalidSettings,
+    Replica,
+    Stopped,
+    Tuning,
+    Unavailable,
+    command,
+)
+from benchmarks.servers import free_addresses
+from tests.docs.pages import DOCS
+from tests.impl.embedded.objects import Item, Ledger
+
+GUIDE = DOCS / "how_to" / "embed"
+QUICK = Tuning(heartbeat_ms=20, election_ms=300)
+
+
+class Cluster:
+    """Addresses and directories for the replicas of a test."""
+
+    def __init__(self, folder: Path, size: int) -> None:
+        self.folder = folder
+        *taken, self.spare = [str(at) for at, _ in free_addresses(size + 1)]
+        self.peers = {f"s{n}": at for n, at in enumerate(taken, 1)}
+
+    def replica(
+        self, name: str, kind: Any = Ledger, peers: Any = None, **more: Any
+    ) -> Replica[Any]:
+        options = {"insecure": True, "tuning": QUICK, "cluster": "test", "timeout": 60} | more
+        return Replica(kind, name, peers or self.peers, self.folder / name, **options)
+
+    @contextmanager
+    def running(self, kind: Any = Ledger, **more: Any) -> Iterator[list[Replica[Any]]]:
+        with ExitStack() as stack:
+            yield [stack.enter_context(self.replica(x, kind, **more)) for x in self.peers]
+
+
+def wait_until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def test_threads_call_all_replicas_and_the_state_survives_a_restart(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 3)
+    with cluster.running() as replicas, ThreadPoolExecutor(8) as pool:
+        places = list(pool.map(lambda n: replicas[n % 3].call(Ledger.append, Item(n)), range(90)))
+    with pytest.raises(Stopped, match="s1 is closed"):
+        replicas[0].call(Ledger.read)
+    with cluster.running(create=False) as replicas:
+        items = replicas[2].call(Ledger.read)
+        assert [items[place - 1] for place in places] == list(map(Item, range(90)))
+        assert replicas[2].read_stale(Ledger.read) == items
+        assert len(items) == 90
+        with pytest.raises(InvalidClass, match="read_stale takes a query"):
+            replicas[0].read_stale(Ledger.append, Item(0))
+
+
+def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 1)
+    both = cluster.peers | {"s2": cluster.spare}
+    with cluster.replica("s1") as first:
+        first.call(Ledger.append, Item(1))
+    with pytest.raises(InvalidSettings, match=r"peers lists s2, .* add_member"):
+        cluster.replica("s1", peers=both).start()
+    with cluster.replica("s1") as first, cluster.replica("s2", peers=both, join=True) as second:
+        assert first.add_member(cluster.spare) == first.add_member(cluster.spare) == "s2"
+        wait_until(lambda: first.status().voters == second.status().voters == ("s1", "s2"))
+        second.remove_member("s1")
+        first.wait()
+        with pytest.raises(Stopped, match="s1 was removed"):
+            first.call(Ledger.read)
+        assert second.call(Ledger.append, Item(2)) == 2
+    with pytest.raises(InvalidSettings, match="s1 was removed"):
+        cluster.replica("s1").start()
+
+
+def test_a_timeout_says_why_each_peer_is_missing(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 3)
+    shorter = {name: cluster.peers[name] for name in ("s1", "s2")}
+    with cluster.replica("s1", timeout=0.2) as first, cluster.replica("s2", peers=shorter):
+
+        def explains() -> bool:
+            with pytest.raises(Unavailable, match="had no effect: s1 hears from") as caught:
+                first.call(Ledger.append, Item(1))
+            assert f"s3 at {cluster.peers['s3']}: " in str(caught.value)
+            return "began as one of 3" in str(caught.value)
+
+        wait_until(explains)
+
+
+def test_a_replica_that_lost_its_directory_is_refused(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 3)
+    with cluster.running() as replicas:
+        replicas[2].call(Ledger.append, Item(1))
+        replicas[2].close()
+        shutil.rmtree(tmp_path / "s3")
+        with cluster.replica("s3") as empty, pytest.raises(Stopped, match="another disk before"):
+            empty.wait()
+        assert replicas[0].call(Ledger.read) == [Item(1)]
+
+
+class Corrected(Ledger):
+    def draw_ticket(self) -> None:
+        self.items.append(Item(7))
+
+
+def test_a_command_that_is_not_deterministic_stops_replicas_and_loses_nothing(tmp_path) -> None:
+    cluster = Cluster(tmp_path, 3)
+    with cluster.running() as replicas:
+        replicas[0].call(Ledger.append, Item(1))
+        replicas[0].call(Ledger.draw_ticket)
+        wait_until(lambda: any("differs" in str(x.status().problem) for x in replicas))
+
+        def has_stopped(replica: Replica[Any]) -> bool:
+            try:
+                replica.read_stale(Ledger.read)
+            except Diverged:
+                return True
+            return False
+
+        wait_until(lambda: any(map(has_stopped, replicas)))
+    with pytest.raises(IncompatibleClass, match=r"code of Corrected\.draw_ticket has changed"):
+        cluster.replica("s1", Corrected).start()
+    with cluster.running(Corrected, replay_changed_commands=True) as replicas:
+        assert replicas[1].call(Ledger.append, Item(2)) == 3
+        wait_until(lambda: all(x.status().snapshot_commands == 3 for x in replicas))
+        assert replicas[2].call(Ledger.read) == [Item(1), Item(7), Item(2)]
+
+
+class Version1:
+    total: int = 0
+
+    @command
+    def add(self, n: int) -> int:
+        self.total += n
+        return self.total
+
+
+class Doubling(Version1):
+    def add(self, n: int) -> int:
+        self.total += 2 * n
+        return self.total
+
+
+class Renamed:
+    count: int = 0
+
+    @command
+    def increase(self) -> None:
+        self.count += 1
+
+
+class TwoParameters(Version1):
+    def add(self, n: int, m: int) -> int:  # type: ignore[override]
+        return n + m
+
+
+def test_a_changed_class_never_changes_the_past(tmp_path: Path) -> None:
+    """A copy of a running replica's directory is what a crash would leave."""
+    cluster, crashed = Cluster(tmp_path / "closed", 1), Cluster(tmp_path / "crashed", 1)
+    with pytest.MonkeyPatch.context() as patch, cluster.replica("s1", Version1) as replica:
+        patch.setattr(
+            "ballotproof.impl.embedded.service.ObjectService._is_audit_due", lambda _: False
+        )
+        replica.call(Version1.add, 5)
+        shutil.copytree(cluster.folder, crashed.folder)
+        patch.undo()
+    for where, kind, message in [
+        (cluster, Renamed, "attribute Renamed.total is stored, but no longer defined"),
+        (crashed, Renamed, "Renamed.add is in the log, but is not a command"),
+        (crashed, TwoParameters, "missing a required argument: 'm'"),
+        (crashed, Doubling, "the code of Doubling.add has changed"),
+    ]:
+        with pytest.raises(IncompatibleClass, match=message):
+            where.replica("s1", kind).start()
+    with crashed.replica("s1", Version1) as replica:
+        assert replica.call(Version1.add, 0) == 5
+    for where in (cluster, crashed):
+        with where.replica("s1", Doubling) as replica:
+            assert replica.call(Doubling.add, 1) == 7
+    with pytest.raises(
+        InvalidSettings, match="of cluster test, not to server s1 of cluster ledger"
+    ):
+        cluster.replica("s1", cluster=None).start()
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [
+        ({"peers": ["127.0.0.1:1"]}, "peers maps names to addresses"),
+        ({"peers": {"s2": "127.0.0.1:1"}}, "peers lacks this replica"),
+        ({"peers": {"s1": "127.0.0.1"}}, "is not HOST:PORT"),
+        ({"peers": {"s1": "0.0.0.0:1"}}, "pass listen="),
+        ({"peers": {"s1": "127.0.0.1:1", "s2": "127.0.0.1:1"}}, "the same address"),
+        ({"peers": {"s1": "127.0.0.1:1", "alice": "127.0.0.1:2"}}, "use s1, s2"),
+        ({"insecure": False}, "pass either tls=DIRECTORY"),
+        ({"insecure": False, "tls": "nowhere"}, "s1 cannot start: .*nowhere"),
+        ({"create": False}, "has no store"),
+        ({"timeout": 0}, "positive number"),
+        ({"time_out": 1}, "there is no option time_out"),
+    ],
+)
+def test_wrong_settings_leave_no_files(tmp_path: Path, change: Any, message: str) -> None:
+    with pytest.raises(InvalidSettings, match=message):
+        Cluster(tmp_path, 1).replica("s1", **change).start()
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_a_cancelled_call_does_not_disturb_the_next(tmp_path: Path) -> None:
+    async def run() -> None:
+        peers = Cluster(tmp_path, 1).peers
+        replica = AsyncReplica(Ledger, "s1", peers, tmp_path, insecure=True, tuning=QUICK)
+        with pytest.raises(Stopped, match="not started"):
+            await replica.call(Ledger.read)
+        async with replica:
+            cancelled = asyncio.create_task(replica.call(Ledger.append, Item(1)))
+            await asyncio.sleep(0)
+            cancelled.cancel()
+            assert await replica.call(Ledger.append, item=Item(2)) == 2
+
+    asyncio.run(run())
+
+
+# ------------------------------------------------------------------------------------ the guide
+@pytest.fixture
+def guide(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Callable[[str], Any]]:
+    monkeypatch.syspath_prepend(GUIDE)
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    monkeypatch.chdir(tmp_path)
+    yield importlib.import_module
+    for file in GUIDE.glob("*.py"):
+        sys.modules.pop(file.stem, None)
+
+
+def test_the_simulation_of_the_guide(guide: Any) -> None:
+    for seed in range(5):
+        guide("test_counter").test_each_addition_counts_once(seed)
+
+
+def test_the_asyncio_program_of_the_guide(guide: Any, tmp_path: Path) -> None:
+    """Two other replicas keep the quorum, over TLS."""
+    generate_certificates(tmp_path / "certs", ["s1", "s2", "s3"])
+    cluster, kind = Cluster(tmp_path, 3), guide("counter").Counter
+    with ExitStack() as stack:
+        for name in ("s2", "s3"):
+            stack.enter_context(Replica(kind, name, cluster.peers, name, tls="certs"))
+        assert asyncio.run(guide("counter_asyncio").count("s1", cluster.peers)) == 100
+
+
+def test_the_counter_of_the_guide_survives_being_killed(tmp_path: Path) -> None:
+    text = (GUIDE / "counter.py").read_text(encoding="utf-8")
+    assert len([line for line in text.splitlines() if line]) <= 17
+    addresses = list(Cluster(tmp_path, 3).peers.values())
+    fixed = 'f"127.0.0.1:{7200 + n}"'
+    assert text.count(fixed) == 1
+    (tmp_path / "counter.py").write_text(text.replace(fixed, f"{addresses}[n - 1]"))
+    for expected in ([1, 2, 3], [4, 5, 6]):
+        with ExitStack() as stack:
+            outputs: list[Any] = []
+            for name in ("s1", "s2", "s3"):
+                command_line = [sys.executable, "counter.py", name]
+                process = subprocess.Popen(command_line, cwd=tmp_path, stdout=subprocess.PIPE)
+                stack.enter_context(process)
+                stack.callback(process.kill)
+                outputs.append(process.stdout)
+            assert sorted(int(x.readline()) for x in outputs) == expected
