@@ -439,9 +439,8 @@ class Replica:
         """Whether the state machine has a newer snapshot that the core would accept. A server that
         joined waits until it knows the configuration at that index."""
         last, index = self.core.snapshot, self.machine.snapshot_index
-        return (
-            (0 if last is None else last.index) < index <= self.core.commit
-            and any(p.index <= index and p.configuration.voters for p in self.core.configurations)
+        return (0 if last is None else last.index) < index <= self.core.commit and any(
+            p.index <= index and p.configuration.voters for p in self.core.configurations
         )
 
     def compact(self) -> None:

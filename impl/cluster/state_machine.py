@@ -156,7 +156,7 @@ class StateMachine:
 
     @property
     def snapshot_index(self) -> int:
-        """The index of the state that :meth:`snapshot` returns. A subclass may keep an older one."""
+        """The index of the state that :meth:`snapshot` returns. A subclass may lag behind."""
         return self.index
 
     def recall_results(self, outcome: sessions.Outcome) -> list[Result]:

@@ -116,6 +116,7 @@ def read_attributes(x: object) -> dict[str, Any]:
 @cache
 def _list_fields(kind: Any) -> dict[str, Callable[[], object] | None]:
     """Map each field of a record class to the function that gives its default, or to None."""
+    rows: list[tuple[str, object, object]]
     if issubclass(kind, tuple):
         defaults: dict[str, object] = getattr(kind, "_field_defaults")  # noqa: B009  # untyped
         rows = [(n, defaults.get(n, NODEFAULT), NODEFAULT) for n in getattr(kind, "_fields")]  # noqa: B009
@@ -255,7 +256,7 @@ class _Writer:
         if isinstance(x, Enum):
             return ["enum", name, self.write(x.value, depth)]
         self.records.add(kind)
-        fields = _list_fields(kind)  # type: ignore[arg-type]  # classes are hashable
+        fields = _list_fields(kind)
         values = {n: self.write(getattr(x, n), depth) for n in fields if hasattr(x, n)}
         others = sorted(getattr(x, "__dict__", {}).keys() - fields.keys())
         return ["record", name, values, {n: self.write(getattr(x, n), depth) for n in others}]

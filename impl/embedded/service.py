@@ -333,7 +333,7 @@ class ObjectService:
                 f"{machine.definition.name} differs between {self.name} and {names}. A command is "
                 "not deterministic, a query changes the object, or the replicas run different "
                 f"code. The log has all commands after number {machine.confirmed.commands:,}: "
-                "correct the class and restart"
+                "correct the class and restart, or replace this replica"
             )
             # Reports from before the restart may come from a class that has since been corrected.
             is_current = audit.index > self._recovered_index

@@ -6,12 +6,14 @@ from pathlib import Path
 from typing import assert_never
 
 import click
+import msgspec
 
 from ...spec.lang.errors import UsageError
 from ..answers.verdict import ExitCode
 from ..files import write_text
+from ..observed.history.events import to_hashable_value
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
-from ..observed.history.objects import OBJECTS, SharedObject
+from ..observed.history.objects import OBJECTS, TRANSACTIONS, SharedObject, with_initial_value
 from ..observed.history.picture import picture
 from ..observed.history.read import read_history_file
 from ..observed.history.values import format_value
@@ -21,16 +23,29 @@ __all__ = ["run_linearize"]
 
 
 def run_linearize(
-    file: str, of: str, drawing: str | None, budget: Budget, model: str = "linearizable"
+    file: str,
+    of: str | None,
+    drawing: str | None,
+    budget: Budget,
+    model: str = "linearizable",
+    initial: str | None = None,
 ) -> int:
-    """Print the verdict and return the exit code.
+    """Print the verdict and return the exit code. Without ``of``, the operations decide the object.
+    ``initial`` is the JSON text of every key's first value.
 
     **Errors** UsageError if a file cannot be read or written, or is not a history of this object.
     """
     if drawing is not None and model != "linearizable":
         raise UsageError("--picture draws what is not linearizable; leave it out, or --model")
-    shared = OBJECTS[of]
-    found = read_history_file(Path(file), shared)
+    if initial is not None and model != "linearizable":
+        raise UsageError("--initial is only for linearizability; leave it out, or --model")
+    found = read_history_file(Path(file), None if of is None else OBJECTS[of])
+    shared = found.detect_object(Path(file)) if of is None else OBJECTS[of]
+    if initial is not None:
+        try:
+            shared = with_initial_value(shared, to_hashable_value(msgspec.json.decode(initial)))
+        except (ValueError, msgspec.DecodeError) as error:
+            raise UsageError(f"--initial {initial}: {error}") from None
     history = found.history
     clients, count = len(history.clients), len(history)
     click.echo(f"{file}: {count} operations of {clients} clients, on a {shared.name}")
@@ -48,7 +63,9 @@ def run_linearize(
     verdict = linearize(history, shared, budget)
     match verdict:
         case Linearizable(order):
-            click.echo(f"  linearizable: {len(order)} operations in an order that fits")
+            click.echo(
+                f"  {_name_guarantee(shared)}: {len(order)} operations in an order that fits"
+            )
             code = ExitCode.HOLDS
         case NotLinearizable():
             click.echo("\n".join(_describe_violation(verdict, shared)))
@@ -68,19 +85,25 @@ def run_linearize(
     return int(code)
 
 
+def _name_guarantee(shared: SharedObject) -> str:
+    return "linearizable" + " (strictly serializable)" * (shared.step is TRANSACTIONS.step)
+
+
 def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[str]:
     where = "" if found.key is None else f"key {format_value(found.key)}: "
+    client = format_value(found.last.client)
     lines = [
-        f"  not linearizable: {where}client {format_value(found.last.client)} gets {found.last},",
+        f"  not {_name_guarantee(shared)}: {where}client {client} gets {found.last},",
         f"  and no order of the {len(found.history)} operations so far explains that",
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",
     ]
-    width = max((len(str(op)) for op in found.longest), default=0)
+    width = min(max((len(str(op)) for op in found.longest), default=0), 200)
     for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
-        held = ", ".join(map(format_value, state)) or "nothing"
-        lines.append(f"  {i:>4}  {op!s:<{width}}  {held}")
-    left = [op for op in found.history if op not in found.longest and not op.pending]
+        if state is not None:
+            lines.append(f"  {i:>4}  {op!s:<{width}}  {shared.describe(state, op)}")
+    ordered = {op.called for op in found.longest}
+    left = [op for op in found.history if op.called not in ordered and not op.pending]
     lines.append("  answered, and not in it")
     lines += [f"        {op}, client {format_value(op.client)}" for op in left]
     return lines

@@ -27,11 +27,12 @@ CONSISTENCY = (
 @click.argument("file", type=click.Path(dir_okay=False))
 @click.option(
     "--of",
-    type=click.Choice(["register", "kv", "queue"]),
-    default="kv",
-    show_default=True,
-    help="The object: one register, a register for each key, or a queue.",
+    type=click.Choice(["register", "kv", "queue", "mutex", "set", "counter", "txn"]),
+    metavar="OBJECT",
+    help="The object: register, kv (a register for each key), queue, mutex, set, counter or txn. "
+    "By default, the one that has the history's operations.",
 )
+@click.option("--initial", metavar="JSON", help="The first value of every key, if it has one.")
 @click.option(
     "--model",
     type=click.Choice(CONSISTENCY, case_sensitive=False),
@@ -52,15 +53,21 @@ CONSISTENCY = (
 )
 @DEBUG
 def linearize(
-    file: str, of: str, model: str, picture: str | None, time: float | None, configurations: int
+    file: str,
+    of: str | None,
+    initial: str | None,
+    model: str,
+    picture: str | None,
+    time: float | None,
+    configurations: int,
 ) -> int:
     """Check whether the client history in FILE is linearizable, or satisfies a weaker model.
 
-    FILE has events in Jepsen's format, as JSON objects or as EDN: process, type (invoke, ok, fail,
-    info), f (read, write, append, cas, enqueue, dequeue), key, value; in the response to cas,
-    result. Other keys are ignored. write, append, enqueue and cas (a pair) are invoked with a
-    value; read and dequeue return one. Each value may be a pair of a key and a value, as with
-    Jepsen's independent keys. Nemesis events are skipped.
+    FILE has events in Jepsen's format, as JSON objects, EDN or text: process, type (invoke, ok,
+    fail, info), f (read, write, append, cas, enqueue, dequeue, acquire, release, add, txn), key,
+    value; in the response to cas, result. Other keys are ignored. write, append, enqueue, add, txn
+    and cas (a pair) are invoked with a value; read, dequeue and txn return one. Each value may be a
+    pair of a key and a value, as with Jepsen's independent keys. Nemesis events are skipped.
 
     \b
     Exit codes: 0 the consistency model holds; 12 it is violated; 14 undecided; 64 the file
@@ -75,7 +82,7 @@ def linearize(
     from ..observed.history.linearize import Budget  # noqa: PLC0415
     from .linearize import run_linearize  # noqa: PLC0415  # keeps --help quick
 
-    return run_linearize(file, of, picture, Budget(configurations, time), model)
+    return run_linearize(file, of, picture, Budget(configurations, time), model, initial)
 
 
 @main.command(short_help="Trace validation: check a log against a specification.")

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from .model_check.explore.resources import Resources
     from .model_check.explore.search import Exploration
     from .model_check.models import TlaModel
+    from .model_check.observed.history.objects import SharedObject
     from .model_check.observed.history.operation import History
     from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
 
 __all__ = ["check", "check_history", "read_history", "verify"]
 
+ObjectName = Literal["register", "kv", "queue", "mutex", "set", "counter", "txn"]
 Consistency = Literal[
     "linearizable", "sequential", "causal", "pram", "monotonic-reads", "monotonic-writes",
     "writes-follow-reads", "read-your-writes", "eventual",
@@ -311,7 +313,7 @@ def read_history(path: str | PathLike[str]) -> History:
 def check_history(
     history: History | str | PathLike[str] | Iterable[Mapping[str, object]],
     /,
-    model: Literal["register", "kv", "queue"] = "kv",
+    model: ObjectName | SharedObject | None = None,
     *,
     consistency: Consistency = "linearizable",
     timeout: float | None = None,
@@ -320,8 +322,8 @@ def check_history(
 
     ``history`` is what :func:`read_history` gives, a file, or the events themselves:
     ``{"process": 0, "type": "invoke", "f": "write", "key": "x", "value": 1}`` and so on. ``model``
-    is the object: one register, a register for each key, or a queue. ``consistency`` is what
-    ``ballotproof linearize --model`` takes.
+    is the object: a name that ``ballotproof linearize --of`` takes, or a ``SharedObject`` of your
+    own; by default, the operations decide. ``consistency`` is what ``--model`` takes.
 
     **Errors** UsageError for what is no history of such an object.
     """
@@ -329,22 +331,29 @@ def check_history(
     from .model_check.observed.history.linearize import Budget, linearize  # noqa: PLC0415  # too
     from .model_check.observed.history.objects import (  # noqa: PLC0415  # likewise
         OBJECTS,
+        SharedObject,
         UnknownOperation,
+        detect_object,
     )
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
+    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
     from .model_check.observed.history.weak_consistency import check_consistency  # noqa: PLC0415  # likewise
 
     _check_limits(timeout=timeout)
     if model in get_args(Consistency):
         raise UsageError(f'the model is the object here; write consistency="{model}"')
-    if model not in OBJECTS:
+    if not isinstance(model, SharedObject | None) and model not in OBJECTS:
         raise UsageError(f"there is no model {model!r}; it is one of {', '.join(OBJECTS)}")
+    shared = OBJECTS[model] if isinstance(model, str) else model
     if isinstance(history, str | PathLike):
-        history = read_history(history)
+        path = Path(history)
+        found = read_history_file(path, shared)
+        history, shared = found.history, shared or found.detect_object(path)
     elif not isinstance(history, History):
-        history = _history_from_events(history)
-    shared, budget = OBJECTS[model], Budget(seconds=timeout)
+        history, shared = _history_from_events(history, shared)
+    budget = Budget(seconds=timeout)
     try:
+        shared = shared or detect_object((op.name for op in history), history)
         if consistency == "linearizable":
             return HistoryResult(history, shared, linearize(history, shared, budget))
         judgement = check_consistency(history, shared, consistency, budget)
@@ -353,14 +362,19 @@ def check_history(
     return HistoryResult(history, shared, judgement, consistency)
 
 
-def _history_from_events(events: Iterable[Mapping[str, object]]) -> History:
+def _history_from_events(
+    events: Iterable[Mapping[str, object]], shared: SharedObject | None
+) -> tuple[History, SharedObject]:
     """Parse in-memory events, by writing them to a temporary file with one event per line."""
     import msgspec  # noqa: PLC0415  # keeps the import light
+
+    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
 
     with TemporaryDirectory() as folder:
         file = Path(folder) / "event"
         file.write_bytes(b"\n".join(msgspec.json.encode(dict(event)) for event in events))
         try:
-            return read_history(file)
+            found = read_history_file(file, shared)
+            return found.history, shared or found.detect_object(file)
         except UsageError as error:
             raise UsageError(str(error).replace(f"{file}:", "event ")) from None

@@ -1,7 +1,7 @@
 """A streaming parser for EDN as Jepsen writes its histories: a sequence of maps, or a list of them.
 
 **Source** github.com/edn-format/edn. Other forms that Clojure prints are accepted too (ratios,
-namespaced maps, ``#object[...]``). Keywords, symbols, characters, sets and tagged elements become a
+namespaced maps, ``#object[...]``). Keywords, symbols, characters and tagged elements become a
 :class:`.values.Symbol` with a canonical text. So does ``1.0``, which in EDN differs from ``1``. A
 string must end on its line, as Clojure writes it.
 
@@ -17,9 +17,9 @@ from dataclasses import dataclass
 
 import msgspec
 
-from .values import MapValue, Symbol, Value, format_value
+from .values import MapValue, SetValue, Symbol, Value, format_value
 
-__all__ = ["EdnMapReader", "EdnSyntaxError"]
+__all__ = ["CLOSING", "TOKEN", "EdnMapReader", "EdnSyntaxError"]
 
 
 class EdnSyntaxError(ValueError):
@@ -165,7 +165,7 @@ def _append_element(stack: list[_OpenCollection], value: Value, number: int) -> 
 
 def _collection_value(frame: _OpenCollection) -> Value:
     if frame.opened == "#{":
-        return Symbol(f"#{{{' '.join(sorted(map(format_value, frame.inside)))}}}")
+        return SetValue(tuple(sorted(frame.inside, key=format_value)))
     if frame.opened != "{":
         return tuple(frame.inside)
     if len(frame.inside) % 2:

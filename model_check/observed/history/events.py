@@ -1,4 +1,4 @@
-"""Read the events of a history from a file of JSON objects, or of EDN as Jepsen writes it.
+"""Read the events of a history from a file of JSON objects, or of EDN or text as Jepsen does.
 
 Jepsen's operations are open maps (github.com/jepsen-io/history, "Operation Structure"), so unknown
 keys are ignored. The format is detected from the start of the text.
@@ -18,6 +18,7 @@ from ....spec.lang.errors import UsageError
 from ...files import contains_words_more_than, read_text_lines
 from ..json_objects import JsonObjectReader
 from . import edn
+from .text_form import TextFormReader, is_text_form
 from .values import PLAIN, MapValue, Symbol, Value, format_value
 
 __all__ = ["Event", "EventReader", "to_hashable_value"]
@@ -72,11 +73,14 @@ class EventReader:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        found = (
-            _EdnEventReader(self.path)
-            if self._is_edn()
-            else JsonObjectReader(self.path, _CaseCheckedEvent, WHAT)
-        )
+        first = next(filter(None, map(str.strip, read_text_lines(self.path))), "")
+        found: _EdnEventReader | JsonObjectReader[_CaseCheckedEvent]
+        if is_text_form(first):
+            found = _EdnEventReader(self.path, TextFormReader(read_text_lines(self.path)))
+        elif self._is_edn():
+            found = _EdnEventReader(self.path, edn.EdnMapReader(read_text_lines(self.path)))
+        else:
+            found = JsonObjectReader(self.path, _CaseCheckedEvent, WHAT)
         yield from found
         self.cut = found.cut
 
@@ -95,16 +99,16 @@ class EventReader:
 @dataclass(slots=True)
 class _EdnEventReader:
     path: Path
+    maps: edn.EdnMapReader | TextFormReader
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
-        maps = edn.EdnMapReader(read_text_lines(self.path))
         try:
-            for number, inside in maps:
+            for number, inside in self.maps:
                 yield number, self._decode_event(number, inside)
         except edn.EdnSyntaxError as error:
             raise UsageError(f"{self.path}:{error.line}: invalid EDN: {error}") from None
-        self.cut = maps.cut
+        self.cut = self.maps.cut
 
     def _decode_event(self, number: int, inside: list[Value]) -> Event:
         given: dict[str, Any] = {}

@@ -80,7 +80,7 @@ def search_exhaustively(
     history: History, shared: SharedObject, spend: Callable[[], None]
 ) -> ExhaustiveResult:
     """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
-    ops = [op for op in history if not (op.pending and op.name == "read")]  # nobody saw these
+    ops = [op for op in history if not shared.can_ignore(op)]
     begin = _link_events(ops)
     missing = sum(not op.pending for op in ops)  # responses still to explain
     step = shared.step

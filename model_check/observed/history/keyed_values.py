@@ -50,7 +50,9 @@ def detect_keyed_values(
         seen.append((line, event))
         if event.type == "invoke":
             value = event.value
-            if event.f in GIVE_BACK:
+            if event.f == "txn":  # no micro-operation is a scalar
+                return seen, is_pair(value) and not isinstance(value[0], list | tuple)
+            if event.f in GIVE_BACK or event.f in ("acquire", "release"):
                 keyless = event.key is msgspec.UNSET
                 return seen, keyless and is_pair(value) and value[1] is None
             if event.f in RETURN_NOTHING or event.f == "cas":

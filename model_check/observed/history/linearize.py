@@ -23,6 +23,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from .analogy import AnalogousSearch
 from .exhaustive import search_exhaustively
 from .objects import SharedObject, step_register
 from .operation import History, Operation, Value
@@ -47,7 +48,7 @@ class NotLinearizable:
 
     ``history`` is their shortest prefix without one: it is linearizable without its last response.
     ``longest`` is an order that explains as many operations as possible, and ``states`` has the
-    object's state after each of them.
+    object's state after each of them; None for all but the last ``MAX_SHOWN_OPERATIONS``.
     """
 
     key: Value
@@ -106,6 +107,9 @@ FIRST_ROUND_CONFIGURATIONS = 1_000
 """Each key gets this many configurations in the first round, and four times as many in each later
 one. An easy violation on one key is thus found before a hard linearization on another."""
 
+MAX_SHOWN_OPERATIONS = 1_000
+"""A violation is shown with the end of the longest valid order, up to this length."""
+
 MAX_EXHAUSTIVE_OPERATIONS = 300
 """For a prefix of up to this many operations, the longest valid order is sought exhaustively."""
 
@@ -123,7 +127,8 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     orders: dict[Hashable, Sequence[Operation]] = {}
     waiting: dict[Hashable, LinearizationSearch] = {}
     for known, (key, ops) in sorted(parts.items(), key=lambda x: len(x[1][1])):
-        zones = ZoneChecker(ops) if shared.step is step_register else None
+        is_register = shared.step is step_register and shared.initial == (None,)
+        zones = ZoneChecker(ops) if is_register else None
         if zones is None or not zones.apply:
             waiting[known] = LinearizationSearch(ops, shared)
             continue
@@ -131,11 +136,18 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
         if order is None:
             return _shortest_violating_prefix(key, ops, shared, zones.is_prefix_linearizable)
         orders[known] = order
+    analogies = (
+        {} if shared.is_built_in else {x: AnalogousSearch(parts[x][1], shared) for x in waiting}
+    )
     share = FIRST_ROUND_CONFIGURATIONS
     while waiting:
         for known, search in [*waiting.items()]:
             key, ops = parts[known]
             try:
+                if known in analogies and (order := analogies[known].run(share, budget.spend)):
+                    orders[known] = order
+                    del waiting[known]
+                    continue
                 found = search.run(share, budget.spend)
             except BudgetExhausted:
                 return Undecided(key, budget.used)
@@ -213,9 +225,9 @@ def _shortest_violating_prefix(
     shortest = whole.until(ends[high])
     longest = _longest_valid_order(shortest, shared)
     states, state = [], shared.initial
-    for op in longest:
+    for n, op in enumerate(longest):
         state = shared.step(state, op)
-        states.append(state)
+        states.append(state if len(longest) - n <= MAX_SHOWN_OPERATIONS else None)
     return NotLinearizable(key, shortest, tuple(longest), tuple(states))
 
 

@@ -1,24 +1,39 @@
-"""Sequential specifications of the shared objects: register, key-value store and queue."""
+"""Sequential specifications of the shared objects, and which of them a history uses."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
+from . import transactions
 from .heuristics import rank_queue_operations, rank_register_operations
 from .operation import Operation, Value
-from .values import values_equal
+from .sets import describe_set, list_elements, specialise_set, step_set
+from .values import format_value, values_equal
 
 __all__ = [
+    "COUNTER",
     "KEY_VALUE",
+    "MUTEX",
     "OBJECTS",
     "QUEUE",
     "REGISTER",
+    "SET",
+    "TRANSACTIONS",
     "SharedObject",
     "UnknownOperation",
+    "detect_object",
     "step_register",
+    "with_initial_value",
 ]
+
+Specialised = tuple[list[Operation], Any, Callable[[Any, Operation], Any]]
+"""The operations that matter, an initial state and a step function."""
+
+
+def _describe_state(state: Any, _: Operation) -> str:
+    return ", ".join(map(format_value, state if isinstance(state, tuple) else [state])) or "nothing"
 
 
 class UnknownOperation(ValueError):
@@ -31,7 +46,8 @@ class SharedObject:
 
     ``names`` are its operations. ``step(state, operation)`` returns the next state, or ``None`` if
     the operation cannot have had its response in this state; a state is therefore never ``None``. A
-    pending operation matches any response.
+    pending operation matches any response. States are hashable, and no step depends on an
+    operation's client or position.
 
     ``passive(operation)`` says whether a completed operation is read-only: it changes no state in
     which it can have had its response.
@@ -42,30 +58,53 @@ class SharedObject:
     ``guess`` ranks operations for the search (:mod:`.heuristics`). ``outgrown(state, operation)``
     says that no appending to this state (:data:`.operation.APPENDING`) can give one in which the
     operation has its response.
+
+    ``specialise(operations, initial)`` may return a cheaper specification under which exactly these
+    operations are linearizable if they are under this one. ``describe(state, operation)`` formats
+    the state after an operation.
     """
 
     name: str
     names: frozenset[str]
     initial: Any
     step: Callable[[Any, Operation], Any]
-    passive: Callable[[Operation], bool]
+    passive: Callable[[Operation], bool] = lambda _: False
     by_key: bool = False
     guess: Callable[[Sequence[Operation], Sequence[int]], list[int]] | None = None
     outgrown: Callable[[Any, Operation], bool] | None = None
+    specialise: Callable[[Sequence[Operation], Any], Specialised | None] | None = None
+    describe: Callable[[Any, Operation], str] = _describe_state
+
+    @property
+    def is_built_in(self) -> bool:
+        return any(self.step is x.step for x in OBJECTS.values())
+
+    def can_ignore(self, op: Operation) -> bool:
+        """Return whether this is a read without a response, which nobody can have noticed."""
+        return op.returned is None and op.name == "read" and self.passive(op)
 
     def check(self, op: Operation) -> None:
         """Check that the object has this operation. **Errors** UnknownOperation."""
         if op.name not in self.names:
             known = ", ".join(sorted(self.names))
             raise UnknownOperation(f"a {self.name} has no operation {op.name}; it has {known}")
-        if op.name == "cas" and not (isinstance(op.argument, tuple) and len(op.argument) == 2):
-            raise UnknownOperation(
-                "the argument of cas must be a pair: the expected and the new value"
-            )
-        if op.name == "append" and not isinstance(op.argument, str):
-            raise UnknownOperation("the argument of append must be a string")
-        if op.name == "cas" and not op.pending and not isinstance(op.result, bool):
-            raise UnknownOperation("the answer of cas is true or false")
+        if self.step is step_register:
+            _check_register_operation(op)
+        elif self.step is step_set and op.name == "read" and list_elements(op.result) is None:
+            raise UnknownOperation(f"a read of a set returns a set or a list, unlike {op}")
+        elif self.step is _step_counter and not (op.pending and op.name == "read"):
+            number = op.argument if op.name == "add" else op.result
+            if type(number) is not int and (op.name, number) != ("read", None):
+                raise UnknownOperation(f"a counter adds and returns integers, unlike {op}")
+
+
+def _check_register_operation(op: Operation) -> None:
+    if op.name == "cas" and not (isinstance(op.argument, tuple) and len(op.argument) == 2):
+        raise UnknownOperation("the argument of cas must be a pair: the expected and the new value")
+    if op.name == "append" and not isinstance(op.argument, str):
+        raise UnknownOperation("the argument of append must be a string")
+    if op.name == "cas" and not op.pending and not isinstance(op.result, bool):
+        raise UnknownOperation("the answer of cas is true or false")
 
 
 def step_register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
@@ -116,6 +155,18 @@ def _is_queue_read_only(op: Operation) -> bool:
     return op.name == "dequeue" and op.result is None
 
 
+def _step_mutex(state: tuple[str], op: Operation) -> tuple[str] | None:
+    before, after = ("free", "locked") if op.name == "acquire" else ("locked", "free")
+    return (after,) if state == (before,) else None
+
+
+def _step_counter(state: tuple[int], op: Operation) -> tuple[int] | None:
+    if op.name == "add":
+        assert isinstance(op.argument, int)
+        return (state[0] + op.argument,)
+    return state if op.pending or (0 if op.result is None else op.result) == state[0] else None
+
+
 _METHODS = frozenset({"read", "write", "append", "cas"})
 
 
@@ -157,5 +208,71 @@ QUEUE = SharedObject(
 """A FIFO queue, with ``enqueue(v)`` and ``dequeue``, which returns None if the queue is empty. With
 keys, there is one queue per key."""
 
-OBJECTS: Mapping[str, SharedObject] = {"register": REGISTER, "kv": KEY_VALUE, "queue": QUEUE}
+MUTEX = SharedObject(
+    "mutex", frozenset({"acquire", "release"}), ("free",), _step_mutex, by_key=True
+)
+"""A lock that any client may release, as in Knossos."""
+
+COUNTER = SharedObject(
+    "counter", frozenset({"add", "read"}), (0,), _step_counter, _is_register_read_only, by_key=True
+)
+"""An integer, with ``add(n)`` and ``read``. A read of nothing counts as 0."""
+
+SET = SharedObject(
+    "set",
+    frozenset({"add", "read"}),
+    frozenset(),
+    step_set,
+    _is_register_read_only,
+    by_key=True,
+    specialise=lambda ops, _: specialise_set(ops),
+    describe=describe_set,
+)
+"""A grow-only set (:mod:`.sets`)."""
+
+TRANSACTIONS = SharedObject(
+    "transactional store",
+    frozenset({"txn"}),
+    (None, frozenset()),
+    transactions.step_transaction,
+    transactions.is_read_only,
+    by_key=True,
+    specialise=lambda ops, initial: transactions.specialise_transactions(ops, initial[0]),
+    describe=transactions.describe_store,
+)
+"""Registers and lists under transactions (:mod:`.transactions`). An operation's own key, which
+``jepsen.independent`` gives it, selects a whole store."""
+
+OBJECTS: Mapping[str, SharedObject] = {
+    "register": REGISTER,
+    "kv": KEY_VALUE,
+    "queue": QUEUE,
+    "mutex": MUTEX,
+    "set": SET,
+    "counter": COUNTER,
+    "txn": TRANSACTIONS,
+}
 """The objects by their names on the command line."""
+
+
+def detect_object(names: Iterable[str], ops: Iterable[Operation]) -> SharedObject:
+    """Return the object that has operations of all these names. Whether ``add`` belongs to a set or
+    a counter shows in the results of the reads. **Errors** UnknownOperation."""
+    used = frozenset(names)
+    for shared in (KEY_VALUE, QUEUE, MUTEX, SET, TRANSACTIONS):
+        if used <= shared.names:
+            counts = shared is SET and any(type(op.result) is int for op in ops)
+            return COUNTER if counts else shared
+    known = "; ".join(f"{x}: {', '.join(sorted(OBJECTS[x].names))}" for x in list(OBJECTS)[1:])
+    raise UnknownOperation(
+        f"no object has the operations {', '.join(sorted(used))}; the objects are {known}"
+    )
+
+
+def with_initial_value(shared: SharedObject, value: Value) -> SharedObject:
+    """Return the object whose keys start with this value. **Errors** ValueError."""
+    if shared.step is step_register or (shared is COUNTER and type(value) is int):
+        return replace(shared, initial=(value,))
+    if shared is TRANSACTIONS:
+        return replace(shared, initial=(value, frozenset()))
+    raise ValueError(f"a {shared.name} cannot start with {format_value(value)}")

@@ -56,7 +56,7 @@ class Operation:
         what = [] if self.key is None else [format_value(self.key)]
         what += (
             []
-            if self.argument is None and self.name in GIVE_BACK
+            if self.argument is None and self.name not in RETURN_NOTHING
             else [format_value(self.argument)]
         )
         call = f"{self.name}({', '.join(what)})"

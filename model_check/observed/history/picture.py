@@ -69,17 +69,17 @@ points are the longest order that fits what the clients saw, each within its bar
 is not in it.</p>
 <table>
 <tr><th></th><th>client</th><th>operation</th><th>the {escape(shared.name)} then holds</th></tr>
-{_table_rows(found)}
+{_table_rows(found, shared)}
 </table>
 </body>
 </html>
 """
 
 
-def _table_rows(found: NotLinearizable) -> str:
+def _table_rows(found: NotLinearizable, shared: SharedObject) -> str:
     rows = []
     for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
-        held = ", ".join(map(format_value, state)) or "nothing"
+        held = "" if state is None else shared.describe(state, op)
         cells = (str(i), format_value(op.client), str(op), held)
         rows.append("<tr>" + "".join(f"<td>{escape(c)}</td>" for c in cells) + "</tr>")
     return "\n".join(rows)

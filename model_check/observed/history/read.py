@@ -14,8 +14,14 @@ call without a response counts as ``info``. After ``info``, a client continues a
 | operation | called with | answered with |
 |---|---|---|
 | ``read``, ``dequeue`` | nothing | ``value``, null for nothing |
-| ``write``, ``append``, ``enqueue`` | ``value`` | nothing |
+| ``write``, ``append``, ``enqueue``, ``add`` | ``value`` | nothing |
+| ``acquire``, ``release`` | nothing | nothing |
+| ``txn`` | ``value``, a list of micro-operations | the same, with the values read |
+| any other, of a user-defined object | ``value``, its argument | ``result``, or else ``value`` |
 | ``cas`` | ``value``, a pair: what is expected, what to write | ``result``, true if left out |
+
+``get`` and ``put`` are other names of ``read`` and ``write``. A read may be called with the value
+that it returns, as in the histories that Knossos has completed.
 
 A response may repeat the key and value of its call, but must not contradict them. A process whose
 name is not a number and whose events are all ``info`` is a nemesis; it is skipped, as in Jepsen's
@@ -26,8 +32,8 @@ from __future__ import annotations
 
 import itertools
 import unicodedata
-from collections.abc import Hashable
-from dataclasses import dataclass, field
+from collections.abc import Hashable, Iterator
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import msgspec
@@ -35,14 +41,21 @@ import msgspec
 from ....spec.lang.errors import UsageError
 from .events import Event, EventReader, to_hashable_value
 from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
-from .objects import SharedObject, UnknownOperation
+from .objects import SharedObject, UnknownOperation, detect_object
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
-from .values import format_value, values_equal
+from .transactions import parse_transaction
+from .values import MapValue, SetValue, format_value, values_equal
 
 __all__ = ["MOST_EVENTS", "Event", "HistoryFile", "read_history", "read_history_file"]
 
-TAKE_VALUE = RETURN_NOTHING | {"cas"}
-"""The operations that are called with a value."""
+TAKE_VALUE = RETURN_NOTHING | {"cas", "add"}
+"""The operations that are called with a value, which their response may repeat."""
+
+LOCKING = frozenset({"acquire", "release"})
+BASIC = GIVE_BACK | RETURN_NOTHING | {"cas"}
+"""The operations that are read in the same way for every object."""
+
+ALIASES = {"get": "read", "put": "write"}
 
 MOST_EVENTS = 10_000_000
 """A longer history is refused."""
@@ -52,10 +65,27 @@ TOO_MANY_EVENTS = f"a history has {MOST_EVENTS:,} events at most; check the keys
 
 @dataclass(frozen=True, slots=True)
 class HistoryFile:
-    """The history in a file, and the number of its last line if that is truncated."""
+    """The history in a file, and the number of its last line if that is truncated. ``names``
+    has the line on which each operation is first called, including calls that failed."""
 
     history: History
     cut: int | None
+    names: dict[str, int] = field(default_factory=dict)
+
+    def detect_object(self, path: Path) -> SharedObject:
+        """Return the object that the history uses. **Errors** UsageError if there is none."""
+        names, line = list(self.names), 1
+        try:
+            for n, name in enumerate(names):  # finds the first operation that fits no object
+                line = self.names[name]
+                detect_object(names[: n + 1], ())
+            shared = detect_object(names, self.history)
+            for op in self.history:
+                line = op.called
+                shared.check(op)
+        except UnknownOperation as error:
+            raise UsageError(f"{path}:{line}: {error}") from None
+        return shared
 
 
 def read_history(path: Path) -> History:
@@ -74,15 +104,40 @@ def read_history_file(path: Path, shared: SharedObject | None = None) -> History
     found = EventReader(path)
     if found.has_more_events_than(MOST_EVENTS):
         raise UsageError(f"{path}: {TOO_MANY_EVENTS}")
-    events = iter(found)
+    custom = shared is not None and not shared.is_built_in
+    aliased: list[str] = []
+
+    def resolve_aliases() -> Iterator[tuple[int, Event]]:
+        for line, event in found:
+            if event.f in ALIASES and not (shared and event.f in shared.names):
+                aliased[:] = [event.f]
+                yield line, msgspec.structs.replace(event, f=ALIASES[event.f])
+            else:
+                yield line, event
+
+    events = resolve_aliases()
     try:
         ahead, paired = detect_keyed_values(events, MOST_EVENTS)
     except AmbiguousKeysError as error:
         raise UsageError(f"{path}:{error.line}: {error}") from None
-    reader = _HistoryBuilder(path, shared, paired)
+    reader = _HistoryBuilder(path, shared, paired, custom)
     for line, event in itertools.chain(ahead, events):
         reader.add_event(line, event)
-    return HistoryFile(reader.build_history(), found.cut)
+    history = reader.build_history()
+    return HistoryFile(
+        _read_empty_as_absent(history) if aliased else history, found.cut, reader.names
+    )
+
+
+def _read_empty_as_absent(history: History) -> History:
+    """Porcupine's key-value store, with get and put, returns the empty string for a key that was
+    never written. Assume that convention unless the history shows another."""
+    reads = [op for op in history if op.name == "read" and not op.pending]
+    if any(op.result is None for op in reads) or any(
+        op.argument == "" or op.name == "cas" for op in history
+    ):
+        return history
+    return History(tuple(replace(op, result=None) if op.result == "" else op for op in history))
 
 
 def _normalise_name(said: Value) -> Value:
@@ -110,6 +165,8 @@ class _HistoryBuilder:
     path: Path
     shared: SharedObject | None
     paired: bool
+    custom: bool
+    names: dict[str, int] = field(default_factory=dict)
     open: dict[Hashable, _OpenCall] = field(default_factory=dict)
     given_up: dict[Hashable, int] = field(default_factory=dict)
     clients: set[Hashable] = field(default_factory=set)
@@ -151,15 +208,11 @@ class _HistoryBuilder:
         else:
             key, value = self.key_and_value(line, event)
             self.check_matches_call(line, event, call, key, value)
-            self.operations[call.number] = Operation(
-                process,
-                call.f,
-                call.value,
-                call.place,
-                self.place,
-                self.response_value(line, event, value),
-                call.key,
-            )
+            argument = None if call.f in GIVE_BACK else call.value
+            result = self.response_value(line, event, call, value)
+            found = Operation(process, call.f, argument, call.place, self.place, result, call.key)
+            self.check_operation(line, found)
+            self.operations[call.number] = found
 
     def add_call(self, line: int, event: Event, process: Hashable) -> None:
         f = event.f
@@ -183,14 +236,30 @@ class _HistoryBuilder:
             self.clients.add(process)
         key, value = self.key_and_value(line, event)
         self.check_call(line, event, value)
-        found = Operation(process, f, value, self.place, key=key)
-        if self.shared is not None:
-            try:
-                self.shared.check(found)
-            except UnknownOperation as error:
-                raise self.error_at(line, str(error)) from None
+        self.names.setdefault(f, line)
+        if f == "txn" and not self.custom:
+            value = self.parse_transaction(line, value)[0]
+        found = Operation(process, f, None if f in GIVE_BACK else value, self.place, key=key)
+        self.check_operation(line, found)
         self.open[process] = _OpenCall(len(self.operations), line, self.place, f, key, value)
         self.operations.append(found)
+
+    def check_operation(self, line: int, op: Operation) -> None:
+        if self.shared is not None:
+            try:
+                self.shared.check(op)
+            except UnknownOperation as error:
+                raise self.error_at(line, str(error)) from None
+
+    def parse_transaction(self, line: int, value: Value) -> tuple[Value, Value]:
+        try:
+            return parse_transaction(value)
+        except ValueError as error:
+            raise self.error_at(line, str(error)) from None
+
+    def is_generic(self, name: str) -> bool:
+        """Return whether this is an operation of a user-defined or an unknown object."""
+        return name not in BASIC and (self.custom or name not in ("add", "txn", *LOCKING))
 
     def key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
         """Return the key and the value of an event; None for one that is absent."""
@@ -212,13 +281,16 @@ class _HistoryBuilder:
         what = event.f
         if event.result is not msgspec.UNSET:
             raise self.error_at(line, f"{what} is called with a result, which only an answer has")
+        if self.is_generic(what):
+            return
         if what in TAKE_VALUE and event.value is msgspec.UNSET:
             raise self.error_at(line, f"{what} is called without a value")
         if what == "cas" and not is_pair(value):
             raise self.error_at(
                 line, "the value of cas must be a pair: the expected and the new value"
             )
-        if what in GIVE_BACK and value is not None:
+        is_compound = isinstance(value, tuple | MapValue | SetValue)  # of another workload
+        if (what in GIVE_BACK and is_compound) or (what in LOCKING and value is not None):
             raise self.error_at(
                 line, f"{what} is called with a value, {format_value(value)}; it takes none"
             )
@@ -234,7 +306,9 @@ class _HistoryBuilder:
                 line,
                 f"the response has key {format_value(key)}, {called} with {of} on line {call.line}",
             )
-        if event.f in TAKE_VALUE and value is not None and not values_equal(value, call.value):
+        repeats = event.f in TAKE_VALUE and value is not None and not self.is_generic(event.f)
+        foretold = event.f in GIVE_BACK and call.value is not None
+        if (repeats or foretold) and not values_equal(value, call.value):
             hint = "; whether it wrote is its `result`" if event.f == "cas" else ""
             raise self.error_at(
                 line,
@@ -242,9 +316,19 @@ class _HistoryBuilder:
                 f"{format_value(call.value)} on line {call.line}{hint}",
             )
 
-    def response_value(self, line: int, event: Event, value: Value) -> Value:
+    def response_value(self, line: int, event: Event, call: _OpenCall, value: Value) -> Value:
         """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
+        if self.is_generic(what):
+            return value if result is msgspec.UNSET else to_hashable_value(result)
+        if what == "txn" and result is msgspec.UNSET:
+            steps, reads = self.parse_transaction(line, value)
+            if not values_equal(steps, call.value):
+                raise self.error_at(
+                    line,
+                    f"the response has other micro-operations than its call on line {call.line}",
+                )
+            return reads
         if what in GIVE_BACK:
             if result is not msgspec.UNSET:
                 raise self.error_at(

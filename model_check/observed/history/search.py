@@ -25,7 +25,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Hashable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from .objects import SharedObject
@@ -57,7 +57,9 @@ class LinearizationSearch:
     continues where the previous one stopped."""
 
     def __init__(self, ops: Sequence[Operation], shared: SharedObject) -> None:
-        self.ops = [op for op in ops if op.returned is not None or op.name != "read"]
+        if shared.specialise is not None and (found := shared.specialise(ops, shared.initial)):
+            ops, shared = found[0], replace(shared, initial=found[1], step=found[2])
+        self.ops = [op for op in ops if op.returned is not None or not shared.can_ignore(op)]
         self.shared = shared
         self.order: list[int] = []
         self.tried = 0
@@ -97,15 +99,16 @@ class LinearizationSearch:
 
     def _group_identical_operations(self) -> None:
         """Give identical operations one class, so that they share a cache of state transitions."""
-        passive = self.shared.passive
+        passive, built_in = self.shared.passive, self.shared.is_built_in
         classes: dict[Hashable, int] = {}
         self.of: list[int] = []
         self.looks: list[bool] = []
         self.steps: list[dict[int, int]] = []
         for op in self.ops:
             pending = op.returned is None
-            unknown = pending and op.name not in RETURN_NOTHING
-            same = (op.name, equality_key(op.argument), unknown, equality_key(op.result))
+            unknown = pending and not (built_in and op.name in RETURN_NOTHING)
+            key = None if built_in else equality_key(op.key)
+            same = (op.name, key, equality_key(op.argument), unknown, equality_key(op.result))
             number = classes.get(same)
             if number is None:
                 number = classes[same] = len(self.steps)

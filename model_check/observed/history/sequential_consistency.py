@@ -14,7 +14,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable
 from random import Random
 
-from .objects import SharedObject
+from .objects import SharedObject, step_register
 from .operation import History, Operation
 from .values import equality_key
 
@@ -30,12 +30,14 @@ class InterleavingSearch:
 
     def __init__(self, history: History, shared: SharedObject) -> None:
         self.shared = shared
-        ops = [op for op in history if not (op.pending and op.name == "read")]
+        ops = [op for op in history if not shared.can_ignore(op)]
         self.left: dict[Hashable, list[Operation]] = defaultdict(list)
         for op in reversed(ops):
             self.left[op.client].append(op)
         self.open = sum(not op.pending for op in ops)
-        self.plain = all(op.name in ("read", "write") for op in ops)
+        self.plain = shared.step is step_register and all(
+            op.name in ("read", "write") for op in ops
+        )
         self.to_come = Counter(map(self._operation_signature, ops))
         self.state: dict[Hashable, Hashable] = defaultdict(lambda: shared.initial)
         random = Random(0)

@@ -13,7 +13,16 @@ from enum import Enum
 
 import msgspec
 
-__all__ = ["PLAIN", "MapValue", "Symbol", "Value", "equality_key", "format_value", "values_equal"]
+__all__ = [
+    "PLAIN",
+    "MapValue",
+    "SetValue",
+    "Symbol",
+    "Value",
+    "equality_key",
+    "format_value",
+    "values_equal",
+]
 
 Value = Hashable
 """A value that is written, read or enqueued. ``None`` means no value: a key that was never written,
@@ -32,6 +41,12 @@ class Symbol(msgspec.Struct, frozen=True):
     text: str
 
 
+class SetValue(msgspec.Struct, frozen=True):
+    """An EDN set, with its elements sorted by their printed forms."""
+
+    elements: tuple[Value, ...]
+
+
 class _BooleanKey(Enum):
     """The keys of true and false, which equal no number."""
 
@@ -39,7 +54,7 @@ class _BooleanKey(Enum):
     TRUE = 1
 
 
-PLAIN = frozenset({int, str, type(None)})
+PLAIN = frozenset({int, str, bytes, type(None)})
 """The types whose values are their own equality key."""
 
 
@@ -52,6 +67,8 @@ def equality_key(value: Value) -> Hashable:
             return _BooleanKey(value)
         case tuple():
             return tuple(map(equality_key, value))
+        case SetValue(elements):
+            return SetValue(tuple(map(equality_key, elements)))
         case MapValue(items):
             return MapValue(tuple((equality_key(k), equality_key(x)) for k, x in items))
         case _:
@@ -87,6 +104,10 @@ def format_value(value: Value) -> str:
             return f"[{', '.join(map(format_value, value))}]"
         case MapValue(items):
             return f"{{{', '.join(f'{format_value(k)}: {format_value(x)}' for k, x in items)}}}"
+        case SetValue(elements):
+            return f"#{{{' '.join(map(format_value, elements))}}}"
+        case _BooleanKey():
+            return value.name.lower()
         case Symbol(text):
             return text
         case _:

@@ -6,7 +6,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ballotproof.model_check.observed.history.edn import EdnMapReader, EdnSyntaxError
-from ballotproof.model_check.observed.history.values import MapValue, Symbol, Value, format_value
+from ballotproof.model_check.observed.history.values import (
+    MapValue,
+    SetValue,
+    Symbol,
+    Value,
+    format_value,
+)
 
 NAMES = st.from_regex(r"[a-z*!?<>=][a-z0-9*!?<>=.-]{0,5}", fullmatch=True).filter(
     lambda x: x not in ("nil", "true", "false")
@@ -55,7 +61,7 @@ def elements(draw: st.DrawFn, depth: int = 3) -> tuple[Value, str]:
         return MapValue(tuple(items)), f"{{{text}}}"
     values, text = tuple(x for x, _ in inside), blank.join(x for _, x in inside)
     if kind == "set":
-        return Symbol(f"#{{{' '.join(sorted(map(format_value, values)))}}}"), f"#{{{text}}}"
+        return SetValue(tuple(sorted(values, key=format_value))), f"#{{{text}}}"
     return values, f"[{text}]" if kind == "vector" else f"({text})"
 
 
