@@ -19,7 +19,7 @@ from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
 from functools import cache
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
@@ -123,7 +123,9 @@ def _list_fields(kind: Any) -> dict[str, Callable[[], object] | None]:
     elif issubclass(kind, Struct):
         names, given = kind.__struct_fields__, kind.__struct_defaults__
         rows = [
-            (n, NODEFAULT, x.factory) if type(x).__name__ == "Factory" else (n, x, NODEFAULT)
+            (n, NODEFAULT, cast("Any", x).factory)
+            if type(x).__name__ == "Factory"
+            else (n, x, NODEFAULT)
             for n, x in zip(names, (NODEFAULT,) * (len(names) - len(given)) + given, strict=True)
         ]
     else:
