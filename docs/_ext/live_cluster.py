@@ -86,7 +86,7 @@ class LiveCluster(SphinxDirective):
         recording = {
             "script": script,
             "frames": frames,
-            "loader": loader if getattr(self.config, "playground", False) else None,
+            "loader": loader if self.config.playground else None,
         }
         data = msgspec.json.encode(recording).decode().replace("<", "\\u003c")
         head = "".join(f'<th scope="col">s{n}</th>' for n, _ in enumerate(frames[0].servers, 1))

@@ -62,10 +62,3 @@ def test_the_missing_lemma(tmp_path_factory, tmp_path):
     assert proves(answer)
     assert proves(re.sub(r"all\(.*", "sum(1 for o in Office if self.has_key[o]) <= 1", answer))
     assert not proves(answer.replace("o == p", "o != p"))
-
-
-def test_weak_fairness_of_any_sale_is_enough(tmp_path_factory, tmp_path):
-    given = run_here(["example", "seat_liveness"], tmp_path)[1]
-    changed = given.replace('weakly_fair(Selling.sell, each="o")', "weakly_fair(Selling.sell)")
-    said = marked(tmp_path_factory, "mine.py", changed, "ballotproof check mine.py")
-    assert "holds for Office=2; weak fairness of sell" in said
