@@ -15,7 +15,6 @@ EDITOR = re.compile(r"(?m)^```\{edit\} (\S+)\n((?::.*\n)*)")
 ANSWERS = {
     "first_check": ("        # ", "        "),
     "4_why_each_rule": ("# ", ""),
-    "7_members": ("len(self.log[s])", "self.commit[s]"),
     "8_your_own": ("receive(m)\n", "receive(m)\n    require(m.number > self.number[m.dest])\n"),
     "11_liveness": ('weakly_fair(Selling.sell, each="o")', "weakly_fair(Selling.sell)"),
     "from_tla": ("self.votes[s] |=", "require(not self.votes[s])\n    self.votes[s] |="),
@@ -33,6 +32,7 @@ BUGS = [
     ("6_log", "consistent", "return ", "return True or "),
     ("6_log", "appended", " or self.holds(log, m.prev_index + 1, entry.term)", ""),
     ("6_log", "up_to_date", "return ", "return True or "),
+    ("6_log", "advance_commit", "require(self.term_at(self.log[s], n) == self.term[s])", ""),
 ]
 
 
@@ -60,3 +60,15 @@ def test_the_model_of_an_editor_is_large_enough_to_show_a_bug(lesson, rule, old,
     (editor,) = (editor for editor in editors(lesson) if editor[1].get("rule") == rule)
     answer = check(*editor, old, new)
     assert answer["status"] == "violated", answer["report"]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "old", "new"),
+    [
+        ("2_voting", "require(not any(w.ballot == b for w in self.votes[a]))", ""),
+        ("7_members", "len(self.log[s])", "self.commit[s]"),
+    ],
+)
+def test_an_edit_that_a_lesson_calls_safe_holds(lesson, old, new):
+    (editor,) = editors(lesson)
+    assert check(*editor, old, new)["status"] == "holds"
