@@ -132,7 +132,7 @@ class LiveCluster extends HTMLElement {
     preact.render([
       this.timeControls(),
       this.faultControls(),
-      h("small", { class: "mode", role: "status" }, this.describeMode()),
+      this.runControls(),
       h("div", { role: "alert" }, failure && h("div", { class: "end" },
         h("strong", {}, failure.name ? TEXT.isFalse(failure.name) : TEXT.otherFailure), h("div", {}, failure.text))),
       h("div", { class: "board" },
@@ -176,7 +176,7 @@ class LiveCluster extends HTMLElement {
   }
 
   faultControls() {
-    const { timeline, send, acceptsCommands: usable } = this, { servers } = this.frame;
+    const { send, acceptsCommands: usable } = this, { servers } = this.frame;
     /** @param {(server: ServerView) => boolean} test */
     const nodes = (test) => servers.flatMap((server, i) => (test(server) ? [i + 1] : []));
     const [leader] = nodes((s) => s.role === "leader").sort((a, b) => servers[b - 1].term - servers[a - 1].term);
@@ -185,7 +185,13 @@ class LiveCluster extends HTMLElement {
       commandButton(TEXT.sendRequest, () => send("request", leader ?? 1), usable),
       commandButton(TEXT.stopLeader, () => send("stop", leader), usable && leader > 0),
       commandButton(TEXT.isolateLeader, () => send("partition", leader), usable && leader > 0 && !cutOff.includes(leader)),
-      commandButton(TEXT.repair, () => (send("restart", ...down), send("join", ...cutOff)), usable && down.length + cutOff.length > 0),
+      commandButton(TEXT.repair, () => (send("restart", ...down), send("join", ...cutOff)), usable && down.length + cutOff.length > 0));
+  }
+
+  runControls() {
+    const { timeline } = this;
+    return h("div", { class: "bar run" },
+      h("small", { class: "mode", role: "status" }, this.describeMode()),
       timeline.loader !== null && h("span", { class: "restart" },
         h(Menu, {
           label: TEXT.variant,

@@ -132,7 +132,7 @@ function Properties({ frame: { checks, failure } }) {
     h("small", {}, TEXT.properties),
     h("ul", {}, Object.entries(checks).map(([name, count]) => {
       const violated = failure?.name === name;
-      return h("li", { class: violated ? "violated" : "" },
+      return h("li", { class: violated ? "violated" : count ? "" : "unchecked" },
         h("span", { class: "mark", role: "img", "aria-label": violated ? TEXT.violated : TEXT.holds }, violated ? "✗" : "✓"),
         h("span", {}, h("b", {}, name), h("small", {}, TEXT.meanings[name])),
         h("small", { class: "count" }, TEXT.checked(count)));

@@ -48,7 +48,7 @@ const CLUSTER_ENGLISH = {
   /** @type {NoticeTexts} */
   notices: {
     leader: (s, term) => `${s} wins term ${term}.`,
-    candidate: (s, term) => `${s} times out, and asks for votes in term ${term}.`,
+    candidate: (s, term) => `${s} times out, and starts term ${term}.`,
     "pre-candidate": (s) => `${s} times out, and asks whether it could win.`,
     follower: (s, term) => `${s} becomes a follower in term ${term}.`,
     stop: (s) => `${s} crashes.`,
@@ -114,7 +114,7 @@ const CLUSTER_CHINESE = {
   },
   notices: {
     leader: (s, term) => `${s} 赢得任期 ${term}。`,
-    candidate: (s, term) => `${s} 超时，在任期 ${term} 请求投票。`,
+    candidate: (s, term) => `${s} 超时，开始任期 ${term}。`,
     "pre-candidate": (s) => `${s} 超时，询问自己能否获胜。`,
     follower: (s, term) => `${s} 成为任期 ${term} 的跟随者。`,
     stop: (s) => `${s} 宕机。`,

@@ -12,15 +12,16 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from .browser import build_site, press, serious, static, too_wide, with_modules, with_playground
+from .browser import MODULES, build_site, press, serious, static, too_wide, with_modules, with_playground
 
 PAGE = "tutorial/live_cluster"
 
 
 @pytest.fixture(scope="module")
-def site(browser, tmp_path_factory):
+def site(request, browser, tmp_path_factory):
+    """The page, in a build without Pyodide unless the test asks for one."""
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, f"index.md,{PAGE}.md")
+    build_site(folder, f"index.md,{PAGE}.md", playground=getattr(request, "param", False))
     with static(folder) as address:
         yield f"{address}/{PAGE}.html"
 
@@ -51,7 +52,7 @@ def play_until(cluster, event):
     seek(cluster, time)
 
 
-def test_the_recording_plays_by_keyboard_without_loading_python(tab, cluster):
+def test_the_recording_plays_by_keyboard_in_a_build_without_python(tab, cluster):
     expect(cluster.locator(".clock")).to_have_text("0 ms")
     cluster.get_by_role("button", name="next event").press("Enter")
     expect(having(cluster, "candidate")).to_have_text(["s1"])
@@ -63,9 +64,7 @@ def test_the_recording_plays_by_keyboard_without_loading_python(tab, cluster):
     expect(cluster.locator(".entry:not(.committed)")).to_have_text(["t2x=3"])
     cluster.get_by_role("slider").press("End")
     expect(having(cluster, "leader")).to_have_text(["s1"])
-
-    loaded = tab.evaluate("performance.getEntriesByType('resource').map((x) => x.name)")
-    assert sum(len(gzip.compress(tab.request.get(x).body())) for x in [tab.url, *loaded]) < 150_000
+    expect(cluster.locator(".commands button:not([aria-disabled=true])")).to_have_count(0)
     assert not too_wide(tab)
 
 
@@ -91,9 +90,13 @@ def test_axe_finds_nothing_serious(tab, cluster):
     assert not serious(tab)
 
 
+@pytest.mark.slow
 @with_playground
+@pytest.mark.parametrize("site", [True], indirect=True, ids=["pyodide"])
 def test_the_reader_takes_over_crashes_partitions_rewinds_and_breaks_raft(tab, cluster):
     """One test, because starting Python takes most of its time."""
+    loaded = tab.evaluate("performance.getEntriesByType('resource').map((x) => x.name)")
+    assert sum(len(gzip.compress(tab.request.get(x).body())) for x in [tab.url, *loaded]) < 150_000
     tab.route("**/runtime.json", lambda route: route.abort(), times=1)
     seek(cluster, 350)
     logs = cluster.locator(".entry").all_text_contents()
@@ -122,5 +125,7 @@ def test_the_reader_takes_over_crashes_partitions_rewinds_and_breaks_raft(tab, c
     press(cluster, "restart s2", "time out s2", "time out s2", "play")
     expect(cluster.get_by_role("alert")).to_contain_text("leader_completeness is false")
     expect(cluster.locator(".violated b")).to_have_text(["leader_completeness"])
+    assert not too_wide(tab)
+    assert not (MODULES.exists() and serious(tab))
     press(cluster, "previous event")
     expect(cluster.locator(".violated")).to_have_count(0)
