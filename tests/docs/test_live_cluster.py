@@ -12,7 +12,16 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from .browser import MODULES, build_site, press, serious, static, too_wide, with_modules, with_playground
+from .browser import (
+    MODULES,
+    build_site,
+    press,
+    serious,
+    static,
+    too_wide,
+    with_modules,
+    with_playground,
+)
 
 PAGE = "tutorial/live_cluster"
 
