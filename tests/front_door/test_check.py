@@ -168,6 +168,7 @@ def test_it_is_saved_by_suffix(tmp_path: Path) -> None:
     assert "src=" not in page
     data = page.partition('<script type="application/json">')[2].partition("</script>")[0]
     assert [m["call"] for m in json.loads(data)["moments"]][1:] == CALLS
+    assert json.loads(data)["end"][0] == "one_holder is false after 4 steps"
 
     drawing = ET.parse(tmp_path / "lease.svg").getroot()
     said = ["".join(text.itertext()) for text in drawing.iter("{http://www.w3.org/2000/svg}text")]
