@@ -22,6 +22,7 @@ from ..explore.resources import count_processors
 from ..frontend.discover import FoundProof, slug_of
 from ..frontend.unchecked import warn_of_overwritten_list, warn_of_unchecked_methods
 from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
+from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
 from ..induction.minimise import MinimalProof
@@ -442,6 +443,9 @@ def format_open_obligations(p: ProofResult, paint: Paint) -> Iterator[str]:
     yield ""
     for r in p.unproved:
         yield f"  {paint('open', r.name)}: {r.reason}"
+    if all(r.reason.startswith(NOT_INDUCTIVE) for r in p.unproved):
+        yield "  A lemma may be missing; `suggest` looks for one."
+        return
     yield "  An open proof obligation is neither proved nor refuted."
     yield "  `prove --bounded` looks for a counterexample to induction, and `suggest` for a lemma."
 

@@ -32,6 +32,10 @@ Cores = dict[str, tuple[str, ...] | None]
 obligation fails or is undecided."""
 
 
+NOT_INDUCTIVE = "not inductive"
+"""The start of the reason of a proof obligation that a finite instance refutes."""
+
+
 class NotInductive(Exception):
     """An obligation fails on a finite instance, so it cannot be proved."""
 
@@ -69,7 +73,7 @@ class OnDemand:
                 return made
             case ObligationStatus.FAILS:
                 raise NotInductive(
-                    f"false of the instance `{finite.model.name}`; "
+                    f"{NOT_INDUCTIVE} in the instance `{finite.model.name}`; "
                     f"`prove --bounded --cell {cell.name}` shows the step"
                 )
             case _:

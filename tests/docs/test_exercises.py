@@ -62,3 +62,9 @@ def test_the_missing_lemma(tmp_path_factory, tmp_path):
     assert proves(answer)
     assert proves(re.sub(r"all\(.*", "sum(1 for o in Office if self.has_key[o]) <= 1", answer))
     assert not proves(answer.replace("o == p", "o != p"))
+
+
+def test_the_proof_without_that_lemma_is_called_not_inductive(tmp_path):
+    said = run_here(["prove", "examples.seat_proof::Lemmas"], tmp_path)[1]
+    assert "sell/no_key_after_sale: not inductive in the instance `two offices`" in said
+    assert "neither proved nor refuted" not in said
