@@ -27,7 +27,14 @@ from msgspec import NODEFAULT, Struct, msgpack, structs
 
 from .errors import EncodingError, IncompatibleClass
 
-__all__ = ["SCALARS", "Codec", "EncodedAttribute", "is_record_class", "read_attributes"]
+__all__ = [
+    "SCALARS",
+    "Codec",
+    "EncodedAttribute",
+    "find_opaque_base",
+    "is_record_class",
+    "read_attributes",
+]
 
 SCALARS = frozenset({type(None), bool, int, float, str, bytes})
 MAX_DEPTH = 64
@@ -98,6 +105,16 @@ def is_record_class(kind: object) -> bool:
 
 
 @cache
+def find_opaque_base(kind: Any) -> type | None:
+    """Return a base class such as dict, whose instances hold data outside their attributes."""
+    is_native = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE, which no class statement sets
+    for base in kind.__mro__:
+        if base.__flags__ & is_native and base.__basicsize__ > object.__basicsize__:
+            return cast("type", base)
+    return None
+
+
+@cache
 def _list_slots(kind: type) -> tuple[str, ...]:
     return tuple(
         name
@@ -157,6 +174,10 @@ class Codec:
         self.classes: dict[str, type] = {}
         for kind in classes:
             self.classes.setdefault(kind.__name__, kind)
+        self.validates = any(
+            issubclass(x, Struct) and hasattr(x, "__post_init__") for x in self.classes.values()
+        )
+        """Whether decoding may run the user's validation, and so refuse what was encoded."""
 
     def encode(self, value: object) -> bytes:
         """Encode a value. **Errors** EncodingError."""
@@ -257,9 +278,14 @@ class _Writer:
         name = self._name_class(kind)
         if isinstance(x, Enum):
             return ["enum", name, self.write(x.value, depth)]
+        if not isinstance(x, tuple) and (base := find_opaque_base(kind)):
+            raise EncodingError(f"{name} cannot be encoded, because it extends {base.__name__}")
         self.records.add(kind)
         fields = _list_fields(kind)
-        values = {n: self.write(getattr(x, n), depth) for n in fields if hasattr(x, n)}
+        try:
+            values = {n: self.write(getattr(x, n), depth) for n in fields}
+        except AttributeError as error:
+            raise EncodingError(f"a {name} without field {error.name} cannot be encoded") from None
         others = sorted(getattr(x, "__dict__", {}).keys() - fields.keys())
         return ["record", name, values, {n: self.write(getattr(x, n), depth) for n in others}]
 

@@ -17,7 +17,14 @@ from typing import Any, Generic, TypeVar
 
 from msgspec import Struct
 
-from .codec import SCALARS, Codec, EncodedAttribute, is_record_class, read_attributes
+from .codec import (
+    SCALARS,
+    Codec,
+    EncodedAttribute,
+    find_opaque_base,
+    is_record_class,
+    read_attributes,
+)
 from .errors import EncodingError, IncompatibleClass, InvalidClass
 from .source_analysis import compute_fingerprint, find_nondeterministic_call
 
@@ -102,6 +109,11 @@ class Definition(Generic[T]):
         if not isinstance(typing.cast("object", kind), type):
             raise InvalidClass(f"pass the class {type(kind).__name__}, not an instance of it")
         self.kind, self.name = kind, kind.__name__
+        if base := find_opaque_base(kind):
+            raise InvalidClass(
+                f"{self.name} extends {base.__name__}, whose contents no snapshot would save; keep "
+                f"the {base.__name__} in an attribute"
+            )
         self.codec = Codec(_find_record_classes(kind))
         self.methods = {x.name: x for x in self._find_methods()}
         self._by_function = {x.function: x for x in self.methods.values()}

@@ -257,7 +257,8 @@ class ObjectMachine(StateMachine):
     def _start_audit(self, check: Check) -> None:
         try:
             state = self.definition.encode_state(self.instance)
-            self.definition.decode_state(state)  # a snapshot replaces the log, so it must be usable
+            if self.definition.codec.validates:  # a snapshot replaces the log, so it must be usable
+                self.definition.decode_state(state)
         except Exception as error:
             self.audit = None
             self.encoding_error = EncodingError(

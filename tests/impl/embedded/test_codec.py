@@ -50,7 +50,12 @@ class Doubled(msgspec.Struct):
         self.n *= 2
 
 
-CODEC = Codec([Colour, Rights, Pair, Job, Key, Doubled])
+@dataclass
+class Bag(list[int]):
+    name: str = ""
+
+
+CODEC = Codec([Colour, Rights, Pair, Job, Key, Doubled, Bag])
 
 ATOMS = st.one_of(
     st.none(),
@@ -128,13 +133,15 @@ def cyclic() -> list[Any]:
         ([threading.Lock()], "type lock cannot be encoded"),
         (type("Text", (str,), {})("a"), "type Text cannot be encoded"),
         (defaultdict(lambda: 1), "its factory is a class"),
+        (object.__new__(Job), "a Job without field payload"),
+        (Bag(), "it extends list"),
         (cyclic(), "contains itself"),
         (nested(100), "nested more than 64"),
         ("\ud800", "surrogate"),
         (make_dataclass("Other", [])(), "class Other is unknown"),
         (make_dataclass("Job", [])(), "two classes are named Job"),
     ],
-    ids=range(8),
+    ids=range(10),
 )
 def test_other_values_are_refused(value: object, message: str) -> None:
     with pytest.raises(EncodingError, match=message):

@@ -85,6 +85,7 @@ class HoldsFunction(Base):
         (NeedsArgument, "must work without arguments"),
         (HoldsFunction, "attribute hook: a value of type builtin_function_or_method"),
         (type("Empty", (), {}), "has no command"),
+        (type("Store", (Base, dict), {}), "Store extends dict"),
         (Base(), "not an instance"),
     ],
 )

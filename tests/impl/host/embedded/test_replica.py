@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import importlib
+import os
 import shutil
 import subprocess
 import sys
@@ -12,6 +13,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import pytest
@@ -30,7 +32,7 @@ from ballotproof.raft import (
     command,
 )
 from benchmarks.servers import free_addresses
-from tests.docs.pages import DOCS
+from tests.docs.pages import DOCS, ROOT
 from tests.impl.embedded.objects import Item, Ledger
 
 GUIDE = DOCS / "how_to" / "embed"
@@ -243,6 +245,56 @@ def test_a_cancelled_call_does_not_disturb_the_next(tmp_path: Path) -> None:
             assert await replica.call(Ledger.append, item=Item(2)) == 2
 
     asyncio.run(run())
+
+
+WRITER = """
+import sys, time
+from ballotproof.raft import Replica, Tuning
+from tests.impl.embedded.objects import Item, Ledger
+
+name, first, peers = sys.argv[1], int(sys.argv[2]), dict(zip(("s1", "s2", "s3"), sys.argv[3:]))
+options = {"insecure": True, "cluster": "test", "timeout": None, "tuning": Tuning(20, 300)}
+with Replica(Ledger, name, peers, name, **options) as replica:
+    for n in range(first, first + 5000):
+        print(n, replica.call(Ledger.append, Item(n)), flush=True)
+        time.sleep(0.01)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_acknowledged_commands_survive_killed_processes(tmp_path: Path) -> None:
+    """Each process prints the position that each of its commands got. A random one is killed twelve
+    times, and in the end every printed position must hold that command."""
+    cluster, chance, starts = Cluster(tmp_path, 3), Random(1), iter(range(0, 10**6, 10_000))
+    path = os.pathsep.join(filter(None, [str(ROOT), os.environ.get("PYTHONPATH")]))
+    record = tmp_path / "acknowledged"
+    with ExitStack() as stack:
+        output = stack.enter_context(record.open("ab"))
+
+        def start(name: str) -> subprocess.Popen[bytes]:
+            words = [sys.executable, "-c", WRITER, name, str(next(starts)), *cluster.peers.values()]
+            environment = os.environ | {"PYTHONPATH": path, "PYTHONUNBUFFERED": ""}
+            process = subprocess.Popen(words, cwd=tmp_path, stdout=output, env=environment)
+            stack.enter_context(process)
+            stack.callback(process.kill)
+            return process
+
+        processes = {name: start(name) for name in cluster.peers}
+        for _ in range(12):
+            size = record.stat().st_size + chance.randint(500, 2500)
+            wait_until(lambda size=size: record.stat().st_size > size)  # type: ignore[misc]
+            assert [x.poll() for x in processes.values()] == [None] * 3
+            name = chance.choice(list(processes))
+            processes[name].kill()
+            processes[name].wait()
+            processes[name] = start(name)
+    with cluster.running() as replicas:
+        items = replicas[0].call(Ledger.read)
+    assert len(set(items)) == len(items)
+    for line in record.read_text().splitlines():
+        number, place = map(int, line.split())
+        assert items[place - 1] == Item(number)
 
 
 # ------------------------------------------------------------------------------------ the guide
