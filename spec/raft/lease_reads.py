@@ -1,4 +1,4 @@
-"""Raft with reads under a lease: no messages, but clocks that can be relied on within a bound.
+"""Raft with reads under a leader lease: no messages, but clocks whose drift is bounded.
 
 **Problem** A round of heartbeats for each read, as in :mod:`.reads`, costs time.
 

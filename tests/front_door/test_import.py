@@ -84,3 +84,26 @@ def test_type_checkers_see_every_name(checker: str, tmp_path: Path) -> None:
     assert len(errors) == 1, run.stdout + run.stderr
     assert "chekc" in errors[0]
     assert "Result" in run.stdout
+
+
+WITHOUT_LLVMLITE = """
+import sys
+sys.modules["llvmlite"] = None
+from ballotproof import check
+from ballotproof.spec.commit.two_phase import ResourceManager, TwoPhase
+python = check(TwoPhase, {ResourceManager: 6}).verdict.evidence
+module = check(sys.argv[1]).verdict.evidence
+print(python.states, module.states, *("llvmlite" in x.engine_note for x in (python, module)))
+"""
+
+
+def test_check_keeps_interpreting_without_llvmlite(tmp_path: Path) -> None:
+    module = tmp_path / "Count.tla"
+    module.write_text(
+        "---- MODULE Count ----\nEXTENDS Naturals\nVARIABLE n\n"
+        "Init == n = 0\nNext == n' = (n + 1) % 5000\nSmall == n < 5000\n====\n"
+    )
+    module.with_suffix(".cfg").write_text("INIT Init\nNEXT Next\nINVARIANT Small\n")
+    command = [sys.executable, "-c", WITHOUT_LLVMLITE, module]
+    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert run.stdout.split() == ["50816", "5000", "True", "True"], run.stderr

@@ -11,8 +11,12 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
+from ....spec.lang.errors import Unsupported
 
+try:
+    import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
+except ImportError:  # as in a browser; the default engine then goes on interpreting
+    raise Unsupported("native code needs the package llvmlite: `pip install llvmlite`") from None
 __all__ = ["Tier", "compile_and_load", "compile_assembly", "load_object", "toolchain_identity"]
 
 
