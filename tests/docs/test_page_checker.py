@@ -80,6 +80,13 @@ def test_an_exercise_is_marked(goal, old, new, unmet):
     assert check_source(SEAT.replace(old, new), goal=goal)["unmet_goal"] == unmet
 
 
+def test_a_warning_about_a_line_that_the_reader_cannot_see_is_only_in_the_report():
+    source = SEAT.replace("<= 1", "<= 2\n\n    def unused(self) -> bool:\n        return True", 1)
+    assert "unused() is never called" in check_source(source)["warnings"]
+    answer = check_source(source, editable=(1, 5))
+    assert ("unused()" in answer["warnings"], "unused()" in answer["report"]) == (False, True)
+
+
 def test_a_model_without_properties_is_not_shown_as_holding():
     assert check_source(SEAT.replace("@invariant", ""))["status"] == "unknown"
 

@@ -154,3 +154,27 @@ def test_axe_finds_nothing_serious_in_a_result_or_an_error(tab, site, page):
         press(tab, "Check")
         says(tab, said)
         assert not serious(tab)
+
+
+CHECK_EXAMPLES = """async (names) => {
+  const { Python } = await import("./_static/playground/python.js"), python = new Python(), errors = [];
+  for (const name of names) {
+    const { text, file, model } = await (await fetch(`_static/playground/examples/${name}.json`)).json();
+    const answer = await python.call("page_checker.check_source", { source: text, file, model, max_states: 300 })
+      .catch((error) => ({ status: "error", report: error.message }));
+    if (answer.status === "error" || answer.model !== model) errors.push(`${name}: ${answer.report}`);
+  }
+  return errors;
+}"""  # noqa: E501  # JavaScript
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("broken", [False, True], ids=["protocols", "bugs"])
+def test_every_example_runs_in_the_browser(tab, site, broken):
+    tab.goto(f"{site}/playground.html")
+    options = tab.locator("optgroup option").all_text_contents()
+    names = [name for name in options if name.startswith("broken.") == broken]
+    assert len(names) > 40
+    errors = tab.evaluate(CHECK_EXAMPLES, names)
+    assert not errors, "\n\n".join(errors)

@@ -72,11 +72,14 @@ def check_source(
     model: str = "",
     properties: Sequence[str] = (),
     goal: str = "",
+    editable: tuple[int, int] = (1, sys.maxsize),
+    max_states: int = MAX_STATES,
     report: Callable[[int], None] = lambda states: None,
 ) -> Answer:
     """Check the named model of a source text, or its first if it has none of that name.
 
-    ``report`` is called with the number of states found so far.
+    ``editable`` is the first and last line that the reader sees; warnings about other lines of the
+    text are only in the full report. ``report`` is called with the number of states found so far.
     """
     answer: Answer = {}
     printed = io.StringIO()
@@ -90,11 +93,13 @@ def check_source(
             verdict = check(
                 chosen,
                 engine=Engine.INTERPRET,
-                limits=Limits(states=MAX_STATES),
+                limits=Limits(states=max_states),
                 report=lambda so_far: report(so_far.states),
                 coverage=True,
             )
             answer |= _describe_verdict(Result(chosen, verdict), chosen, path)
+            if isinstance(verdict, Holds | Unknown):
+                answer["warnings"] = _format_warnings(verdict, path, editable)
             if goal:
                 answer["unmet_goal"] = explain_unmet_goal(goal, verdict)
         except BallotproofError as error:
@@ -191,11 +196,22 @@ def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
     }
     if isinstance(verdict, Holds | Unknown):
         answer["status"] = "holds" if verdict and not verdict.evidence.cut_off else "unknown"
-        answer["warnings"] = "\n".join(format_warnings(verdict))
     if found is not None and found.behaviour is not None:
         title = headline(verdict)
         answer["trace"] = build_trace_data(title, found.behaviour, model.protocol, found.claim)
     return answer
+
+
+def _format_warnings(verdict: Verdict, path: Path, editable: tuple[int, int]) -> str:
+    first, last = editable
+    relevant = tuple(
+        warning
+        for warning in verdict.evidence.warnings
+        if (at := warning.place) is None or at.file != str(path) or first <= at.line <= last
+    )
+    return "\n".join(
+        format_warnings(verdict.with_evidence(replace(verdict.evidence, warnings=relevant)))
+    )
 
 
 def _describe_error(error: BallotproofError, path: Path) -> Answer:

@@ -167,13 +167,14 @@ export class Edit extends HTMLElement {
   async check() {
     if (running === this) return;
     running?.abandonCheck();
-    const { file, model, properties, goal } = this.source, source = this.fileText;
+    const { file, model, properties, goal, before, after } = this.source, source = this.fileText;
+    const editable = [before, source.slice(0, -after.length)].map((text) => text.split("\n").length);
     this.setRunning(true);
     this.result.classList.add("outdated");
     this.say(WORDS.checking);
     isWarm = true;
     try {
-      const request = { source, file, model, properties, goal };
+      const request = { source, file, model, properties, goal, editable };
       /** @type {Answer} */
       const answer = await python.call("page_checker.check_source", request, (states) =>
         this.say(states > 1 ? WORDS.searching(Number(states)) : WORDS.checking));

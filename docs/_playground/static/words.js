@@ -39,7 +39,7 @@ const CHINESE = {
   reset: "重置",
   share: "分享",
   download: "下载",
-  open: "在练习场中打开",
+  open: "在演练场中打开",
   example: "示例",
   model: "模型",
   code: "Python 代码。按 Ctrl+Enter 检查；先按 Escape 再按 Tab 可离开编辑器。",
