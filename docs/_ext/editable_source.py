@@ -116,7 +116,7 @@ def _split_at_rules(
             imports[home.__module__] = _import_missing_names(home.__module__, module, texts)
 
     for method in own.values():
-        first = min(x.lineno for x in (method, *method.decorator_list))
+        first = min([method.lineno, *(x.lineno for x in method.decorator_list)])
         lines[first - 1 : method.end_lineno] = [""] * ((method.end_lineno or 0) - first + 1)
     last_import = [x for x in tree.body if isinstance(x, ast.Import | ast.ImportFrom)][-1]
     lines[(last_import.end_lineno or 0) - 1] += "".join(imports.values())

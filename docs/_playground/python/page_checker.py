@@ -175,8 +175,8 @@ def _temporary_module(file: str, source: str) -> Iterator[Path]:
 def _shorten_paths(answer: Answer) -> None:
     """Name the package's files as the repository does; the worker's folders mean nothing here."""
     package = f"{Path(ballotproof.__file__).parent}/"
-    for key in ("report", "warnings"):
-        answer[key] = answer.get(key, "").replace(package, "")
+    answer["report"] = answer["report"].replace(package, "")
+    answer["warnings"] = answer.get("warnings", "").replace(package, "")
     for rule in answer["trace"]["rules"].values() if "trace" in answer else ():
         rule["place"] = rule["place"].removeprefix(package)
 
