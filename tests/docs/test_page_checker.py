@@ -127,6 +127,7 @@ for x in json.load(sys.stdin):
 """
 
 
+@pytest.mark.slow
 def test_the_files_that_the_browser_gets_suffice_for_every_kind_of_check(tmp_path):
     statuses = {
         "commit.two_phase": "holds",  # with a refinement
