@@ -55,17 +55,19 @@ class HintFile:
                 return msgpack.decode(data, type=Hints)
         return Hints()
 
-    def save(self, hints: Hints) -> None:
-        """Write the hints if they have changed. A failure is ignored: if the disk is full or
-        broken, the store reports it."""
+    def save(self, hints: Hints) -> bool:
+        """Write the hints if they have changed, and return whether they had. A failure is ignored:
+        if the disk is full or broken, the store reports it."""
         data = msgpack.encode(hints)
-        if self._is_ours and data != self._written:
-            with suppress(OSError):
-                if self._descriptor is None:
-                    self._descriptor = os.open(self.path, os.O_WRONLY | os.O_CREAT, 0o600)
-                head = MARK + zlib.crc32(data).to_bytes(4) + len(data).to_bytes(4)
-                os.pwrite(self._descriptor, head + data, 0)
-                self._written = data
+        if not self._is_ours or data == self._written:
+            return False
+        with suppress(OSError):
+            if self._descriptor is None:
+                self._descriptor = os.open(self.path, os.O_WRONLY | os.O_CREAT, 0o600)
+            head = MARK + zlib.crc32(data).to_bytes(4) + len(data).to_bytes(4)
+            os.pwrite(self._descriptor, head + data, 0)
+            self._written = data
+        return True
 
     def close(self) -> None:
         self._is_ours = False

@@ -42,8 +42,8 @@ log = logging.getLogger(__name__)
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
 LOOK_S = 0.1
-HINTS_S = 0.01
-"""The least time between two writes of the hints."""
+HINTS_S, HINTS_BURST = 0.01, 20
+"""The least time between two writes of the hints. After that many in a row it is LOOK_S."""
 CROWD = 16
 """With fewer waiting requests, passing a sync to a thread costs more than it gains."""
 
@@ -71,7 +71,7 @@ class NodeHost(ABC):
             node.witness.seen = hints.seen
             node.replay_logs(hints.committed)
         self._hint_timer: asyncio.TimerHandle | None = None
-        self._hints_changed = False
+        self._hints_changed, self._hint_writes = False, 0
         self._problems: list[Problem] = []
         self.loop = asyncio.get_running_loop()
         self.ended: asyncio.Future[None] = self.loop.create_future()
@@ -208,9 +208,14 @@ class NodeHost(ABC):
     def _save_hints(self) -> None:
         node, self._hint_timer = self.node, None
         if self._hints_changed:
-            self._hint_file.save(Hints(node.disk, node.list_committed(), node.witness.seen))
             self._hints_changed = False
-            self._hint_timer = self.loop.call_later(HINTS_S, self._save_hints)
+            hints = Hints(node.disk, node.list_committed(), node.witness.seen)
+            if self._hint_file.save(hints):
+                self._hint_writes += 1
+                wait = HINTS_S if self._hint_writes < HINTS_BURST else LOOK_S
+                self._hint_timer = self.loop.call_later(wait, self._save_hints)
+                return
+        self._hint_writes = 0
 
     def _schedule_wakeup(self, due: int) -> None:
         if self._alarm is not None:
