@@ -58,18 +58,18 @@ def _page_through(connection: HTTPConnection) -> str:
         read += len(page["kvs"])
     if read != count:
         raise RuntimeError(f"the pages have {read} keys, not {count}")
-    return f"{read:,} keys in pages of {PAGE_KEYS}"
+    return f"reads {read:,} keys in pages of {PAGE_KEYS}"
 
 
 def _read_first_pages(connection: HTTPConnection) -> str:
     for _ in range(100):
         _ask(connection, "kv/range", limit=10, **SPAN)
-    return "100 first pages of 10"
+    return "reads 100 first pages of 10"
 
 
 def _read_newest(connection: HTTPConnection) -> str:
     _ask(connection, "kv/range", limit=10, sort_target="MOD", sort_order="DESCEND", **SPAN)
-    return "the 10 newest keys"
+    return "reads the 10 newest keys"
 
 
 def _back_up(connection: HTTPConnection) -> str:
@@ -77,19 +77,26 @@ def _back_up(connection: HTTPConnection) -> str:
     with connection.getresponse() as response:
         if response.status != 200 or sum(b'"blob"' not in line for line in response):
             raise RuntimeError("the backup has failed")
-    return "a backup"
+    return "takes a backup"
+
+
+def _delete_quarter(connection: HTTPConnection) -> str:
+    deleted = _ask(connection, "kv/deleterange", key=b"k/", range_end=b"k/4")["deleted"]
+    return f"deletes {int(deleted):,} keys at once"
 
 
 def _term(cluster: Ours) -> int:
     return max(int(cluster.client(n).ask("maintenance/status")["raftTerm"]) for n in range(3))
 
 
-def _measure(cluster: Ours, read: Callable[[HTTPConnection], str], first: int) -> str:
+def _measure(cluster: Ours, request: Callable[[HTTPConnection], str], first: int) -> str:
     over, until = threading.Event(), time.monotonic() + LONGEST_S
+
+    connections = [cluster.client(n % 3).connect() for n in range(WRITERS)]
 
     def write(n: int) -> list[float]:
         waits: list[float] = []
-        with closing(cluster.client(n % 3).connect()) as connection:
+        with closing(connections[n]) as connection:
             while not over.wait(0.02) and (began := time.monotonic()) < until:
                 _ask(connection, "kv/put", key=_scatter(first + WRITERS * len(waits) + n))
                 waits.append(time.monotonic() - began)
@@ -99,7 +106,7 @@ def _measure(cluster: Ours, read: Callable[[HTTPConnection], str], first: int) -
     with ThreadPoolExecutor(WRITERS) as pool, closing(cluster.client(leader).connect()) as reader:
         writers, began = pool.map(write, range(WRITERS)), time.monotonic()
         try:
-            what, seconds = read(reader), time.monotonic() - began
+            what, seconds = request(reader), time.monotonic() - began
             time.sleep(2)  # an election would come within two timeouts
         finally:
             over.set()
@@ -115,7 +122,8 @@ def paging(folder: Path, keys: int) -> Iterator[str]:
         time.sleep(SETTLE_S)
         for n in range(3):
             eventually(partial(cluster.client(n).ask, "/health"))
-        yield "| a client reads at the leader | in | writes meanwhile | longest write | elections |"
+        yield "| a client of the leader | in | writes meanwhile | longest write | elections |"
         yield "| --- | --- | --- | --- | --- |"
-        for n, read in enumerate((_page_through, _read_first_pages, _read_newest, _back_up), 1):
-            yield _measure(cluster, read, keys + n * 1_000_000)
+        requests = _page_through, _read_first_pages, _read_newest, _back_up, _delete_quarter
+        for n, request in enumerate(requests, 1):
+            yield _measure(cluster, request, keys + n * 1_000_000)

@@ -38,7 +38,7 @@ from .settings import Limits, Tuning
 from .state_machine import GroupState, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
-from .watches import Watch, notify
+from .watches import BUDGET_CHANGES, CatchUpBudget, Watch, notify
 from .witness import Witness
 
 __all__ = ["Node", "TurnOutput"]
@@ -77,6 +77,7 @@ class Node:
         self.records: list[tuple[int, Record]] = []
         self.tasks: dict[Waiter, None] = {}
         self.watches: list[Watch] = []
+        self.watch_budget = CatchUpBudget()
         self.chores: Callable[[], None] = lambda: None
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
@@ -178,7 +179,8 @@ class Node:
         for replica in list(self.replicas.values()):
             replica.fire_timers()
             replica.send_to_leader()
-            replica.apply_committed()
+            if not replica.announce_slow_entries():
+                replica.apply_committed()
         self._snapshot_if_due()
         output = TurnOutput(self._early, self.records, self._late)
         self._early, self.records, self._late = {}, [], {}
@@ -232,6 +234,7 @@ class Node:
             self.witness.record_followers(replica.group, replica.stable)
             if replica.has_leader:
                 replica.led_at = self.now
+        self.watch_budget.changes = BUDGET_CHANGES
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
             watch.catch_up(self.replicas, self.now)

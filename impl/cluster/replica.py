@@ -252,10 +252,12 @@ class Replica:
         """Do not count the time in which this server was stalled as silence of the others.
 
         All servers stall together while they apply a large entry, which must not cause an election.
-        Waiting longer is always safe, also for a leader's lease.
+        The longer the stall, the more its length differs between them. Waiting longer is always
+        safe, also for a leader's lease.
         """
         self.led_at = min(self.led_at + stalled_ms, self.home.now)
-        latest = self.home.now + self.home.tuning.election_ms
+        timeout = self.home.tuning.election_ms
+        latest = self.home.now + min(max(timeout, stalled_ms // 2), 3 * timeout)
         for timer in (Timer.ELECTION, Timer.QUORUM):
             if (at := self.timers.get(timer, latest)) < latest:
                 self.timers[timer] = min(at + stalled_ms, latest)
@@ -343,6 +345,18 @@ class Replica:
             self.home.queue_message(to, self.group, note, early=early)
 
     # ------------------------------------------------------------------------ state machine
+    def announce_slow_entries(self) -> bool:
+        """If this leader may need long for a committed entry, tell the followers of the commit now,
+        and return True: the entry must wait until those messages have left. All servers then stall
+        together, and none misses the leader (:meth:`postpone_timeouts`)."""
+        if not (self.committed and self.is_leader):
+            return False
+        if not self.machine.may_be_slow(x.entry for x in self.committed if isinstance(x, Applied)):
+            return False
+        for to, (_, notice) in list(self.notices.items()):
+            self._send(to, notice)
+        return True
+
     def apply_committed(self) -> None:
         """Apply the committed entries that are also on this server's disk."""
         committed = self.committed

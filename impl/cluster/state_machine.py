@@ -106,6 +106,10 @@ _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
 
+MANY_KEYS = 20_000
+BULK = (b"range_end", *(x.__name__.encode() for x in (Revoke, Expire, Release, Drop)))
+"""The names that show in an entry if it has a command on a range or on the keys of a lease."""
+
 EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
@@ -170,6 +174,12 @@ class StateMachine:
         """Return a function that computes the present :meth:`snapshot`, on any thread."""
         state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
         return lambda: msgpack.encode((state, Raw(encode_keys())))
+
+    def may_be_slow(self, entries: Iterable[Entry]) -> bool:
+        """Guess, without decoding them, whether one of these entries touches many keys."""
+        return len(self.keys.versions) > MANY_KEYS and any(
+            isinstance(x.payload, bytes) and name in x.payload for x in entries for name in BULK
+        )
 
     def earliest_revision(self, span: Span) -> int:
         """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are

@@ -20,11 +20,20 @@ from .replica import Replica
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
-__all__ = ["Cursor", "Stream", "Watch", "WatchCreateRequest", "notify"]
+__all__ = [
+    "BUDGET_CHANGES",
+    "CatchUpBudget",
+    "Cursor",
+    "Stream",
+    "Watch",
+    "WatchCreateRequest",
+    "notify",
+]
 
 MOST_EVENTS, MOST_BYTES = 1000, 256 << 10
 """The limits of one message, which may be exceeded to complete its last revision."""
 PROGRESS_MS = 5000
+BUDGET_CHANGES = 100_000
 
 
 class WatchCreateRequest(Message, frozen=True):
@@ -59,6 +68,14 @@ class Cursor:
     epoch: int
 
 
+@dataclass(slots=True)
+class CatchUpBudget:
+    """How many more changes the watches that are far behind may search before the next heartbeat.
+    All watches of a server share it."""
+
+    changes: int = BUDGET_CHANGES
+
+
 @dataclass(slots=True, eq=False)
 class Watch:
     """One watch. ``permit`` raises a RequestError when the client may no longer read its keys. A
@@ -70,6 +87,7 @@ class Watch:
     stream: Stream
     send: Callable[[Answer], None]
     permit: Callable[[], None]
+    budget: CatchUpBudget
     progress_at: int = 0
     fail: Callable[[RequestError], None] | None = None
 
@@ -93,6 +111,10 @@ class Watch:
                     self.cancel(compact_revision=earliest)
                     return
             changes = keys.changes_since(min(c.next for c in here), MOST_EVENTS)
+            if len(changes) >= MOST_EVENTS:
+                if self.budget.changes <= 0:
+                    return
+                self.budget.changes -= len(changes)
             mine = [
                 kv
                 for kv in changes

@@ -306,7 +306,15 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     def check_permission() -> None:
         node.state.access.check_permission(call.current_user(), keys)
 
-    made = Watch(asked, cursors, call.client, call.send_to_stream, check_permission, node.now)
+    made = Watch(
+        asked,
+        cursors,
+        call.client,
+        call.send_to_stream,
+        check_permission,
+        node.watch_budget,
+        node.now,
+    )
     if call.requires_leader:
         made.fail = partial(send_error, call.client)
     made.send_response(max(m.keys.revision for _, m in machines), created=True)

@@ -6,6 +6,7 @@ import os
 import tempfile
 from base64 import b64decode
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from copy import copy
 from pathlib import Path
 from typing import Any
@@ -29,6 +30,8 @@ __all__ = [
     "write_backup",
 ]
 
+STATUS_S = 5.0
+
 
 def _format_table(rows: Sequence[Sequence[str]]) -> str:
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
@@ -39,20 +42,41 @@ def format_status(client: Client) -> str:
     """Ask each member for its status, and return a table with their problems below it."""
     rows = [["name", "url", "role", "term", "committed"]]
     problems: list[str] = []
-    for member in client.ask("cluster/member/list")["members"]:
-        one = copy(client)
-        one.urls, one.timeout_s, one.probes = member.get("clientURLs", []), 3.0, False
+    for member in _list_members(client):
+        urls = member.get("clientURLs", [])
         try:
-            said = one.ask("maintenance/status")
+            said = _ask_status(client, urls)
         except RequestFailed:
-            found = ["unreachable" if one.urls else "not started", "", ""]
+            found = ["unreachable" if urls else "not started", "", ""]
         else:
             role = "learner" if said.get("isLearner") else "follower"
             role = "leader" if said.get("leader") == member["ID"] else role
             found = [role, said.get("raftTerm", "0"), said.get("raftIndex", "0")]
             problems += [f"{member['name']}: {text}" for text in said.get("errors", ())]
-        rows.append([member["name"], "".join(one.urls), *found])
+        rows.append([member["name"], "".join(urls), *found])
     return "\n".join([_format_table(rows), *problems])
+
+
+def _list_members(client: Client) -> list[dict[str, Any]]:
+    """Return the members. A server without a leader may not know them: then return the servers that
+    answer at the client's URLs."""
+    try:
+        return list(client.ask("cluster/member/list")["members"])
+    except RequestFailed as error:
+        if str(error) != EtcdError.NO_LEADER().text:
+            raise
+    members: list[dict[str, Any]] = []
+    for url in client.urls:
+        with suppress(RequestFailed):
+            number = _ask_status(client, [url])["header"]["member_id"]
+            members.append({"ID": number, "name": f"s{number}", "clientURLs": [url]})
+    return members
+
+
+def _ask_status(client: Client, urls: list[str]) -> dict[str, Any]:
+    one = copy(client)
+    one.urls, one.timeout_s, one.probes = urls, STATUS_S, False
+    return one.ask("maintenance/status")
 
 
 def format_ranges(answer: dict[str, Any]) -> str:

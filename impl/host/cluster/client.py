@@ -64,9 +64,12 @@ class Client:
     def ask(self, path: str, **request: object) -> dict[str, Any]:
         """Send a request and return the answer. ``path`` is relative to ``/v3/``; bytes are sent as
         base64. **Errors** RequestFailed."""
-        urls = self.urls
+        urls, failure = self.urls, None
         while True:
-            url, connection = self._choose_server(urls)
+            try:
+                url, connection = self._choose_server(urls)
+            except RequestFailed as error:
+                raise failure or error from None
             urls = [x for x in urls if x != url] if path in READS else []
             if urls:
                 connection.sock.settimeout(min(READ_S, self.timeout_s))
@@ -75,6 +78,7 @@ class Client:
             except RequestFailed as error:
                 if not urls or error.status not in (0, HTTPStatus.SERVICE_UNAVAILABLE):
                     raise
+                failure = error
             else:
                 return answer
 

@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from ballotproof.impl.cluster import lease_timers, maintenance
+from ballotproof.impl.cluster import lease_timers, maintenance, node, state_machine, watches
 from ballotproof.impl.cluster.backup import read_backup, restore_records
 from ballotproof.impl.cluster.durable_state import (
     DurableState,
@@ -22,7 +22,7 @@ from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
 from ballotproof.impl.host.simulator.cluster import Reply, SimulatedCluster
 
-from .test_node import ALL, content, isolate, sharded, started, watching
+from .test_node import ALL, content, events, isolate, sharded, started, watching
 
 
 def ask_with_headers(world, n, path, request=None, **options):
@@ -254,6 +254,34 @@ def test_servers_that_stall_together_keep_their_leader(late_ms):
         server.resumes = world.now + 3000 + late_ms * (n == leader)
     world.run(8000)
     assert {x.node.first.core.term for x in world.up.values()} == {1}
+
+
+def test_a_leader_announces_a_large_deletion_before_it_applies_it(monkeypatch):
+    monkeypatch.setattr(state_machine, "MANY_KEYS", 0)
+    world, sizes = started(), []
+    leader = world.leader()
+    world.call(leader, "kv/put", key=b"a")
+    world.run(2000)
+    first = world.up[leader].node.first
+    index = first.machine.index + 1
+    world.tap = lambda _, __, letters: sizes.extend(
+        first.machine.keys.count(SPAN) for _, m in letters if getattr(m, "commit", 0) == index
+    )
+    assert world.call(leader, "kv/deleterange", **ALL)["deleted"] == "1"
+    assert sizes == [1, 1]
+
+
+def test_watches_that_are_far_behind_catch_up_between_heartbeats(monkeypatch):
+    monkeypatch.setattr(watches, "MOST_EVENTS", 2)
+    monkeypatch.setattr(node, "BUDGET_CHANGES", 4)
+    world, keys = started(1), [b"%02d" % n for n in range(20)]
+    for key in keys:
+        world.call(0, "kv/put", key=key)
+    world.run(100)
+    both = [watching(world, 0, **ALL, start_revision=1) for _ in range(2)]
+    assert sum(len(events(x)) for x in both) == 4
+    world.run(1000)
+    assert [events(x) for x in both] == [keys, keys]
 
 
 def test_lease_timers_expire_what_a_scan_of_all_leases_would(monkeypatch):

@@ -117,6 +117,24 @@ def test_a_lost_majority_is_restored(cluster, source):
     assert cluster.client(1).ask("kv/put", key=b"a")["header"]["revision"] == "1000000003"
 
 
+def test_a_survivor_without_hints_gives_its_status_and_a_backup_but_no_empty_reads(cluster):
+    read_colour(cluster, 0)
+    for n in (2, 1, 0):
+        cluster.kill(n)
+    (cluster.config(0).data / "hints").unlink()
+    cluster.start(0)
+    eventually(lambda: cluster.client(0).ask("/livez"))
+    eventually(lambda: '"kind":"no_leader"' in get(cluster, 0, "/health"))
+    status, read, backup, inspected = (
+        CliRunner().invoke(main, f"cluster {words}").output
+        for words in ("status", "get --serializable colour", "backup b", "inspect b")
+    )
+    assert re.search(r"s1 .* follower[^$]*no leader", status)
+    assert ("no server is reachable" in read, "no leader" in read) == (False, True)
+    assert "no leader confirmed" in backup
+    assert re.search(r" 0 +\d+ +2 +1 +0 ", inspected)
+
+
 def test_a_full_store_is_emptied_and_a_server_is_moved(cluster, caplog):
     ask = cluster.client(0).ask
     for key in (b"cache/1", b"cache/2", b"cache/3"):
