@@ -109,7 +109,7 @@ class Definition(Generic[T]):
         if not isinstance(typing.cast("object", kind), type):
             raise InvalidClass(f"pass the class {type(kind).__name__}, not an instance of it")
         self.kind, self.name = kind, kind.__name__
-        if base := find_opaque_base(kind):
+        if base := find_opaque_base(typing.cast("Any", kind)):
             raise InvalidClass(
                 f"{self.name} extends {base.__name__}, whose contents no snapshot would save; keep "
                 f"the {base.__name__} in an attribute"
