@@ -101,7 +101,7 @@ def _load_comparable(model: TlaModel) -> TlaSystem:
 
 
 def _properties(model: Model) -> list[NamedFormula]:
-    return [*model.invariants, *model.properties, *filter(None, [model.postcondition])]
+    return [*model.invariants, *model.properties, *model.postconditions, *model.possible]
 
 
 def _definition_closure(claim: NamedFormula, model: Model) -> list[object]:

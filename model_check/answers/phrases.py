@@ -52,7 +52,7 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
         case StopReason.SOLVER:
             return "the solver gave up"
         case StopReason.CONSTRAINT:
-            return "liveness is undecided, because a constraint excludes states"
+            return "no behaviour within the constraints violates liveness; others were not explored"
         case StopReason.VIEW:
             return "liveness is undecided, because VIEW merges distinct states"
         case StopReason.NOTHING:

@@ -23,6 +23,7 @@ from .verdict import (
     DeadAction,
     Evidence,
     ExitCode,
+    FalseAssumptionError,
     Holds,
     Unknown,
     Verdict,
@@ -76,6 +77,8 @@ class ModelResult:
         if self.outcome is None:
             if isinstance(self.error, InternalError):
                 return ExitCode.INTERNAL
+            if isinstance(self.error, FalseAssumptionError):
+                return ExitCode.ASSUMPTION
             is_usage = isinstance(self.error, Unsupported | UsageError)
             return ExitCode.USAGE if is_usage else ExitCode.SPEC
         return self.outcome.code

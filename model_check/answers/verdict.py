@@ -17,6 +17,7 @@ from typing import ClassVar, Literal, Self, assert_never
 
 from ...spec.lang import model as expected
 from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import UsageError
 from ..explore.property_checks import PropertyKind
 from ..explore.search import StopReason
 from .counterexample import Counterexample
@@ -30,6 +31,7 @@ __all__ = [
     "Deadlocked",
     "Evidence",
     "ExitCode",
+    "FalseAssumptionError",
     "Holds",
     "Property",
     "Unknown",
@@ -77,6 +79,10 @@ class ExitCode(IntEnum):
     """A bug in ballotproof, or two engines that disagree. Please report it."""
     INTERRUPTED = 130
     """Stopped by Ctrl-C."""
+
+
+class FalseAssumptionError(UsageError):
+    """A false assumption stops a command before it has a model to give a verdict on."""
 
 
 SEVERITY = (

@@ -15,7 +15,7 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.phrases import count
-from ..answers.verdict import ExitCode
+from ..answers.verdict import ExitCode, FalseAssumptionError
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import NoEffect
 from .options import Options
@@ -63,6 +63,8 @@ def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
             return str(error), ExitCode.SPEC
         case CheckpointError():
             return f"error: {error}", ExitCode.SPEC
+        case FalseAssumptionError():
+            return f"error: {error}", ExitCode.ASSUMPTION
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
         case _:

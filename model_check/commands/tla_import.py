@@ -19,11 +19,11 @@ from pathlib import Path
 
 import click
 
-from ...spec.lang.errors import SOURCE_MAPS, Span, UsageError
+from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import drop_properties, restrict
-from ..answers.verdict import AssumptionFalse
+from ..answers.verdict import AssumptionFalse, FalseAssumptionError
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
@@ -41,7 +41,7 @@ def import_model(found: FoundModule) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
-    UsageError if an ASSUME is false.
+    FalseAssumptionError if an ASSUME is false.
     """
     source, translation = _translate(found.model)
     for warning in translation.warnings:
@@ -74,7 +74,7 @@ def import_proof(found: FoundModule) -> FoundProof:
 def _translate(model: TlaModel) -> tuple[tla.Model, translator.ImportResult]:
     verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
     if isinstance(verdict, AssumptionFalse):
-        raise UsageError(
+        raise FalseAssumptionError(
             f"{model.path} cannot be imported, because the assumption {verdict.assumption} is "
             f"false of its constants; `ballotproof check {model.path}` shows it"
         )

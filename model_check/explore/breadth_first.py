@@ -90,7 +90,6 @@ class BreadthFirst(Search):
         )
         self._key = key_function(system)
         self._step_constraint = system if isinstance(system, StepConstraint) else None
-        self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
         self._plain = system.key is None and self._step_constraint is None
         self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
         self._batches = self._plain and self.orbit is None and self.limits == NO_LIMITS
@@ -123,8 +122,7 @@ class BreadthFirst(Search):
 
     def _visit_initial(self, state: State) -> None:
         self._looking_at = state
-        if not self._is_excluded_now(state, NO_PARENT):
-            self._visit_if_new(state, NO_PARENT, self.claims.check_initial_state)
+        self._visit_if_new(state, NO_PARENT, self.claims.check_initial_state)
 
     def _flush_action_counts(self) -> None:
         """Add up the action counts. States that take the same actions are counted together."""
@@ -226,39 +224,20 @@ class BreadthFirst(Search):
         """Take the steps out of a state, with keys and step constraints, in the order of TLC."""
         constraint, taken = self._step_constraint, set[State]()
         for action, _, target in steps:
-            if target in taken and not self._reevaluates:
+            if target in taken:
                 continue
             taken.add(target)
             self._looking_at = target
             self.report_progress()
-            excluded = self._is_excluded_now(target, number)
             if broken := self.claims.check_step(state, target):
                 self.record_violations(broken, partial(self._path_to, number, target))
-            if excluded:
-                continue
             if constraint is None or constraint.allows(state, target):
-                if self._reevaluates:
-                    self.result.admitted_steps.add((state, target))
                 self._visit_if_new(target, number, self.claims.check_state, action)
             else:
                 self.result.cut |= target != state
                 self.record_violations(
                     self.claims.check_state(target), partial(self._path_to, number, target)
                 )
-
-    def _is_excluded_now(self, state: State, parent: int) -> bool:
-        """If the system reevaluates, check the constraint of every generated state, known or not.
-
-        An excluded state has its invariants checked, and may satisfy the constraint later.
-        """
-        if not self._reevaluates or self.system.within(state):
-            return False
-        self._outside.add(state)
-        self._met_outside = len(self._outside)
-        self.record_violations(
-            self.claims.check_state(state), partial(self._path_to, parent, state)
-        )
-        return True
 
     def _visit_if_new(
         self,
@@ -268,7 +247,7 @@ class BreadthFirst(Search):
         action: str | None = None,
     ) -> None:
         key = self._key(state)
-        if key not in self._store and (self._reevaluates or key not in self._outside):
+        if key not in self._store and key not in self._outside:
             self._visit_new_state(state, key, parent, judge, action)
 
     def _take_plain_steps(self, number: int, state: State, steps: Steps) -> None:
@@ -316,7 +295,7 @@ class BreadthFirst(Search):
         action: str | None = None,
     ) -> None:
         """Check a new state, and store it if it satisfies the constraint."""
-        if self._reevaluates or self.system.within(state):
+        if self.system.within(state):
             self._enforce_limits()
             broken = judge(state)
             number = self._store.add(state, parent, key)

@@ -15,7 +15,7 @@ from ..engine import Engine
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, Limits, Path, Stopped, StopReason
-from ..explore.system import NoEffect
+from ..explore.system import NoEffect, State
 from ..explore.takeover import search_if_small
 from ..models import TlaModel
 from ..plan import Order, Plan, refuse_fingerprints_for_liveness
@@ -26,9 +26,11 @@ from ..tla.assumptions import (
     reset_registers,
 )
 from ..tla.evaluate.evaluator import Evaluator
-from ..tla.evaluate.registers import REGISTERS
-from ..tla.evaluate.values import Function, Value
+from ..tla.evaluate.registers import REGISTERS, CounterUnavailable
+from ..tla.evaluate.values import Value
 from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
+from ..tla.ordered_search import OrderedSearch
+from ..tla.postconditions import check_postconditions
 from ..tla.system import TlaSystem, unwrap
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
@@ -38,12 +40,18 @@ __all__ = ["LoadedModule"]
 SMALL_STATES, SMALL_CPU_S = 64, 0.02
 """AUTO starts again in native code after this many states, or this much processor time."""
 
+REPEATED_STEPS = 20_000
+"""A native search under a VIEW is repeated in TLC's order if it has taken at most so many steps."""
+VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
+"""A search that confirms one under a VIEW may find this many times the states, and so many more."""
+
 EVALUATOR = "evaluate"
 NO_SYMMETRY = NoEffect(
     "--symmetry has no effect, as the configuration has no SYMMETRY",
     advice="for a set S of model values, define `Perms == Permutations(S)` (EXTENDS TLC) and add "
     "`SYMMETRY Perms` to the .cfg",
 )
+NOTHING_CACHED = "--no-cache has no effect: only the kernel that all modules share is ever cached"
 MORE_MEMORY = "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY"
 
 
@@ -67,6 +75,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         """The first line that may distinguish the values that SYMMETRY permutes."""
         self.unreduced: tuple[TlaSystem, Exploration] | None = None
         """The search without SYMMETRY that such a line has made necessary."""
+        self._ordered: OrderedSearch | None = None  # the latest
+        self._exited = False
+        self._rests_on_view = False
         self._start_s = time.monotonic()
         self._after_assumptions: dict[Value, Value] = {}  # the registers
         self._after_search: dict[Value, Value] = {}
@@ -96,10 +107,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if false is not None:
             name, place = false
             return self.assumption_false(name, f"It is false of these constants ({place}).")
-        if model.next is not None:
+        if model.next is not None and (model.root.variables or model.initial):
             self._after_assumptions = dict(REGISTERS)
             return None
-        checks = model.invariants or model.properties or model.postcondition
+        checks = model.invariants or model.properties or model.postconditions or model.possible
         if model.root.variables or model.initial or checks:
             raise no_behaviours_error(model)
         evidence = self.describe_instance()
@@ -123,20 +134,28 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.system = self._build_system(symmetry=self.plan.walks is None)
         self.claims = self._select_properties(self.system)
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
+        if self.plan.engine is Engine.PYTHON:
+            self.engine_note = "for a module, --engine python means the evaluator"
         if self.plan.order is Order.DEPTH_FIRST:
             self._refuse_depth_first()
 
-    def _build_system(self, *, symmetry: bool) -> TlaSystem:
+    def _build_system(self, *, symmetry: bool, view: bool = True) -> TlaSystem:
         with self.machine.translating_errors():
             system = TlaSystem(
                 self.machine,
                 symmetry=symmetry,
+                view=view,
+                ordered=self.plan.walks is None,
                 safety_only=self.settings.safety_only,
                 reports_all=self.plan.keep_going,
                 sampling=self.plan.walks is not None,
             )
-        REGISTERS.update(self._after_assumptions)
+        self._restore_registers(self._after_assumptions)
         return system
+
+    def _restore_registers(self, saved: dict[Value, Value]) -> None:
+        REGISTERS.clear()
+        REGISTERS.update(saved)
 
     def _select_properties(self, system: TlaSystem) -> PropertyChecker:
         return PropertyChecker(system, deadlock=self.deadlock, skip_violated=True)
@@ -144,8 +163,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _refuse_depth_first(self) -> None:
         needs_order = {
             'TLCGet("level")': self.machine.x.asks_level,
-            "TLCSet in an invariant or a constraint": self.system.reevaluates,
-            "a POSTCONDITION": self.model.postcondition is not None,
+            "_POSSIBLE": self.model.possible,
+            "TLCGet or TLCSet during the search": self.system.reevaluates,
+            "a POSTCONDITION": self.model.postconditions,
         }
         for what, is_used in needs_order.items():
             if is_used:
@@ -159,7 +179,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
+        if system.formulas.view is not None and self.engine != EVALUATOR:
+            found = self._confirm_in_tlc_order(found)
         self._after_search = dict(REGISTERS)
+        self._exited = self._ordered is not None and self._ordered.exited
+        self._rests_on_view = system.formulas.view_may_merge
         if not (system.formulas.group and found.complete):
             return found
         from ..tla.symmetry import find_asymmetry  # noqa: PLC0415  # only with SYMMETRY
@@ -169,6 +193,47 @@ class LoadedModule(LoadedModel[TlaSystem]):
             discard_checkpoint(self.plan, found)
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
+
+    def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
+        """Of the states that a VIEW merges, only the first is explored, and native code has its
+        own order. Repeat a small search in TLC's, and return that result if it differs."""
+        if not found.complete or found.findings or found.transitions > REPEATED_STEPS:
+            return found
+        if not self.system.formulas.view_may_merge:
+            return found
+        limits = replace(self.limits, states=_room_beyond(found.states))
+        system = self._build_system(symmetry=True)
+        again = self._search_in_order(system, self._select_properties(system), limits)
+        if not again.findings and (again.stopped or again.levels == found.levels):
+            return found
+        discard_checkpoint(self.plan, found)
+        self.system, self.engine = system, EVALUATOR
+        self.engine_note = "the result under this VIEW depends on the order of the search"
+        again.seconds += found.seconds
+        return again
+
+    def _search_in_order(
+        self,
+        system: TlaSystem,
+        claims: PropertyChecker,
+        limits: Limits,
+        *,
+        duplicates: bool = False,
+        watches_queue: bool = False,
+    ) -> Exploration:
+        keep_going = self.plan.keep_going
+        self._ordered = OrderedSearch(
+            system, claims, limits, keep_going=keep_going, report=self.report, duplicates=duplicates
+        )
+        self._ordered.watches_queue = watches_queue
+        return self._ordered.run()
+
+    def _search_with_evaluator(
+        self, system: TlaSystem, claims: PropertyChecker, limits: Limits
+    ) -> Exploration:
+        if self.plan.is_breadth_first and system.needs_tlc_order:
+            return self._search_in_order(system, claims, limits)
+        return self.search_interpreted(system, claims, limits)
 
     def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
         """Search again without SYMMETRY, for the verdict. Unless that finds a violation, the counts
@@ -183,48 +248,54 @@ class LoadedModule(LoadedModel[TlaSystem]):
         return result
 
     def _run_engine(
-        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
+        self,
+        system: TlaSystem,
+        claims: PropertyChecker,
+        resources: Resources,
+        limits: Limits | None = None,
     ) -> Exploration:
         """Search with the evaluator while the model is small, and otherwise in native code."""
         engine, start_s = self.plan.engine, time.monotonic()
-        self.engine = EVALUATOR
-        with limit_time(self.limits.seconds):
+        self.engine, limits = EVALUATOR, limits or self.limits
+        with limit_time(limits.seconds):
             try:
                 if engine is Engine.NATIVE:
-                    found = self._search_natively(system, claims, resources)
+                    found = self._search_natively(system, claims, resources, limits)
                 elif engine is Engine.AUTO and self.plan.is_breadth_first:
-                    found = self._search_automatically(system, claims, resources)
+                    found = self._search_automatically(system, claims, resources, limits)
                 else:
-                    found = self.search_interpreted(system, claims, self.limits)
+                    found = self._search_with_evaluator(system, claims, limits)
             except (DeadlineReached, Stopped):  # while compiling, or while rebuilding a path
                 found = Exploration(stopped=StopReason.TIME)
         found.seconds = max(found.seconds, time.monotonic() - start_s)
         return found
 
     def _search_automatically(
-        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
+        self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
             with suppress(BudgetExceeded), speculative():
                 small = search_if_small(
                     system,
                     claims.fresh_copy(),
-                    self.limits,
+                    limits,
                     most_states=SMALL_STATES,
                     most_cpu_s=SMALL_CPU_S,
                     keep_going=self.plan.keep_going,
                     report=self.report,
                 )
+                if small is not None and system.formulas.view is not None:
+                    return self._search_in_order(system, claims.fresh_copy(), limits)
                 if small is not None:
                     return small
         try:
-            return self._search_natively(system, claims.fresh_copy(), resources)
+            return self._search_natively(system, claims.fresh_copy(), resources, limits)
         except Unsupported as reason:
             self.engine_note = str(reason).removesuffix("; the engine interpret can")
-        return self.search_interpreted(system, claims.fresh_copy(), self.limits)
+        return self._search_with_evaluator(system, claims.fresh_copy(), limits)
 
     def _search_natively(
-        self, system: TlaSystem, claims: PropertyChecker, resources: Resources
+        self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         self._refuse_side_effects(system)
         from ..tla.native.entry import search_natively  # noqa: PLC0415  # loads the kernel
@@ -232,7 +303,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         found = search_natively(
             system,
             claims,
-            self.limits,
+            limits,
             keep_going=self.plan.keep_going,
             report=self.report,
             resources=resources,
@@ -261,7 +332,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _refuse_side_effects(self, system: TlaSystem) -> None:
         what = self.machine.x.impure
         if system.has_side_effects:
-            what = "TLCGet or TLCSet in a constraint or an invariant"
+            what = "_POSSIBLE" if self.model.possible else "TLCGet or TLCSet during the search"
         if what:
             raise Unsupported(f"native code cannot take {what}; the engine interpret can")
 
@@ -270,12 +341,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     # ------------------------------------------------------------------------ after the search
     def check_behaviours(self, found: Exploration) -> Exploration:
+        uses_counterexample = "CounterExample" in self.model.root.facts.used  # it is always empty
         try:
             with limit_time(self.limits.seconds), self.machine.translating_errors():
                 found.findings += self._check_initial_predicates()
                 if self.claims.liveness and (self.plan.keep_going or not found.findings):
                     found = self._check_liveness(found)
-                self._check_postcondition(found)
+                if not found.findings or (self.plan.keep_going and not uses_counterexample):
+                    found.findings += self._check_postconditions(found)
         except (DeadlineReached, Stopped):
             found.stopped = StopReason.TIME
         except MemoryError:
@@ -300,12 +373,24 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaProperties, reads_counters  # noqa: PLC0415  # likewise
 
-        system, graph = self._search_whole_graph(found)
+        if self._exited:
+            return replace(found, stopped=StopReason.CONSTRAINT)
+        queue_sizes: dict[State, set[int]] = {}
+        if watches_queue := reads_counters(self.system):
+            system = self._build_system(symmetry=False)
+            graph = self._search_in_order(
+                system, PropertyChecker(system, ()), self.limits, watches_queue=True
+            )
+            assert self._ordered is not None
+            queue_sizes = self._ordered.queue_sizes
+        else:
+            system, graph = self._search_without_view(found) or self._search_whole_graph(found)
+        self._restore_registers(self._after_assumptions)  # other counters have no value here
         if graph.stopped is not None:
             return replace(found, stopped=graph.stopped, stopped_by=graph.stopped_by)
-        properties, names = TlaProperties(system, graph), self.claims.liveness
+        properties, names = TlaProperties(system, graph, queue_sizes), self.claims.liveness
         cut = found.cut or graph.cut or graph.outside > found.outside
         result = replace(found, expanded=graph.expanded, cut=cut)
         check_liveness(
@@ -318,9 +403,24 @@ class LoadedModule(LoadedModel[TlaSystem]):
             sift=graph.sifter and graph.sifter(graph, names),
         )
         _merge_validation(result, found, graph)
-        if self.model.view is not None and not result.findings and result.long_run:
+        merged = system.formulas.view_may_merge and not watches_queue
+        if merged and not result.findings and result.long_run:
             result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
         return result
+
+    def _search_without_view(self, found: Exploration) -> tuple[TlaSystem, Exploration] | None:
+        """Return a search without VIEW and SYMMETRY, unless that has far more states, or the VIEW
+        tells the levels of a state apart."""
+        if self.system.formulas.view is None or self.machine.x.asks_level:
+            return None
+        if self.system.reevaluates:
+            return None
+        reduced = found.states * (1 + len(self.system.formulas.group))
+        system, graph = self._search_for_graph(found, view=False, most_states=_room_beyond(reduced))
+        if graph.stopped is StopReason.STATES:
+            return None
+        self._rests_on_view &= graph.states != found.states
+        return system, graph
 
     def _search_whole_graph(self, found: Exploration) -> tuple[TlaSystem, Exploration]:
         """Return a search without SYMMETRY: a cycle of orbits need not be a cycle of states."""
@@ -328,26 +428,30 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self.system, found
         if self.unreduced is not None:
             return self.unreduced
-        system, engine = self._build_system(symmetry=False), self.engine
+        return self._search_for_graph(found, view=True, most_states=self.limits.states)
+
+    def _search_for_graph(
+        self, found: Exploration, *, view: bool, most_states: int | None
+    ) -> tuple[TlaSystem, Exploration]:
+        system, engine = self._build_system(symmetry=False, view=view), self.engine
+        limits = replace(self.limits, states=most_states)
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
-        graph = self._run_engine(system, PropertyChecker(system, ()), resources)
+        graph = self._run_engine(system, PropertyChecker(system, ()), resources, limits)
         self.engine = engine
         found.seconds += graph.seconds
         return system, graph
 
-    def _check_postcondition(self, found: Exploration) -> None:
-        """A POSTCONDITION mostly says that the search got far enough. If it is false, the path to
-        the last state shows where the search ended."""
-        claim = self.model.postcondition
-        if claim is None:
-            return
-        figures = {"diameter": len(found.levels), "distinct": found.states, "queue": 0}
-        REGISTERS.update(self._after_search)
-        REGISTERS.update(figures)
-        REGISTERS["stats"] = Function(figures)
-        if self.machine.evaluate_constant(claim.formula, claim.scope) is not True:
-            path = found.last_path and found.last_path()
-            found.findings.append(Finding(PropertyKind.REACHABLE, claim.name, path))
+    def _check_postconditions(self, found: Exploration) -> list[Finding]:
+        self._restore_registers({"started": self._start_s, **self._after_search})
+        with suppress(CounterUnavailable):
+            return list(check_postconditions(self.machine, found))
+        system = self._build_system(symmetry=True)  # count the generated states as TLC does
+        again = self._search_in_order(
+            system, PropertyChecker(system, ()), self.limits, duplicates=True
+        )
+        if again.stopped is not None:
+            raise Stopped(again.stopped)
+        return list(check_postconditions(self.machine, again))
 
     # ---------------------------------------------------------------------------------- report
     def shorten(self, finding: Finding) -> Finding:
@@ -360,8 +464,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def describe_violation(self, finding: Finding) -> Violation:
         model = self.model
-        named = (*model.invariants, *model.properties, model.postcondition)
-        place = next((str(c.at) for c in named if c and c.name == finding.name), None)
+        named = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
+        place = next((str(c.at) for c in named if c.name == finding.name), None)
         claim = ViolatedProperty(finding.kind, finding.name, place=place, is_mapping=False)
         behaviour = (
             None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
@@ -371,10 +475,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def describe_instance(self) -> Evidence:
         name, walks = self.model.root.module.name, self.plan.walks
         trusted = bool(self.asymmetric_line) and self.settings.symmetry is True
+        unproved = {"SYMMETRY": trusted, "VIEW": self._rests_on_view}
+        provisos = [f"if {what} is sound" for what, applies in unproved.items() if applies]
+        provisos += ['until TLCSet("exit") ends the search'] * self._exited
         remarks = Remarks(
             reference="the evaluator",
-            proviso="if SYMMETRY is sound" if trusted else "",
-            notes=tuple(self._describe_symmetry()),
+            proviso=" and ".join(provisos),
+            notes=(*self._describe_symmetry(), *[NOTHING_CACHED] * (not self.plan.cache)),
         )
         return Evidence(
             model=name,
@@ -401,7 +508,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             yield NO_SYMMETRY
         if unused := ", ".join(self.model.unused):
             yield NoEffect(f"in the configuration, and not in the module: {unused}")
-        yield from map(NoEffect, self.model.root.library.misnamed)
+        yield from map(NoEffect, self.model.root.library.warnings)
 
     def describe_search(self, found: Exploration) -> Evidence:
         evidence = super().describe_search(found)
@@ -431,11 +538,16 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 PropertyKind.LIVENESS: with_liveness and parts.long_run,
             }
             checked += [Property(kind, name) for kind, is_checked in kinds.items() if is_checked]
-        if self.model.postcondition is not None and self.plan.walks is None:
-            checked.append(Property(PropertyKind.REACHABLE, self.model.postcondition.name))
+        if self.plan.walks is None:
+            final = (*self.model.postconditions, *self.model.possible)
+            checked += [Property(PropertyKind.REACHABLE, claim.name) for claim in final]
         if self.deadlock:
             checked.append(Property(PropertyKind.DEADLOCK, "no deadlock"))
         return tuple(checked)
+
+
+def _room_beyond(states: int) -> int:
+    return VIEW_FACTOR * states + VIEW_ALLOWANCE
 
 
 def _saved_without_symmetry(resources: Resources) -> bool:

@@ -68,7 +68,7 @@ def no_behaviours_error(model: Model) -> TlaError:
     )
 
 
-def load_system(model: Model) -> TlaSystem:
+def load_system(model: Model, *, ordered: bool = False) -> TlaSystem:
     """Return the transition system of a model, for a use other than checking it.
 
     The assumptions are evaluated first, since they may set registers. **Errors** TlaError, also if
@@ -82,4 +82,4 @@ def load_system(model: Model) -> TlaSystem:
     if model.next is None:
         raise no_behaviours_error(model)
     with machine.translating_errors():
-        return TlaSystem(machine, reports_all=True, skips_undefined=True)
+        return TlaSystem(machine, reports_all=True, skips_undefined=True, ordered=ordered)

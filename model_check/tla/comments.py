@@ -1,10 +1,60 @@
-"""Extract the prose of TLA+ comments, which documents a module, a definition or a variable."""
+"""TLA+ comments: hide them from the parser, and extract the prose that documents a definition."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterator, Sequence
 
-__all__ = ["comment_above", "comment_text"]
+__all__ = ["blank_comments", "comment_above", "comment_text", "find_end_of_comment"]
+
+MODULE_START = re.compile(r"-{4,} *MODULE\b")
+LANDMARK = re.compile(
+    r'(?P<string>"(?:[^"\\\n]|\\.)*")|(?P<line>\\\*.*)|(?P<block>\(\*)|(?P<end>={4,})'
+    rf"|(?P<start>{MODULE_START.pattern})"
+)
+COMMENT_MARK = re.compile(r"\(\*|\*\)")
+ASCII_BUT_NEWLINE = re.compile(r"[\x00-\x09\x0b-\x7f]")
+
+
+def blank_comments(text: str) -> str:
+    """Replace with spaces what is inside comments, and what is outside all modules.
+
+    The grammar would read PlusCal there, which TLC never does. Offsets and columns are preserved.
+    """
+    parts, position = list[str](), 0
+    for start, end in find_ignored_text(text):
+        parts += text[position:start], ASCII_BUT_NEWLINE.sub(" ", text[start:end])
+        position = end
+    return "".join([*parts, text[position:]])
+
+
+def find_ignored_text(text: str) -> Iterator[tuple[int, int]]:
+    """Yield the offsets of each piece of text that has no meaning, as SANY's lexer finds them."""
+    position = depth = 0
+    while found := (LANDMARK if depth else MODULE_START).search(text, position):
+        if not depth:
+            yield position, found.start()
+        position = found.end()
+        depth += (found.lastgroup in ("start", None)) - (found.lastgroup == "end")
+        if found.lastgroup == "line":
+            yield found.start() + 2, position
+        elif found.lastgroup == "block":
+            if (end := find_end_of_comment(text, found.start())) is None:
+                return
+            yield position, end - 2
+            position = end
+    if position and not depth:
+        yield position, len(text)
+
+
+def find_end_of_comment(text: str, start: int) -> int | None:
+    """Return the offset after the comment that opens at ``start``; None if it is never closed."""
+    depth = 0
+    for mark in COMMENT_MARK.finditer(text, start):
+        depth += 1 if mark[0] == "(*" else -1
+        if not depth:
+            return mark.end()
+    return None
 
 
 def comment_above(rows: Sequence[str], row: int) -> str:

@@ -14,43 +14,55 @@ from dataclasses import field
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
+from .comments import find_end_of_comment
 from .errors import TlaError
 
-__all__ = ["Configuration", "ConstantAssignment", "escape_backslashes", "read_configuration"]
+__all__ = [
+    "Configuration",
+    "ConstantAssignment",
+    "escape_backslashes",
+    "extract_embedded_configuration",
+    "read_configuration",
+]
 
 LISTS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants",
     "PROPERTY": "properties", "PROPERTIES": "properties",
     "CONSTRAINT": "constraints", "CONSTRAINTS": "constraints",
     "ACTION_CONSTRAINT": "action_constraints", "ACTION_CONSTRAINTS": "action_constraints",
-    "SYMMETRY": "symmetry",
+    "POSTCONDITION": "postconditions", "POSTCONDITIONS": "postconditions",
+    "SYMMETRY": "symmetry", "_POSSIBLE": "possible",
 }  # fmt: skip
 SINGLE = {
     "INIT": "init", "NEXT": "next", "SPECIFICATION": "specification", "VIEW": "view",
-    "ALIAS": "alias", "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition",
+    "ALIAS": "alias",
 }  # fmt: skip
 CONSTANTS = ("CONSTANT", "CONSTANTS")
-UNSUPPORTED = ("_POSSIBLE", "_PERIODIC", "_RL_REWARD")
+UNSUPPORTED = ("_PERIODIC", "_RL_REWARD")
 KEYWORDS = {*LISTS, *SINGLE, *CONSTANTS, *UNSUPPORTED, "CHECK_DEADLOCK", "TYPE", "TYPE_CONSTRAINT"}
 
 TOKEN = re.compile(
     r"""(?P<skip>\s+|\\\*[^\n]*)|(?P<comment>\(\*)|(?P<string>"(?:\\.|[^"\\\n])*")"""
-    r"""|(?P<name>[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]+)*)|(?P<other><-|<<|>>|.)""",
+    r"""|(?P<name>[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]+)*)"""
+    r"""|(?P<symbol>\\[a-z]+|\([-+./]\)|\+\+|--|\*\*|//|\^\^|%%|&&|\|\||\$\$|\?\?|!!|\#\#|@@|:>|<:)"""
+    r"""|(?P<other><-|<<|>>|.)""",
     re.DOTALL,
 )
-COMMENT_MARK = re.compile(r"\(\*|\*\)")
+EMBEDDED = re.compile(r"^-{4,} *CONFIG +(\w+) *-{3,}.*\n((?s:.*?))^={4,}", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
 class ConstantAssignment:
     """One entry of a CONSTANTS section: ``name = text``, or ``name <- text`` if ``replaces``. A
-    replacement may be restricted to one ``module``."""
+    replacement may be restricted to one ``module``. ``name(arguments) = text`` gives one value of
+    an operator."""
 
     name: str
     text: str
     replaces: bool
     at: Span
     module: str | None = None
+    arguments: str | None = None
 
 
 @dataclass(slots=True)
@@ -69,7 +81,8 @@ class Configuration:
     symmetry: list[str] = field(default_factory=list)
     view: str | None = None
     alias: str | None = None
-    postcondition: str | None = None
+    postconditions: list[str] = field(default_factory=list)
+    possible: list[str] = field(default_factory=list)
     deadlock: bool = True
     places: dict[str, Span] = field(default_factory=dict)
 
@@ -86,6 +99,12 @@ def read_configuration(text: str, file: str) -> Configuration:
     """Parse the text of a .cfg file. **Errors** TlaError, with the line."""
     text = text.removeprefix("\ufeff").replace("\r\n", "\n")
     return _ConfigParser(text, file).read()
+
+
+def extract_embedded_configuration(text: str, name: str) -> str | None:
+    """Return the section ``---- CONFIG name ----`` of a .tla file, with its line numbers."""
+    found = next((each for each in EMBEDDED.finditer(text) if each[1] == name), None)
+    return found and "\n" * text.count("\n", 0, found.start(2)) + found[2]
 
 
 def escape_backslashes(text: str) -> str:
@@ -117,11 +136,8 @@ class _ConfigParser:
 
     def end_of_comment(self, opening: _Token) -> int:
         """Return the offset just after a comment. Comments nest, as they do in a module."""
-        depth = 0
-        for mark in COMMENT_MARK.finditer(self.text, opening.start):
-            depth += 1 if mark.group() == "(*" else -1
-            if not depth:
-                return mark.end()
+        if (end := find_end_of_comment(self.text, opening.start)) is not None:
+            return end
         raise TlaError(
             "this comment is not closed", "end it with `*)`", self.span_of(opening), "TLA110"
         )
@@ -206,15 +222,18 @@ class _ConfigParser:
     def parse_constants(self, tokens: list[_Token]) -> None:
         """Parse entries such as ``N = 3  Nat <- 0..2  Op <- [Module] Other``. Each value extends to
         the start of the next entry."""
-        starts = []
-        depth = 0
+        starts, signs = [], []
+        depth = outer = 0  # `outer` is the last token outside all brackets
         for i, token in enumerate(tokens):
-            depth += (token.text in "([{" or token.text == "<<") - (
-                token.text in ")]}" or token.text == ">>"
-            )
-            follows = tokens[i + 1].text if i + 1 < len(tokens) else ""
-            if depth == 0 and token.kind == "name" and follows in ("=", "<-"):
-                starts.append(i)
+            if depth == 0 and token.text in ("=", "<-") and i:
+                is_operator = token.text == "<-" and tokens[outer].kind == "symbol"
+                if tokens[outer].kind == "name" or is_operator:
+                    starts.append(outer)
+                    signs.append(i)
+            if depth == 0 and token.text != "(":
+                outer = i
+            depth += token.text in ("(", "[", "{", "<<")
+            depth -= token.text in (")", "]", "}", ">>")
         if tokens and (not starts or starts[0] > 0):
             raise TlaError(
                 f"`{tokens[0].text}` is given no value",
@@ -222,8 +241,11 @@ class _ConfigParser:
                 self.span_of(tokens[0]),
                 "TLA110",
             )
-        for i, end in itertools.pairwise([*starts, len(tokens)]):
-            name, how, *value = tokens[i:end]
+        for (i, end), sign in zip(itertools.pairwise([*starts, len(tokens)]), signs, strict=True):
+            name, (how, *value) = tokens[i], tokens[sign:end]
+            arguments = None
+            if sign > i + 1:
+                arguments = self.text[tokens[i + 1].end : tokens[sign - 1].start]
             while value and value[-1].text == ",":
                 value.pop()
             module = None
@@ -238,6 +260,6 @@ class _ConfigParser:
                 )
             text = self.text[value[0].start : value[-1].end]
             given = ConstantAssignment(
-                name.text, text, how.text == "<-", self.span_of(name), module
+                name.text, text, how.text == "<-", self.span_of(name), module, arguments
             )
             self.found.constants.append(given)

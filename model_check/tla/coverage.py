@@ -24,6 +24,7 @@ from .evaluate.ast_builder import FILENAME
 from .evaluate.evaluator import Evaluator
 from .large_stack import with_large_stack
 from .model import Model
+from .ordered_search import OrderedSearch
 
 __all__ = ["coverage_table"]
 
@@ -56,13 +57,16 @@ def _count_lines(model: Model, limits: Limits) -> tuple[Evaluator, Exploration, 
             counts[frame.f_lineno] += 1
         return trace
 
-    model.postcondition = None
+    model.postconditions = []
     before, found = sys.gettrace(), Exploration(halted=True)
     sys.settrace(trace)
     try:
-        system = load_system(model)
+        system = load_system(model, ordered=True)
         with suppress(RuntimeErrorFound):  # beyond the violation at which the check has stopped
-            found = breadth_first(system, PropertyChecker(system), limits)
+            if system.needs_tlc_order:
+                found = OrderedSearch(system, PropertyChecker(system), limits).run()
+            else:
+                found = breadth_first(system, PropertyChecker(system), limits)
     finally:
         sys.settrace(before)
     return system.machine, found, counts

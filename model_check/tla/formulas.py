@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from . import syntax as s
 from .evaluate.evaluator import Evaluator
 from .evaluate.symmetry import Orbits, make_permuter
 from .evaluate.values import ModelValue
-from .model import NamedFormula
+from .model import NamedFormula, unfold
+from .names import Variable
 
 __all__ = ["SearchFormulas"]
 
@@ -28,6 +30,7 @@ class SearchFormulas:
         step_claims: Sequence[NamedFormula],
         *,
         symmetry: bool,
+        view: bool = True,
     ) -> None:
         model = machine.model
         self.machine = machine
@@ -37,9 +40,8 @@ class SearchFormulas:
         self.steps_hold = machine.compile_conjunction(step_claims, steps=True)
         self.within = machine.compile_conjunction(model.constraints)
         self.allowed = machine.compile_conjunction(model.action_constraints, steps=True)
-        self.view = (
-            machine.compile_function((model.view.formula, model.view.scope)) if model.view else None
-        )
+        claim = model.view if view else None
+        self.view = machine.compile_function((claim.formula, claim.scope)) if claim else None
         self.group = machine.symmetry_permutations() if symmetry else []
         self.orbits = Orbits.from_group(self.group) if self.group and not self.view else None
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
@@ -47,6 +49,23 @@ class SearchFormulas:
         """The result of :meth:`arbitrary` for what native code has evaluated."""
         machine.successors()
         machine.compile_initial()
+
+    @property
+    def view_may_merge(self) -> bool:
+        """Whether there is a VIEW, other than a tuple that has every variable."""
+        machine, claim = self.machine, self.machine.model.view
+        if claim is None or self.view is None:
+            return False
+        kept, waiting = set[Variable](), [(claim.formula, claim.scope)]
+        for e, scope in waiting:  # grows while it is read
+            if isinstance(e, s.TupleLiteral):
+                waiting += [(item, scope) for item in e.items]
+            elif isinstance(e, s.Apply):
+                meaning = machine.x.levels.resolve_name(e, scope)[0]
+                if isinstance(meaning, Variable):
+                    kept.add(meaning)
+                waiting += filter(None, [unfold(meaning, e, scope)])
+        return len(kept) < len(machine.names)
 
     def arbitrary(self) -> set[int]:
         """Return the lines whose result has depended on the order of symmetric values."""

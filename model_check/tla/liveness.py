@@ -3,21 +3,44 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
 from ..explore.graph import Graph, build_state_graph
 from ..explore.liveness import Obligation
 from ..explore.search import Exploration
 from ..explore.system import State, System, key_function
-from ..explore.temporal import flatten_conjunction, negated
+from ..explore.temporal import (
+    Always,
+    Atom,
+    Conjunction,
+    Disjunction,
+    Eventually,
+    Ltl,
+    flatten_conjunction,
+    negated,
+)
+from .evaluate.registers import REGISTERS, unsupported_error
 from .evaluate.values import Value, values_equal
-from .side_effects import refuse_tlcget_in_liveness
+from .side_effects import OBSERVERS, find_helper_call, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
-__all__ = ["TlaProperties"]
+__all__ = ["TlaProperties", "reads_counters"]
 
 POLL_EVERY_STATES = 256
+
+
+def reads_counters(system: TlaSystem) -> bool:
+    """Whether a liveness property reads a counter of the search, such as ``TLCGet("queue")``."""
+    machine = system.machine
+    if "TLCGet" not in machine.model.root.facts.used:
+        return False
+    impure = machine.x.impure  # of the search, which these formulas are no part of
+    atoms = [
+        machine.compile_function(formula, steps=of_step) for formula, of_step in system.reader.atoms
+    ]
+    machine.x.impure = impure
+    return find_helper_call(machine, ["get_counter"], *atoms) is not None
 
 
 class TlaProperties:
@@ -25,11 +48,17 @@ class TlaProperties:
 
     ``search`` has explored all states of ``system``. **Errors** TlaError for a formula that cannot
     be checked.
+
+    TLC evaluates an atom several times in a state, with the ``queue_sizes`` of that state. If the
+    results differ, the one that leads to a violation counts.
     """
 
     atoms_are_total = False
 
-    def __init__(self, system: TlaSystem, search: Exploration) -> None:
+    def __init__(
+        self, system: TlaSystem, search: Exploration, queue_sizes: Mapping[State, Collection[int]]
+    ) -> None:
+        self._queue_sizes = queue_sizes
         self.system: System = system
         self._tla = system
         self._admits: Callable[[State, State], bool] | None = system.allows if search.cut else None
@@ -38,7 +67,7 @@ class TlaProperties:
         self.fairness, self._assumed = system.fairness
         self._atoms: dict[int, Callable[..., Any]] = {}
         machine = system.machine
-        if "TLCGet" in machine.model.root.facts.used:
+        if not machine.model.root.facts.used.isdisjoint(OBSERVERS):
             atoms = map(self._compile_atom, range(len(system.reader.atoms)))
             refuse_tlcget_in_liveness(
                 machine, *atoms, *map(machine.compile_fair_action, self.fairness)
@@ -63,8 +92,14 @@ class TlaProperties:
         for number in atoms:
             _, of_step = system.reader.atoms[number]
             values = (source.values, unwrap(target).values) if of_step else (source.values,)
-            value = system.evaluate(self._compile_atom(number), source.level, *values)
-            results.append(value is True)
+            atom, seen = self._compile_atom(number), set[bool]()
+            for size in self._queue_sizes.get(state, [None]):
+                if size is not None:
+                    REGISTERS["queue"] = size
+                seen.add(system.evaluate(atom, source.level, *values) is True)
+            results.append(
+                seen.pop() if len(seen) == 1 else _polarity(obligation.violation, number)
+            )
         return results
 
     def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
@@ -100,6 +135,23 @@ class TlaProperties:
                         taken[w].add(i)
             graph.enabled.append(graph.intern(frozenset(enabled)))
             graph.taken.extend(graph.intern(frozenset(each)) for each in taken.values())
+
+
+def _polarity(formulas: Collection[Ltl], number: int) -> bool:
+    """Return the value of an atom that helps to satisfy the formulas. **Errors** TlaError."""
+    signs, waiting = set[bool](), list(formulas)
+    for formula in waiting:  # grows while it is read
+        match formula:
+            case Atom():
+                signs |= {formula.true} if formula.number == number else set()
+            case Always(inner) | Eventually(inner):
+                waiting.append(inner)
+            case Conjunction(parts) | Disjunction(parts):
+                waiting += parts
+    if len(signs) > 1:
+        what = 'TLCGet("queue") under `<=>` or in the test of a temporal IF'
+        raise unsupported_error(what, "write the formula with `=>`")
+    return signs == {True}
 
 
 def _matches(partial: Sequence[Value], values: Sequence[Value]) -> bool:

@@ -13,7 +13,13 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from . import syntax as s
-from .config import Configuration, ConstantAssignment, escape_backslashes, read_configuration
+from .config import (
+    Configuration,
+    ConstantAssignment,
+    escape_backslashes,
+    extract_embedded_configuration,
+    read_configuration,
+)
 from .errors import TlaError, unsupported_construct
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children
@@ -31,6 +37,7 @@ from .names import (
     Variable,
 )
 from .parse import parse_expression
+from .spellings import OPERATORS
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
@@ -76,7 +83,10 @@ class Model:
     symmetry: list[NamedFormula] = field(default_factory=list)
     view: NamedFormula | None = None
     alias: NamedFormula | None = None
-    postcondition: NamedFormula | None = None
+    postconditions: list[NamedFormula] = field(default_factory=list)
+    possible: list[NamedFormula] = field(
+        default_factory=list
+    )  # each must be true of some state or step
     levels: LevelAnalysis | None = None  # the level analysis, with its cache
     configured: bool = True  # whether a non-empty .cfg was read
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
@@ -84,12 +94,10 @@ class Model:
 
 def load(path: Path, configuration: Path | None = None, constants: tuple[str, ...] = ()) -> Model:
     """Read a module and its configuration, which defaults to the .cfg of the same name."""
-    config = Configuration()
-    beside = path.with_suffix(".cfg")
-    if configuration is not None or beside.is_file():
-        found = configuration or beside
-        config = read_configuration(read_file(found), str(found))
+    ModelValue.restart_numbering()
+    config = load_configuration(path, configuration)
     configured = config != Configuration()
+    config.constants = [replace(x, name=canonical_name(x.name)) for x in config.constants]
     for text in constants:
         name, _, value = text.partition("=")
         name = name.strip()
@@ -101,6 +109,32 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
     unused = ConstantBinder(root).bind(config.constants)
     return replace(ModelBuilder(root, config).read(), configured=configured, unused=unused)
+
+
+def load_configuration(module: Path, given: Path | None) -> Configuration:
+    """Read a .cfg, or the CONFIG section of a .tla file. Without either, nothing is configured."""
+    beside = module.with_suffix(".cfg")
+    file = given or (beside if beside.is_file() or not module.is_file() else module)
+    if given is None and not file.is_file():
+        return Configuration()
+    text: str | None = read_file(file)
+    if file.suffix.lower() == ".tla":
+        text = extract_embedded_configuration(text or "", file.stem)
+    if text is None and given is not None:
+        advice = f"name a .cfg, or add a section from `---- CONFIG {file.stem} ----` to `====`"
+        raise TlaError(f"{file.name} contains no configuration", advice, code="TLA110")
+    return read_configuration(text or "", str(file))
+
+
+def canonical_name(text: str) -> str:
+    """Return the one spelling of an infix operator; any other text as it is."""
+    if not re.fullmatch(r"\\[a-z]+|[^\w\s]+", text):
+        return text
+    try:
+        applied = parse_expression(f"a {text} b")
+    except TlaError:
+        return text
+    return applied.name if isinstance(applied, s.Apply) else text
 
 
 def look_up_formula(model: Model, name: str) -> NamedFormula:
@@ -148,7 +182,7 @@ class ConstantBinder:
         whole = self.root.constants.keys() <= {given.name for given in constants}
         replacing = [given for given in constants if given.replaces]
         for given in constants:
-            if given.replaces:
+            if given.replaces or given.arguments is not None:
                 continue
             e = self.parse_value(
                 given
@@ -168,6 +202,8 @@ class ConstantBinder:
                 self.assign_value(given, value_of_literal(e))
             else:
                 waiting.append((given, e))
+        for name in dict.fromkeys(x.name for x in constants if x.arguments is not None):
+            self.assign_table([x for x in constants if x.name == name])
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
         for given, e in waiting:
@@ -287,8 +323,39 @@ class ConstantBinder:
             if given.module is None:
                 self.values[given.name] = meaning
 
+    def assign_table(self, entries: list[ConstantAssignment]) -> None:
+        """Define an operator by entries such as ``F(0) = 1``. Other arguments are an error."""
+        first, arms = entries[0], list[tuple[s.Expr, s.Expr]]()
+        count = arity(self.look_up_constant(first))
+        parameters = tuple(s.Parameter(f"_{i}", at=first.at) for i in range(count))
+        names: dict[str, Meaning] = {}
+        for i, given in enumerate(entries):
+            pair = self.parse_value(replace(given, text=f"<<<<{given.arguments}>>, {given.text}>>"))
+            valid = given.arguments is not None and not given.replaces and is_literal(pair)
+            if not valid or len((values := value_of_literal(pair))[0]) != count:
+                what = f"{given.name} needs {count} literal arguments and a literal value here"
+                advice = f"define an operator in the module, and write `{given.name} <- Name`"
+                raise TlaError(what, advice, given.at, "TLA111")
+            for name, value in zip((f"key {i}", f"value {i}"), values, strict=True):
+                names[name] = Constant(given.name, 0, given.at, value, True)
+            arguments = s.TupleLiteral(tuple(s.Apply(p.name) for p in parameters))
+            arms.append((s.Apply("=", (arguments, s.Apply(f"key {i}"))), s.Apply(f"value {i}")))
+        body = s.Case(tuple(arms), None, at=first.at)
+        definition = s.Definition(first.name, parameters, body, at=first.at)
+        self.replace_meaning(
+            replace(first, replaces=True),
+            DefinedOperator(definition, self.root.scope.child_scope(names)),
+        )
+
     def apply_replacement(self, given: ConstantAssignment, replaced: Collection[str]) -> None:
         """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
+        if (symbol := canonical_name(given.text)) in OPERATORS.values():
+            left, right = s.Parameter("_0"), s.Parameter("_1")
+            body = s.Apply(symbol, (s.Apply(left.name), s.Apply(right.name)), at=given.at)
+            infix = s.Definition(given.name, (left, right), body, at=given.at)
+            if symbol not in replaced:
+                self.replace_meaning(given, DefinedOperator(infix, self.root.scope))
+                return
         e = self.parse_value(given)
         found: Meaning | None = None
         if isinstance(e, s.Apply) and not e.args and not e.path:
@@ -408,8 +475,9 @@ class ModelBuilder:
         model.symmetry = [self.look_up(n) for n in config.symmetry]
         model.view = self.look_up(config.view) if config.view else None
         model.alias = self.look_up(config.alias) if config.alias else None
-        if config.postcondition:
-            model.postcondition = claim = self.look_up(config.postcondition)
+        model.possible = [self.look_up(n) for n in config.possible]
+        model.postconditions = [self.look_up(n) for n in config.postconditions]
+        for claim in model.postconditions:
             if self.levels.level_of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
                 what = f"the POSTCONDITION {claim.name} uses a variable"
                 advice = "use only constants and TLCGet in it, or name it as an INVARIANT"
@@ -452,6 +520,10 @@ class ModelBuilder:
                 None if at is s.NOWHERE else at,
                 "TLA112",
             )
+        if arity(meaning):
+            what = f"the configuration names {name}, which takes arguments"
+            advice = f"apply {name} in a definition without parameters, and name that"
+            raise TlaError(what, advice, None if at is s.NOWHERE else at, "TLA106")
         place = meaning.definition.at if isinstance(meaning, DefinedOperator) else at
         return NamedFormula(name, e, scope, place)
 
@@ -465,8 +537,9 @@ class ModelBuilder:
         if not level & TEMPORAL:
             raise bare_action_error("SPECIFICATION", e)
         match e:
-            case s.Apply("[]", (inner,)) if not self.levels.level_of(inner, scope) & (
-                NEXT | TEMPORAL
+            case s.Apply("[]", (inner,)) if not (
+                isinstance(inner, s.SubscriptedAction)
+                or self.levels.level_of(inner, scope) & (NEXT | TEMPORAL)
             ):
                 raise TlaError(
                     "a SPECIFICATION cannot restrict its states with `[]P`",
@@ -500,6 +573,9 @@ class ModelBuilder:
                 inside = self.levels.let_scope(definitions, scope)
                 self.split_specification(body, inside)
                 return
+            case s.Subexpression():
+                self.split_specification(*self.levels.resolve_subexpression(e, scope))
+                return
             case _:
                 pass
         self.refuse_quantified_box_action(e, scope, set())
@@ -526,6 +602,8 @@ class ModelBuilder:
                 inner = [(body, scope.child_scope(names))]
             case s.Let(definitions, body):
                 inner = [(body, self.levels.let_scope(definitions, scope))]
+            case s.Subexpression():
+                inner = [self.levels.resolve_subexpression(e, scope)]
             case s.Apply():
                 if unfolded := unfold(self.levels.resolve_name(e, scope)[0], e, scope):
                     inner = [unfolded]
@@ -550,6 +628,17 @@ def unfold(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:
     """Return the body of the applied definition, in a scope that binds its arguments."""
     if isinstance(meaning, Substitution) and not e.args:
         return meaning.expression, meaning.scope
+    if isinstance(meaning, Substitution):  # an operator that was passed as an argument
+        values = [Substitution(a, scope) for a in e.args]
+        match meaning.expression:
+            case s.Lambda(parameters, body):
+                return body, meaning.scope.child_scope(dict(zip(parameters, values, strict=True)))
+            case s.Apply() as operator:
+                numbered = {f"{i}": value for i, value in enumerate(values)}
+                applied = replace(operator, args=tuple(s.Apply(n, at=e.at) for n in numbered))
+                return applied, meaning.scope.child_scope(numbered)
+            case _:
+                return None
     if not isinstance(meaning, DefinedOperator) or isinstance(meaning.definition.body, s.Instance):
         return None
     definition = meaning.definition

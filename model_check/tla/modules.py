@@ -1,13 +1,15 @@
 """Load TLA+ modules and elaborate EXTENDS and INSTANCE into scopes.
 
 A module is looked up first in the enclosing modules, then in the folder of the root file, then
-among the modules that we ship: the built-in ones, and those written in TLA+ in ``standard/``.
+among the built-in modules, then in the folders of the environment variable ``TLA_PATH``, and last
+among the modules that we ship as TLA+ text in ``standard/``.
 """
 
 from __future__ import annotations
 
 import inspect
 import math
+import os
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from difflib import get_close_matches
@@ -30,6 +32,7 @@ from .names import (
     Variable,
 )
 from .parse import parse
+from .pluscal import describe_stale_translation
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
 from .semantics.symbols import built_in_module
@@ -96,15 +99,19 @@ class ModuleLoader:
         self.folder = folder
         self.read: dict[str, s.Module] = {}
         self.files: list[str] = []
-        self.misnamed: list[str] = []  # a warning for each file with another name than its module
+        self.warnings: list[str] = []
 
     def load(self, path: Path) -> s.Module:
         """Parse a file and return its first module. Later modules in the file are registered
         too."""
-        module, *others = parse(read_file(path), str(path))
+        text = read_file(path)
+        module, *others = parse(text, str(path))
+        if "BEGIN TRANSLATION" in text and (stale := describe_stale_translation(text)):
+            advice = f"translate it again: java -cp tla2tools.jar pcal.trans {path.name}"
+            self.warnings.append(f"{path.name}: {stale}; {advice}")
         self.files.append(str(path))
         if module.name != path.stem:
-            self.misnamed.append(
+            self.warnings.append(
                 f"{path.name} contains the module {module.name}, which TLC rejects; "
                 f"write `MODULE {path.stem}`, or rename the file"
             )
@@ -117,16 +124,18 @@ class ModuleLoader:
         if name in OURS_FIRST:
             return None
         if name not in self.read:
-            places = (self.folder / f"{name}.tla", STANDARD / f"{name}.tla")
-            path = next((p for p in places if p.is_file()), None)
+            library = [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
+            folders = [self.folder] if name in MODULES else [self.folder, *library, STANDARD]
+            path = next((p for x in folders if (p := x / f"{name}.tla").is_file()), None)
             if path is None:
                 if name in MODULES:
                     return None
                 beside = [p.stem for p in self.folder.glob("*.tla")]
                 close = get_close_matches(name, [*beside, *MODULES], n=1)
+                advice = f"put {name}.tla beside the file, or name its folder in TLA_PATH"
                 raise TlaError(
                     f"there is no module {name}",
-                    f"did you mean {close[0]}?" if close else f"put {name}.tla beside the file",
+                    f"did you mean {close[0]}?" if close else advice,
                     at,
                     "TLA102",
                 )
@@ -157,7 +166,7 @@ class RootModule:
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
         self.scopes: dict[str, Scope] = {}
-        self.scope = self.elaborate(self.module, None, {}, {}, {})
+        self.scope = self.elaborate(self.module, None, {}, None, {})
 
     # --------------------------------------------------------------------------- scopes
     def elaborate(
@@ -165,30 +174,31 @@ class RootModule:
         module: s.Module,
         given: Mapping[str, Meaning] | None,
         together: dict[str, Scope],
-        inner: Mapping[str, s.Module],
+        outer: Scope | None,
         context: dict[int, Meaning],
     ) -> Scope:
         """Build the scope of a module.
 
         ``given`` holds what an INSTANCE substitutes for the module's constants and variables, and
         is added to ``context``. ``together`` holds the scopes of the modules that share these
-        substitutions because one extends the other.
+        substitutions because one extends the other. An inner module sees the ``outer`` scope.
         """
         if module.name in together:
             return together[module.name]
-        scope = together[module.name] = Scope(dict(EVERYWHERE), None, module, context=context)
+        scope = together[module.name] = Scope(dict(EVERYWHERE), outer, module, context=context)
         if given is None:
             self.scopes[module.name] = scope
-        inner = {**inner, **{m.name: m for m in module.modules}}
         for name in module.extends:
-            extended = inner.get(name) or self.library.find_module(name, module.at)
+            extended, around = self.find_module(name, scope, module.at)
             if extended is None:
                 import_names(scope.names, built_in_operators(name))
                 continue
-            other = self.elaborate(extended, given, together, inner, context)
+            other = self.elaborate(extended, given, together, around, context)
+            scope.modules |= other.modules
             import_names(scope.names, other.exported)
             scope.declared |= other.declared
             scope.variables |= other.variables
+        scope.modules |= {inner.name: (inner, scope) for inner in module.modules}
         scope.variables.update(v.name for v in module.variables)
         for declared in (*module.constants, *module.variables):
             if given is None:
@@ -198,7 +208,7 @@ class RootModule:
             scope.declared.add(declared.name)
         exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         for instance, local in module.instances:
-            found = self.instantiate(instance, scope, inner, exported=not local)
+            found = self.instantiate(instance, scope, exported=not local)
             import_names(scope.names, found)
             if not local:
                 new = {
@@ -238,17 +248,13 @@ class RootModule:
         self,
         instance: s.Instance,
         scope: Scope,
-        inner: Mapping[str, s.Module] | None = None,
         *,
         exported: bool = False,
     ) -> dict[str, Meaning]:
         """Return the definitions of an instantiated module, with expressions from ``scope``
         substituted for its constants and variables. An INSTANCE without a name and without LOCAL is
         ``exported``."""
-        inner = self.enclosing_modules(scope) if inner is None else inner
-        module = inner.get(instance.module) or self.library.find_module(
-            instance.module, instance.at
-        )
+        module, around = self.find_module(instance.module, scope, instance.at)
         found: dict[str, Meaning]
         if module is None:
             found = dict(built_in_operators(instance.module))
@@ -256,20 +262,22 @@ class RootModule:
             given = _Substitutions(
                 scope, {n: Substitution(e, scope) for n, e in instance.substitutions}
             )
-            made = self.elaborate(module, given, {}, inner, dict(scope.module_scope.context))
+            made = self.elaborate(module, given, {}, around, dict(scope.module_scope.context))
             found = {k: v for k, v in made.exported.items() if k not in made.declared}
         self.replacements.instantiate(found, instance, scope.module_scope, exported=exported)
         self.replacements.record_context(found, scope.module_scope.context)
         return found
 
-    def enclosing_modules(self, scope: Scope) -> dict[str, s.Module]:
-        found: dict[str, s.Module] = {}
-        at: Scope | None = scope
-        while at is not None:
-            if at.module is not None:
-                found.update({m.name: m for m in at.module.modules})
-            at = at.outer
-        return found
+    def find_module(
+        self, name: str, scope: Scope, at: Span
+    ) -> tuple[s.Module | None, Scope | None]:
+        """Return a module, or None if it is built in, and the scope around an inner module."""
+        around: Scope | None = scope
+        while around is not None:
+            if name in around.modules:
+                return around.modules[name]
+            around = around.outer
+        return self.library.find_module(name, at), None
 
     # ---------------------------------------------------------------------- replacements
     def names_visible_in(self, name: str) -> Mapping[str, Meaning] | None:
@@ -278,7 +286,7 @@ class RootModule:
         module = self.library.read.get(name) or modules.get(name)
         if module is None or name in OURS_FIRST:
             return built_in_operators(name) if name in MODULES else None
-        return self.elaborate(module, _Substitutions(self.scope, {}), {}, modules, {}).names
+        return self.elaborate(module, _Substitutions(self.scope, {}), {}, None, {}).names
 
     def apply_replacement(self, meaning: Meaning) -> Meaning:
         """Return the configuration's replacement for a meaning, or the meaning itself.
@@ -318,7 +326,7 @@ class RootModule:
         if key == own or not isinstance(meaning, DefinedOperator):
             return meaning
         if key not in self.copies:
-            self.copies[key] = self.elaborate(self.module, given, {}, {}, dict(context))
+            self.copies[key] = self.elaborate(self.module, given, {}, None, dict(context))
         scope = self.copies[key]
         found = scope.names.get(meaning.definition.name)
         if isinstance(found, DefinedOperator) and found.definition.body is meaning.definition.body:

@@ -124,6 +124,7 @@ class Scope:
     Only a module's scope has ``module`` set. In that case ``exported`` is what other modules see,
     ``declared`` holds its constants and variables, ``variables`` only the variables, and
     ``context`` the substitutions of the enclosing instances, keyed by the id of each declaration.
+    ``modules`` has its inner modules, each with the scope in which it was written.
     """
 
     names: dict[str, Meaning] = field(default_factory=dict)
@@ -133,6 +134,7 @@ class Scope:
     declared: set[str] = field(default_factory=set)
     context: dict[int, Meaning] = field(default_factory=dict)
     variables: set[str] = field(default_factory=set)
+    modules: dict[str, tuple[s.Module, Scope]] = field(default_factory=dict)
 
     def find(self, name: str) -> Meaning | None:
         scope: Scope | None = self

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import Span, UsageError
 from . import syntax as s
+from .comments import blank_comments
 from .errors import TlaError
 from .tree_builder import SyntaxTreeBuilder
 
@@ -46,7 +47,8 @@ def parse(text: str, file: str) -> list[s.Module]:
     source = normalise_whitespace(text).encode()
     # SANY counts a supplementary character as two columns. Replacing it with two characters of two
     # bytes each does the same and preserves all byte offsets.
-    aligned = SUPPLEMENTARY.sub("\xe9\xe9", source.decode()).encode()
+    bare = blank_comments(source.decode())
+    aligned = SUPPLEMENTARY.sub("\xe9\xe9", bare).encode()
     tree = load_parser().parse(aligned)
     if tree.root_node.has_error:  # the grammar reserves these names, but fields may use them
         tree = load_parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
@@ -59,7 +61,7 @@ def parse(text: str, file: str) -> list[s.Module]:
             Span(file, 1, 0, 1, 0),
         )
     if not modules or any(module.has_error for module in modules):
-        raise locate_syntax_error(normalise_whitespace(text), file)
+        raise locate_syntax_error(bare, file)
     return [reader.parse_module(module) for module in modules]
 
 

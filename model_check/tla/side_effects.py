@@ -1,8 +1,9 @@
-"""Detect TLA+ models whose result depends on how often, or at which level, a formula is evaluated.
+"""Detect TLA+ models whose result depends on when, or how often, a formula is evaluated.
 
-The usual search evaluates constraints and invariants once for each distinct state. TLC evaluates
-the constraints for each generated state, and the invariants for each that is new or outside them.
-The two agree unless these formulas use TLCSet or ``TLCGet("level")``.
+The usual search evaluates constraints and invariants once for each distinct state, in any order
+within a level. TLC evaluates the constraints for each generated state, and the invariants for each
+that is new or outside them. The two agree unless a formula uses a register, a counter of the search
+or ``TLCGet("level")``. Such a model needs :mod:`.ordered_search`.
 
 **Source** ``Worker.addElement`` of TLC, in tlaplus/tlaplus.
 """
@@ -10,7 +11,7 @@ The two agree unless these formulas use TLCSet or ``TLCGet("level")``.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -19,9 +20,14 @@ from .evaluate.evaluator import Evaluator
 from .evaluate.registers import unsupported_error
 from .model import NamedFormula
 
-__all__ = ["needs_reevaluation", "refuse_tlcget_in_liveness"]
+__all__ = ["OBSERVERS", "find_helper_call", "needs_reevaluation", "refuse_tlcget_in_liveness"]
 
 Compiled = Callable[..., Any] | None
+
+OBSERVERS = ("TLCGet", "TLCSet", "TLCGetOrDefault", "TLCGetAndSet", "Trace")
+READERS = ("get_any", "get_register", "register_or_default", "update_register")
+WRITERS = ("set_register", "update_register")
+NEED_ORDER = ("get_any", "get_counter", "get_trace", "request_exit")
 
 
 def names_in_reachable_code(machine: Evaluator, *trees: ast.AST) -> Iterator[ast.Name]:
@@ -36,23 +42,29 @@ def names_in_reachable_code(machine: Evaluator, *trees: ast.AST) -> Iterator[ast
                     waiting.append(sources[node.id])
 
 
-def find_helper_call(machine: Evaluator, helper: str, *functions: Compiled) -> ast.Name | None:
-    """Find a call of the helper ``level``, ``get_register`` or ``set_register``."""
+def find_helper_call(
+    machine: Evaluator, helpers: Container[str], *functions: Compiled
+) -> ast.Name | None:
+    """Find a call of one of the helpers of :mod:`.evaluate.tlc_operators`."""
     trees = [machine.x.sources[f.__name__] for f in functions if f is not None]
-    return next(
-        (name for name in names_in_reachable_code(machine, *trees) if name.id == helper), None
-    )
+    return next((x for x in names_in_reachable_code(machine, *trees) if x.id in helpers), None)
 
 
 def needs_reevaluation(
-    machine: Evaluator, invariants: Sequence[NamedFormula], step_claims: Sequence[NamedFormula]
+    machine: Evaluator,
+    invariants: Sequence[NamedFormula],
+    step_claims: Sequence[NamedFormula],
+    *,
+    ordered: bool,
 ) -> bool:
     """Whether TLC's result needs formulas evaluated again for every generated state.
 
-    **Errors** TlaError if even that would not give it.
+    **Errors** TlaError if it also needs TLC's order, and the search will not be ``ordered``.
     """
     model, x = machine.model, machine.x
-    if "TLCGet" not in model.root.facts.used:
+    if ordered and model.possible:
+        return True
+    if model.root.facts.used.isdisjoint(OBSERVERS):
         return False
     holds, steps_hold = (
         machine.compile_conjunction(invariants),
@@ -63,29 +75,31 @@ def needs_reevaluation(
     successors, starts = machine.successors()[0], machine.compile_initial()
     view = machine.compile_function((model.view.formula, model.view.scope)) if model.view else None
     checks = holds, within, allowed
-    end = model.postcondition
-    impure = x.impure  # of the search, which the postcondition is no part of
-    after = None
+    impure = x.impure  # of the search, which the postconditions are no part of
+    after = []
     with suppress(TlaError):  # reported if the search gets that far
-        after = machine.compile_assumption(end.formula, end.scope) if end else None
+        after = [machine.compile_assumption(end.formula, end.scope) for end in model.postconditions]
     x.impure = impure
     others = successors, view, steps_hold
-    if find_helper_call(machine, "get_register", starts, after, *others, *checks):
-        written = find_helper_call(machine, "set_register", *checks)
-        read = written and find_helper_call(machine, "get_register", *others)
-        if found := find_helper_call(machine, "set_register", *others) or read:
+    if ordered and find_helper_call(machine, NEED_ORDER, starts, *others, *checks):
+        return True
+    if find_helper_call(machine, READERS, starts, *after, *others, *checks):
+        if ordered and find_helper_call(machine, WRITERS, *others, *checks):
+            return True
+        written = find_helper_call(machine, WRITERS, *checks)
+        read = written and find_helper_call(machine, READERS, *others)
+        if found := find_helper_call(machine, WRITERS, *others) or read:
             raise unsupported_error(
                 f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
                 "that is both read and changed during the search,",
-                "its value would depend on TLC's order of evaluation; use a variable, or use the "
-                "register in invariants and constraints only",
+                "its value depends on TLC's order of evaluation, which only `check` follows",
                 x.code.span_of_line(found.lineno),
             )
         if written:
             return True
     if not x.asks_level or not (within or allowed):
         return False
-    return bool(find_helper_call(machine, "level", holds)) or not (
+    return bool(find_helper_call(machine, ["level"], holds)) or not (
         within is None or only_bounds_level(machine, x.sources[within.__name__])
     )
 
@@ -133,8 +147,9 @@ def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:
     """Check the compiled parts of temporal formulas and of fairness.
 
     **Errors** TlaError if one depends on more than a state or a step."""
-    for helper, what in (("level", 'TLCGet("level")'), ("get_register", "TLCGet")):
-        if found := find_helper_call(machine, helper, *functions):
+    refused = {'TLCGet("level")': ["level"], "TLCGet": READERS, "Trace": ["get_trace"]}
+    for what, helpers in refused.items():
+        if found := find_helper_call(machine, helpers, *functions):
             raise unsupported_error(
                 f"{what} in a liveness property or a fairness condition",
                 "count the steps in a variable, or check the safety properties alone",

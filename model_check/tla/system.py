@@ -13,7 +13,7 @@ from ..explore.system import Notation, State, Transition
 from ..explore.temporal import Ltl
 from . import syntax as s
 from .evaluate.actions import ActionLabel
-from .evaluate.evaluator import Evaluator
+from .evaluate.evaluator import Evaluator, Step
 from .evaluate.registers import REGISTERS
 from .evaluate.values import Function, ModelValue, UndefinedValue, Value, same_kinds
 from .evaluate.work_budget import DeadlineReached
@@ -71,14 +71,23 @@ class _Arguments(tuple[Value, ...]):
     label: ActionLabel
 
 
+def _transition(labels: Sequence[ActionLabel], source: TlaState, step: Step) -> Transition:
+    number, values, target = step
+    arguments = _Arguments(NO_VALUE if type(v) is UndefinedValue else v for v in values)
+    label = arguments.label = labels[number]
+    return Transition(label.name, arguments, TlaState(target, source.level + 1))
+
+
 class TlaSystem:
     """The transition system of a model that has a next-state action.
 
-    Without ``symmetry``, SYMMETRY is ignored. With ``safety_only``, only the invariants and step
-    invariants of each PROPERTY are kept. ``reports_all`` makes a state report all the invariants
-    that it violates; by default evaluation stops at the first, because a later one may have no
-    value there. ``sampling`` is for random walks, which draw random values again at every visit.
+    Without ``symmetry``, SYMMETRY is ignored, and without ``view``, VIEW. With ``safety_only``,
+    only the invariants and step invariants of each PROPERTY are kept. ``reports_all`` makes a state
+    report all the invariants that it violates; by default evaluation stops at the first, because a
+    later one may have no value there.
+    ``sampling`` is for random walks, which draw random values again at every visit.
     ``skips_undefined`` ignores an invariant without a value if an earlier one is violated.
+    ``ordered`` promises that a model with side effects is searched by :mod:`.ordered_search`.
 
     **Errors** TlaError for a formula that cannot be compiled.
     """
@@ -90,6 +99,8 @@ class TlaSystem:
         machine: Evaluator,
         *,
         symmetry: bool = True,
+        view: bool = True,
+        ordered: bool = False,
         safety_only: bool = False,
         reports_all: bool = False,
         skips_undefined: bool = False,
@@ -106,8 +117,12 @@ class TlaSystem:
             step_claims += [NamedFormula(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
-        self.has_side_effects = needs_reevaluation(machine, invariants, step_claims)
-        self.formulas = SearchFormulas(machine, invariants, step_claims, symmetry=symmetry)
+        self.has_side_effects = needs_reevaluation(
+            machine, invariants, step_claims, ordered=ordered
+        )
+        self.formulas = SearchFormulas(
+            machine, invariants, step_claims, symmetry=symmetry, view=view
+        )
         self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
         self._fast_successors, labels = machine.successors()
         self.actions = tuple(label.name for label in labels)
@@ -119,10 +134,16 @@ class TlaSystem:
         self._reports_all, self._skips_undefined = reports_all, skips_undefined
         self._representatives: dict[TlaState, TlaState] = {}
         self._initial: list[State] | None = None
+        self._starts = machine.compile_initial()
         # Paths and the liveness graph ask for the steps of a state again. Random values and side
         # effects must not change the answer.
         self._remembers_steps = bool(machine.x.impure) and not sampling
         self._steps: dict[tuple[TlaState, int], list[Transition]] = {}
+
+    @property
+    def needs_tlc_order(self) -> bool:
+        """Whether the result of a search may depend on its order (:mod:`.ordered_search`)."""
+        return self.reevaluates or self.formulas.view is not None
 
     @cached_property
     def fairness(self) -> tuple[list[Fairness], list[Ltl]]:
@@ -155,23 +176,58 @@ class TlaSystem:
                 visit(state)
             return
         found: dict[State, None] = {}
-        raised: list[Exception] = []
 
         def add(values: Values) -> None:
             state = TlaState(values)
             found[state] = None
+            visit(state)
+
+        self._stream(self._starts, 1, visit=add)
+        self._initial = list(found)
+
+    def _stream(
+        self,
+        function: Callable[..., None],
+        level: int,
+        *arguments: object,
+        visit: Callable[..., None],
+    ) -> None:
+        """Evaluate a function whose last argument is a visitor of its results."""
+        raised: list[Exception] = []
+
+        def add(result: object) -> None:
             try:
-                visit(state)
-            except Exception as error:  # the search's own, which must not be blamed on Init
+                visit(result)
+            except Exception as error:  # the search's own, which must not be blamed on the function
                 raised.append(error)
                 raise _VisitFailed from None
-            REGISTERS["level"] = 1
+            REGISTERS["level"] = level
 
         try:
-            self.evaluate(self.machine.compile_initial(), 1, add)
+            self.evaluate(function, level, *arguments, add)
         except _VisitFailed:
             raise raised[0] from raised[0].__cause__
-        self._initial = list(found)
+
+    def follow_tlc_order(
+        self, *, duplicates: bool
+    ) -> Callable[[TlaState, Callable[[Transition], None]], None]:
+        """Generate the initial states in TLC's order from now on. Return a function that does so
+        for the steps out of a state, and calls a visitor before it computes the next."""
+        self._starts, ordered, labels = self.machine.in_tlc_order(duplicates=duplicates)
+        self._initial = None
+
+        def for_each_step(source: TlaState, visit: Callable[[Transition], None]) -> None:
+            steps: list[Transition] = []
+            if self._remembers_steps:
+                self._steps[source, source.level] = steps
+
+            def add(step: Step) -> None:
+                steps.append(_transition(labels, source, step))
+                visit(steps[-1])
+
+            self._stream(ordered, source.level, source.values, visit=add)
+
+        return for_each_step
 
     def initial(self) -> Sequence[State]:
         if self._initial is None:
@@ -189,12 +245,8 @@ class TlaSystem:
         return self._steps[place]
 
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
-        steps = []
-        for number, values, target in self.machine.steps_with_arguments(source.values):
-            arguments = _Arguments(NO_VALUE if type(v) is UndefinedValue else v for v in values)
-            label = arguments.label = self.machine.labels[number]
-            steps.append(Transition(label.name, arguments, TlaState(target, source.level + 1)))
-        return steps
+        steps = self.machine.steps_with_arguments(source.values)
+        return [_transition(self.machine.labels, source, step) for step in steps]
 
     def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return the steps out of a state without their arguments."""
@@ -316,6 +368,10 @@ class TlaSystem:
     def show(self, state: State) -> Mapping[str, Any]:
         return dict(zip(self.machine.names, unwrap(state).values, strict=True))
 
+    def as_records(self, states: Sequence[State]) -> Value:
+        """Return a behaviour as the operator Trace does."""
+        return tuple(Function(self.show(state)) for state in states)
+
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         arguments = transition.arguments
         if not isinstance(arguments, _Arguments):
@@ -334,6 +390,7 @@ class TlaSystem:
         if alias is None:
             return None
         shown: list[Mapping[str, Any]] = []
+        REGISTERS["trace"] = lambda: self.as_records(states)
         for level, (state, after) in enumerate(pairwise([*states, states[-1]]), 1):
             REGISTERS["level"] = level
             try:
@@ -348,4 +405,4 @@ class TlaSystem:
 
 
 class _VisitFailed(BaseException):
-    """Unwinds the evaluation of Init, past every handler of evaluation errors."""
+    """Unwinds the evaluation of Init or Next, past every handler of evaluation errors."""

@@ -156,11 +156,11 @@ class SyntaxTreeBuilder:
         label = "" if name is None else self.source_text(name)
         assumed = node.type == "assumption"
         stated = self.named_children(node)[-1] if assumed else node.child_by_field_name("statement")
+        constant = assumed and not self.source_text(node).startswith("AXIOM")
         body = None
         if stated is not None and stated.type != "assume_prove":
             body = self.convert_expression(stated)
-            parts["assumptions" if assumed else "theorems"].append((label, body))
-        constant = assumed and not self.source_text(node).startswith("AXIOM")
+            parts["assumptions" if constant else "theorems"].append((label, body))
         parts["statements"].append(
             s.Statement(label, body, constant, at=self.span_of(name or node))
         )

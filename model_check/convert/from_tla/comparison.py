@@ -72,7 +72,7 @@ class Comparison:
         self, limits: Limits, *, safety: bool = True, keep_going: bool = True
     ) -> Verdict:
         claims = {x.claim for x in self.marked.values()}
-        model = replace(self.model, symmetry=[], postcondition=None, view=None)
+        model = replace(self.model, symmetry=[], postconditions=[], possible=[], view=None)
         model.invariants = [
             *(c for c in model.invariants if c.name not in self.dropped),
             *self.owed,

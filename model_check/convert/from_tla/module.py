@@ -220,7 +220,8 @@ class _ModuleTranslator:
             found.append(
                 Omission(view.name, "a VIEW: the states that it merges stay distinct", view.at)
             )
-        return found + [Omission(c.name, "POSTCONDITION", c.at) for c in [model.postcondition] if c]
+        found += [Omission(c.name, "_POSSIBLE", c.at) for c in model.possible]
+        return found + [Omission(c.name, "POSTCONDITION", c.at) for c in model.postconditions]
 
     def make_comparison(self) -> Comparison:
         partly = {name for name, _ in self.claims.left}
@@ -378,7 +379,7 @@ class _ModuleTranslator:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
         model = self.model
-        claims = {c.name for c in (*model.invariants, *model.properties, model.postcondition) if c}
+        claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
         conditions += dict.fromkeys(
             f"{x.claim} is left out"
             for x in self.omissions()

@@ -13,10 +13,9 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable
-from dataclasses import field, replace
+from contextlib import suppress
+from dataclasses import replace
 
-from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
 from ..names import (
@@ -28,57 +27,22 @@ from ..names import (
     Substitution,
     Variable,
 )
+from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_trivial
 from .binders import compile_bounds
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
-from .levels import NEXT, NOW, count_uses, is_strict_in
+from .levels import NEXT, NOW, bound_names, count_uses, is_strict_in
+from .recursive_actions import RecursiveActions, simplify_forall
+from .strict import expect_set
+from .values import sort_values
 
 __all__ = ["ActionCompiler", "ActionLabel"]
 
 MOST_LOOPS = 12
 """Python allows only twenty nested blocks."""
-
-
-@dataclass(frozen=True, slots=True)
-class ActionLabel:
-    """An action's name, the names of its parameters, and the location of its definition."""
-
-    name: str
-    parameters: tuple[str, ...]
-    at: Span = field(default=s.NOWHERE, compare=False)
-
-
-@dataclass(frozen=True, slots=True)
-class _ActionContext:
-    """The action being compiled and the current loop depth. ``head`` is true as long as the formula
-    has only chosen between actions."""
-
-    name: str
-    arguments: tuple[tuple[str, str], ...] = ()
-    head: bool = True
-    loops: int = 0
-    at: Span = s.NOWHERE
-
-
-@dataclass(eq=False, slots=True)
-class _Continuation:
-    """Generates the code that follows, given the variables assigned so far. A ``small``
-    continuation may be duplicated."""
-
-    make: Callable[[Frame, _ActionContext], list[ast.stmt]]
-    small: bool = False
-
-
-@dataclass(eq=False, slots=True)
-class _CompileMode:
-    """What is being compiled: initial states, successors, or an ENABLED test."""
-
-    initial: bool = False
-    enabled: bool = False
-    labels: list[ActionLabel] = field(default_factory=list)
-    detailed: bool = False
-    partial: bool = False
+MOST_UNFOLDINGS = 3
+"""A definition that is nested in itself more often than this is compiled as a recursive action."""
 
 
 def unassigned(name: str, action: str) -> None:
@@ -111,19 +75,23 @@ class ActionCompiler:
         self.x = expressions
         self.code = expressions.code
         self.variables = expressions.root.variables
-        self.mode = _CompileMode()
+        self.mode = CompileMode()
         self.seen: dict[int, tuple[Scope, list[tuple[Variable, Substitution]]] | None] = {}
+        self.recursions = RecursiveActions(self)
         expressions.enabled = self.compile_enabled
+        expressions.composed = self.compile_step_test
         expressions.globals["unassigned"] = unassigned
 
     # --------------------------------------------------------------------------- functions
-    def compile_init(self, e: s.Expr, scope: Scope) -> str:
+    def compile_init(
+        self, e: s.Expr, scope: Scope, *, ordered: bool = False, duplicates: bool = False
+    ) -> str:
         """Compile a function that calls its argument with each initial state; return its name."""
-        self.mode = _CompileMode(initial=True)
+        self.mode = CompileMode(initial=True, ordered=ordered, duplicates=duplicates)
         frame = Frame(PartialState(len(self.variables), ""))
-        place = _ActionContext("Init", head=False)
+        place = ActionContext("Init", head=False)
         body = self.compile_action(
-            e, scope, frame, place, _Continuation(self.emit_state, small=True)
+            e, scope, frame, place, Continuation(self.emit_state, small=True)
         )
         made = self.code.fresh_name("initial")
         self.x.define_function(self.code.function_definition(made, ["add"], body))
@@ -137,13 +105,27 @@ class ActionCompiler:
         A step consists of its action's number, its arguments if ``detailed``, and the next state.
         If ``partial``, it is only the next state, with None for unassigned variables.
         """
-        self.mode = _CompileMode(detailed=detailed, partial=partial)
+        self.mode = CompileMode(detailed=detailed, partial=partial)
         now = self.code.fresh_state_name("now")
         frame = Frame(WholeState(now), PartialState(len(self.variables)))
         body = self.compile_action(
-            e, scope, frame, _ActionContext("Next"), _Continuation(self.emit_state, small=True)
+            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state, small=True)
         )
         return self.define_collector("steps", [now], body), self.mode.labels
+
+    def compile_ordered_successors(
+        self, e: s.Expr, scope: Scope, *, duplicates: bool
+    ) -> tuple[str, list[ActionLabel]]:
+        """Compile a function of a state and a visitor, which gets the detailed steps one by one in
+        TLC's order. Return its name and the action labels."""
+        self.mode = CompileMode(detailed=True, ordered=True, duplicates=duplicates)
+        now, made = self.code.fresh_state_name("now"), self.code.fresh_name("ordered")
+        frame = Frame(WholeState(now), PartialState(len(self.variables)))
+        body = self.compile_action(
+            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state, small=True)
+        )
+        self.x.define_function(self.code.function_definition(made, [now, "add"], body))
+        return made, self.mode.labels
 
     def define_collector(self, name: str, parameters: list[str], body: list[ast.stmt]) -> str:
         code, made = self.code, self.code.fresh_name(name)
@@ -158,7 +140,7 @@ class ActionCompiler:
         self.x.define_function(code.function_definition(made, parameters, whole))
         return made
 
-    def emit_state(self, frame: Frame, place: _ActionContext) -> list[ast.stmt]:
+    def emit_state(self, frame: Frame, place: ActionContext) -> list[ast.stmt]:
         """Generate the code that outputs a state, after all conjuncts have been compiled."""
         code, mode = self.code, self.mode
         if mode.enabled:
@@ -188,7 +170,6 @@ class ActionCompiler:
 
     def compile_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile ``ENABLED e`` to a function that tests whether a step exists."""
-        before, self.mode = self.mode, _CompileMode(enabled=True)
         code, variables, now = self.code, self.variables, frame.now
         body: list[ast.stmt] = []
         seen = self.scope_with_own_variables(scope)
@@ -201,14 +182,36 @@ class ActionCompiler:
             now = WholeState(code.fresh_state_name("seen"), now.ahead)
             body.append(code.assign(now.code, whole))
         inner = Frame(now, PartialState(len(self.variables), ahead=None))
-        body += self.compile_action(
-            e,
-            scope,
-            inner,
-            _ActionContext("ENABLED", head=False),
-            _Continuation(self.emit_state, small=True),
-        )
-        self.mode, self.variables = before, variables
+        try:
+            return self.define_test(e, scope, inner, body)
+        finally:
+            self.variables = variables
+
+    def compile_step_test(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+        r"""Compile ``A \cdot B`` to a test of a step whose two states are known."""
+        if frame.then is None:
+            advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
+            raise TlaError("there is no next state here", advice, e.at, "TLA201")
+        if isinstance(frame.then, PartialState):
+            return self.define_test(e, scope, frame, [])
+        target, body = PartialState(len(self.variables), ahead=None), []
+        for variable in self.variables:
+            name = self.code.fresh_name(variable.name)
+            body.append(self.code.assign(name, frame.then.read(self.code, variable, e.at)))
+            target = target.with_variable(variable.index, name)
+        return self.define_test(e, scope, Frame(frame.now, target), body)
+
+    def define_test(self, e: s.Expr, scope: Scope, frame: Frame, body: list[ast.stmt]) -> ast.expr:
+        """Define a function that runs ``body`` and tests whether an action has a step; call it."""
+        code = self.code
+        before, self.mode = self.mode, CompileMode(enabled=True)
+        try:
+            place = ActionContext("ENABLED", head=False)
+            body += self.compile_action(
+                e, scope, frame, place, Continuation(self.emit_state, small=True)
+            )
+        finally:
+            self.mode = before
         body.append(code.return_statement(code.constant(False)))
         tree = code.function_definition("it", [], body)
         names = self.x.free_names(tree, ["it"])
@@ -280,26 +283,57 @@ class ActionCompiler:
             return None
         given.update({v.name: v for v, _ in found})
         root = self.x.root
-        return root.elaborate(
-            module, given, {}, root.enclosing_modules(scope), dict(scope.context)
-        ), found
+        return root.elaborate(module, given, {}, scope.outer, dict(scope.context)), found
 
     # ----------------------------------------------------------------------------- actions
     def compile_action(
-        self, e: s.Expr, scope: Scope, frame: Frame, place: _ActionContext, then: _Continuation
+        self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         """Generate code for the steps that an action allows, each followed by ``then``."""
         before = self.code.move_to(e.at)
         try:
-            changes = NOW if self.mode.initial else NEXT
-            if self.x.levels.level_of(e, scope) & changes:
+            if self.mode.duplicates:
+                branches = not self.is_complete(frame)
+            else:
+                branches = bool(self.x.levels.level_of(e, scope) & self.assigning_level)
+            if branches:
                 return self.compile_effect(e, scope, frame, place, then)
             return self.compile_guard(e, scope, frame, place, then)
         finally:
             self.code.where = before
 
+    @property
+    def assigning_level(self) -> int:
+        """The level of the formulas that may assign a variable."""
+        return NOW if self.mode.initial else NEXT
+
+    def is_complete(self, frame: Frame) -> bool:
+        """Whether every variable has been assigned."""
+        return len(self.target_state(frame).codes) == len(self.variables)
+
+    def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool:
+        """Whether an action may assign a variable here. It is compiled on trial to find out."""
+        assigned = [len(self.target_state(frame).codes)]
+
+        def count_assigned(after: Frame, _: ActionContext) -> list[ast.stmt]:
+            assigned.append(len(self.target_state(after).codes))
+            return [self.code.expression_statement(self.code.constant(True))]
+
+        if self.x.levels.level_of(e, scope) & self.assigning_level and not self.is_complete(frame):
+            with suppress(TlaError):
+                place = ActionContext("", head=False)
+                self.compile_action(e, scope, frame, place, Continuation(count_assigned, True))
+        return max(assigned) > assigned[0]
+
+    def call_statement(self, called: ast.expr) -> ast.stmt:
+        """Call a function that runs part of an action. Under ENABLED the first step ends it."""
+        code = self.code
+        if self.mode.enabled:
+            return code.if_statement(called, [code.return_statement(code.constant(True))])
+        return code.expression_statement(called)
+
     def compile_guard(
-        self, e: s.Expr, scope: Scope, frame: Frame, place: _ActionContext, then: _Continuation
+        self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         """Generate code that continues only if an expression is true."""
         # One test per conjunct, for exact error locations.
@@ -311,7 +345,7 @@ class ActionCompiler:
         return [self.code.if_statement(code, then.make(frame, place))]
 
     def compile_effect(
-        self, e: s.Expr, scope: Scope, frame: Frame, place: _ActionContext, then: _Continuation
+        self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         match e:
             case s.Apply():
@@ -327,6 +361,8 @@ class ActionCompiler:
                 return self.compile_exists(e, scope, frame, place, then)
             case s.Quantified("\\A"):
                 return self.compile_forall(e, scope, frame, place, then)
+            case s.FunctionApplication() if applied := self.unfold_function(e, scope):
+                return self.compile_action(*applied, frame, place, then)
             case s.If(test, yes, no):
                 return self.compile_branches([(test, yes)], no, scope, frame, place, then)
             case s.Case(arms, other):
@@ -348,14 +384,14 @@ class ActionCompiler:
         return self.compile_guard(e, scope, frame, place, then)
 
     def compile_built_in(
-        self, e: s.Apply, scope: Scope, frame: Frame, place: _ActionContext, then: _Continuation
+        self, e: s.Apply, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         match e.name, e.args:
             case "/\\", args:
                 return self.compile_conjunction(args, scope, frame, place, then)
             case "\\/", args:
                 return self.compile_disjunction(args, scope, frame, place, then)
-            case "=" | "\\in", (left, right):
+            case "=" | "\\in" | "\\subseteq", (left, right):
                 return self.compile_assignment(e, left, right, scope, frame, place, then)
             case "UNCHANGED", (of,):
                 return self.compile_unchanged(of, scope, frame, place, then)
@@ -373,15 +409,15 @@ class ActionCompiler:
         parts: tuple[s.Expr, ...],
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         place = replace(place, head=False)
 
-        def remaining_conjuncts(i: int) -> _Continuation:
+        def remaining_conjuncts(i: int) -> Continuation:
             if i == len(parts):
                 return then
-            return _Continuation(
+            return Continuation(
                 lambda f, p: self.compile_action(parts[i], scope, f, p, remaining_conjuncts(i + 1))
             )
 
@@ -392,10 +428,10 @@ class ActionCompiler:
         parts: tuple[s.Expr, ...],
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
-        def compile_disjuncts(after: _Continuation) -> list[ast.stmt]:
+        def compile_disjuncts(after: Continuation) -> list[ast.stmt]:
             return [c for p in parts for c in self.compile_action(p, scope, frame, place, after)]
 
         return self.share_continuation(compile_disjuncts, frame, place, then)
@@ -406,13 +442,13 @@ class ActionCompiler:
         other: s.Expr | None,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         """Compile ``IF`` and ``CASE``, which take the first arm whose test is true."""
         place = replace(place, head=False)
 
-        def compile_arms(after: _Continuation) -> list[ast.stmt]:
+        def compile_arms(after: Continuation) -> list[ast.stmt]:
             if other is None:
                 found = [self.code.expression_statement(self.code.call("raise_no_case"))]
             else:
@@ -430,10 +466,10 @@ class ActionCompiler:
 
     def share_continuation(
         self,
-        make: Callable[[_Continuation], list[ast.stmt]],
+        make: Callable[[Continuation], list[ast.stmt]],
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         """Generate branches that share their continuation. It becomes one function for each set of
         variables that the branches assign."""
@@ -442,7 +478,7 @@ class ActionCompiler:
         code, found = self.code, dict[tuple[int, ...], tuple[str, Frame]]()
         known = set(self.target_state(frame).codes)
 
-        def call_continuation(after: Frame, _: _ActionContext) -> list[ast.stmt]:
+        def call_continuation(after: Frame, _: ActionContext) -> list[ast.stmt]:
             codes = self.target_state(after).codes
             new = tuple(sorted(codes.keys() - known))
             if new not in found:
@@ -451,11 +487,9 @@ class ActionCompiler:
                     parts = parts.with_variable(i, code.fresh_name(self.variables[i].name))
                 found[new] = code.fresh_name("then"), self.with_target_state(frame, parts)
             called = code.call(found[new][0], *[code.name(codes[i]) for i in new])
-            if self.mode.enabled:
-                return [code.if_statement(called, [code.return_statement(code.constant(True))])]
-            return [code.expression_statement(called)]
+            return [self.call_statement(called)]
 
-        body = make(_Continuation(call_continuation, small=True))
+        body = make(Continuation(call_continuation, small=True))
         place = replace(place, head=False, loops=0)
         functions = []
         for new, (name, inside) in found.items():
@@ -482,6 +516,9 @@ class ActionCompiler:
     def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None:
         """Return the variable that an expression denotes, if any: ``x'`` in a step, ``x`` in
         Init."""
+        if isinstance(e, s.Let):
+            inside = self.x.levels.let_scope(e.definitions, scope)
+            return self.as_variable(e.body, inside, primed=primed)
         if not isinstance(e, s.Apply):
             return None
         if primed and e.name == "'" and not e.path:
@@ -493,6 +530,10 @@ class ActionCompiler:
                 return found
             case Substitution(expression, inside) | CachedExpression(_, expression, inside):
                 return self.as_variable(expression, inside, primed=primed)
+            case DefinedOperator(definition, inside) if not (
+                definition.parameters or isinstance(definition.body, s.Instance)
+            ):
+                return self.as_variable(definition.body, inside, primed=primed)
             case _:
                 pass
         return None
@@ -504,11 +545,11 @@ class ActionCompiler:
         right: s.Expr,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
-        r"""Compile ``x' = e`` or ``x' \in S``: an assignment if x' has no value yet, else a
-        guard."""
+        r"""Compile ``x' = e``, ``x' \in S`` or ``x' \subseteq S``: an assignment if x' has no
+        value yet, else a guard."""
         code, parts = self.code, self.target_state(frame)
         variable = self.as_variable(left, scope, primed=not self.mode.initial)
         if e.name == "=" and (variable is None or variable.index in parts.codes):
@@ -523,14 +564,16 @@ class ActionCompiler:
         place = replace(place, head=False)
         if e.name == "=":
             return [code.assign(name, value), *then.make(inner, place)]
+        if e.name == "\\subseteq":
+            value = code.call("Subsets", value)
         value = code.call("each", value)
         return self.nest_loops([(code.store(name), value)], place, lambda p: then.make(inner, p))
 
     def nest_loops(
         self,
         targets: list[tuple[ast.expr, ast.expr]],
-        place: _ActionContext,
-        make: Callable[[_ActionContext], list[ast.stmt]],
+        place: ActionContext,
+        make: Callable[[ActionContext], list[ast.stmt]],
     ) -> list[ast.stmt]:
         """Generate nested loops. Deep nests move into a function, because Python limits the
         depth."""
@@ -541,31 +584,30 @@ class ActionCompiler:
         code = self.code
         if deep:
             name = code.fresh_name("inside")
-            called = code.call(name)
-            call = (
-                code.if_statement(called, [code.return_statement(code.constant(True))])
-                if self.mode.enabled
-                else code.expression_statement(called)
-            )
-            body = [code.function_definition(name, [], body), call]
+            body = [code.function_definition(name, [], body), self.call_statement(code.call(name))]
+        if self.mode.ordered:  # in TLC the first name varies fastest
+            targets = [(name, code.call("in_tlc_order", over)) for name, over in targets[::-1]]
         for target, over in reversed(targets):
             body = [code.for_statement(target, over, body)]
         return body
 
     def compile_unchanged(
-        self, of: s.Expr, scope: Scope, frame: Frame, place: _ActionContext, then: _Continuation
+        self, of: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         """Compile ``UNCHANGED``, one variable at a time."""
         if isinstance(of, s.TupleLiteral):
             parts = tuple(s.Apply("UNCHANGED", (i,), at=i.at) for i in of.items)
             return self.compile_conjunction(parts, scope, frame, place, then)
+        if isinstance(of, s.Let):
+            inside = self.x.levels.let_scope(of.definitions, scope)
+            return self.compile_unchanged(of.body, inside, frame, place, then)
         if isinstance(of, s.Apply) and not of.args:
             match self.x.levels.resolve_name(of, scope)[0]:
-                case DefinedOperator(definition, inside) if not isinstance(
-                    definition.body, s.Instance
+                case DefinedOperator(definition, inside) if not (
+                    definition.function or isinstance(definition.body, s.Instance)
                 ):
                     return self.compile_unchanged(definition.body, inside, frame, place, then)
-                case Substitution(expression, inside):
+                case Substitution(expression, inside) | CachedExpression(_, expression, inside):
                     return self.compile_unchanged(expression, inside, frame, place, then)
                 case Variable():
                     now = s.Apply("'", (of,), at=of.at)
@@ -582,8 +624,8 @@ class ActionCompiler:
         e: s.Apply,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         """Compile the action that a name denotes."""
         match meaning:
@@ -601,18 +643,39 @@ class ActionCompiler:
                     raise self.x.arity_error(
                         definition.name, len(definition.parameters), len(e.args), e
                     )
+                outer = place.unfolding
+                if outer.count(id(meaning)) >= MOST_UNFOLDINGS or self.recursions.is_open(meaning):
+                    return self.recursions.compile_call(meaning, e, scope, frame, place, then)
                 found, chosen, values = self.bind_arguments(definition, e, scope, frame, place)
                 if place.head:
-                    place = _ActionContext(
-                        definition.name, chosen, True, place.loops, definition.at
-                    )
+                    place = ActionContext(definition.name, chosen, True, place.loops, definition.at)
+                place = replace(place, unfolding=(*outer, id(meaning)))
                 inside = around.child_scope(found) if found else around
-                return [*values, *self.compile_action(definition.body, inside, frame, place, then)]
+                after = replace(then, make=lambda f, p: then.make(f, replace(p, unfolding=outer)))
+                return [*values, *self.compile_action(definition.body, inside, frame, place, after)]
             case CachedExpression(_, expression, inside):
                 return self.compile_action(expression, inside, frame, place, then)
             case _:
                 pass
         return self.compile_guard(e, scope, frame, place, then)
+
+    def unfold_function(
+        self, e: s.FunctionApplication, scope: Scope
+    ) -> tuple[s.Expr, Scope] | None:
+        r"""Rewrite ``F[a]``, where ``F[i \in S] == A`` is not recursive, to the action A."""
+        if not isinstance(e.function, s.Apply) or e.function.args:
+            return None
+        match self.x.levels.resolve_name(e.function, scope)[0]:
+            case DefinedOperator(s.Definition(name, _, s.FunctionLiteral(bounds, body)), around):
+                pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain and not b.tuple]
+                if len(pairs) != len(e.args) or count_uses(body, name):
+                    return None
+            case _:
+                return None
+        given = {n: Substitution(a, scope) for (n, _), a in zip(pairs, e.args, strict=True)}
+        tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
+        guarded = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
+        return guarded, around.child_scope(given)
 
     def bind_arguments(
         self,
@@ -620,7 +683,7 @@ class ActionCompiler:
         e: s.Apply,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
+        place: ActionContext,
     ) -> tuple[dict[str, Meaning], tuple[tuple[str, str], ...], list[ast.stmt]]:
         """Bind an action's parameters. Return their meanings, the names of their values, and the
         code that computes them."""
@@ -657,8 +720,8 @@ class ActionCompiler:
         e: s.Quantified,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         r"""Compile ``\E`` to a loop, which gives one step for each choice."""
         over, inside = compile_bounds(self.x, e.bounds, scope, frame, e)
@@ -674,20 +737,24 @@ class ActionCompiler:
         e: s.Quantified,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
-        r"""Compile ``\A``. Over a constant set it can assign variables, as one conjunct per
-        element."""
+        r"""Compile ``\A``, which can assign variables as one conjunct per element."""
         bound = e.bounds[0]
         known = None if bound.domain is None else self.x.known_value(bound.domain, scope)
-        unmade = len(self.target_state(frame).codes) < len(self.variables)
-        single = len(e.bounds) == len(bound.names) == 1 and not bound.tuple
-        if known is None or not single or not unmade:
+        if self.is_complete(frame) or any(b.tuple or b.domain is None for b in e.bounds):
             return self.compile_guard(e, scope, frame, place, then)
+        if known is None or len(bound_names(e)) > 1:
+            locals_ = {name: LocalBinding(self.code.fresh_name(name)) for name in bound_names(e)}
+            if not (
+                self.mode.duplicates or self.assigns(e.body, scope.child_scope(locals_), frame)
+            ):
+                return self.compile_guard(e, scope, frame, place, then)
+            return self.compile_action(simplify_forall(e), scope, frame, place, then)
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
-        for value in known[0]:
+        for value in sort_values(expect_set(known[0])):
             name = self.x.store_global(value, bound.names[0])
             names[name] = LocalBinding(name)
             binding = s.Definition(bound.names[0], (), s.Apply(name, at=e.at), at=e.at)
@@ -700,27 +767,27 @@ class ActionCompiler:
         second: s.Expr,
         scope: Scope,
         frame: Frame,
-        place: _ActionContext,
-        then: _Continuation,
+        place: ActionContext,
+        then: Continuation,
     ) -> list[ast.stmt]:
         r"""Compile ``A \cdot B``: a step of ``A`` followed by a step of ``B``, as one step."""
         code = self.code
 
-        def after_second(f: Frame, p: _ActionContext) -> list[ast.stmt]:
+        def after_second(f: Frame, p: ActionContext) -> list[ast.stmt]:
             return then.make(Frame(frame.now, f.then), p)
 
-        def after_first(f: Frame, p: _ActionContext) -> list[ast.stmt]:
+        def after_first(f: Frame, p: ActionContext) -> list[ast.stmt]:
             between = code.fresh_state_name("between")
             rest = self.compile_action(
                 second,
                 scope,
                 Frame(WholeState(between, None), frame.then),
                 p,
-                _Continuation(after_second, then.small),
+                Continuation(after_second, then.small),
             )
             return [code.assign(between, self.target_state(f).as_tuple(code)), *rest]
 
         start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
         return self.compile_action(
-            first, scope, start, replace(place, head=False), _Continuation(after_first)
+            first, scope, start, replace(place, head=False), Continuation(after_first)
         )

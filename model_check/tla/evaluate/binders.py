@@ -36,7 +36,8 @@ def compile_bounds(
         codes = {name: x.code.fresh_name(name) for name in bound.names}
         names.update({name: LocalBinding(code) for name, code in codes.items()})
         if bound.tuple:
-            found.append((tuple_target(x, list(codes.values())), over))
+            tuples = x.code.call("each_tuple", over)
+            found.append((tuple_target(x, list(codes.values())), tuples))
         else:
             found += [(x.code.store(code), over) for code in codes.values()]
     return found, scope.child_scope(names)

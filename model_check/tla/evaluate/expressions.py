@@ -30,7 +30,7 @@ from ..names import (
 )
 from .ast_builder import FILENAME, AstBuilder, is_trivial
 from .binders import BINDERS, compile_domain_and_rule
-from .frames import CLOSED, Frame, PartialState, WholeState
+from .frames import CLOSED, Frame, WholeState
 from .levels import (
     DRAWN,
     ENABLES,
@@ -54,7 +54,7 @@ from .memoisation import (
 )
 from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependence
-from .registers import is_user_register, unsupported_error
+from .tlc_operators import compile_tlc_operator
 from .values import UndefinedValue, Value, sort_values
 from .work_budget import BudgetExceeded, speculative
 
@@ -104,6 +104,8 @@ class ExpressionCompiler:
         self.asks_level = False
         self.impure = ""  # an operator in use whose value its arguments do not determine
         self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
+        self.composed: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
+        self.unfinished: dict[int, str | None] = {}  # constants that are being compiled
 
     # ------------------------------------------------------------------------ expressions
     def compile_expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
@@ -272,6 +274,9 @@ class ExpressionCompiler:
             case "ENABLED", (action,):
                 assert self.enabled is not None
                 return self.enabled(action, scope, frame)
+            case "\\cdot", (_, _):
+                assert self.composed is not None
+                return self.composed(e, scope, frame)
             case _:
                 pass
         made = BUILT_IN.get((e.name, len(e.args))) or (
@@ -322,14 +327,10 @@ class ExpressionCompiler:
                     return code.name(self.values[id(meaning)])
                 if arity != len(args):
                     raise self.arity_error(name, arity, len(args), e)
-                known = self.known_value(*args[0]) if name in ("TLCGet", "TLCSet") else None
-                if name == "TLCGet" and known == ("level",):
-                    return self.compile_tlc_level(e, frame)
+                if (special := compile_tlc_operator(self, name, args, e, frame)) is not None:
+                    return special
                 if name in IMPURE:
                     self.impure = name
-                if name in ("TLCGet", "TLCSet") and (known is None or is_user_register(known[0])):
-                    helper = "get_register" if name == "TLCGet" else "set_register"
-                    return code.call(helper, *[self.compile_argument(a, frame) for a in args])
                 key = id(meaning)
                 if key not in self.values:
                     self.values[key] = self.store_global(function, "op")
@@ -350,18 +351,6 @@ class ExpressionCompiler:
                 return self.compile_defined_operator(meaning, args, e, frame)
             case _:
                 raise AssertionError(meaning)
-
-    def compile_tlc_level(self, e: s.Expr, frame: Frame) -> ast.expr:
-        """Compile ``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
-        code, state = self.code, frame.now
-        if state is None or (isinstance(state, PartialState) and not state.prime):
-            return code.constant(0)
-        if state.ahead is None:
-            what = 'TLCGet("level") of the next state of ENABLED or inside \\cdot'
-            raise unsupported_error(what, "count the steps in a variable", e.at)
-        self.asks_level = True
-        now = code.call("level")
-        return code.binary(now, ast.Add(), code.constant(state.ahead)) if state.ahead else now
 
     def is_commutative(self, e: s.Expr, scope: Scope) -> bool:
         """Whether an expression is an operator for which the order of a fold does not matter."""
@@ -493,10 +482,19 @@ class ExpressionCompiler:
 
     def compile_constant_definition(self, defined: DefinedOperator) -> ast.expr:
         """Compile a constant definition, whose value is computed once, on first use."""
-        if id(defined) not in self.values:
+        key = id(defined)
+        if key in self.unfinished:  # it is defined through another constant that uses it
+            forward = self.unfinished[key] or self.store_global(raise_circular, "forward")
+            self.unfinished[key] = forward
+            return self.code.call(forward)
+        if key not in self.values:
             self.kept.append(defined)
             impure, body = self.impure, defined.definition.body
-            code = self.compile_body(defined, CLOSED)
+            self.unfinished[key] = None
+            try:
+                code = self.compile_body(defined, CLOSED)
+            finally:
+                reference = self.unfinished.pop(key)
             assert not isinstance(body, s.Instance)
             if self.levels.level_of(body, defined.scope) & DRAWN:
                 with speculative(False):
@@ -504,8 +502,10 @@ class ExpressionCompiler:
                         self.code.name(self.store_global(self.run_code(code), "drawn")),
                         impure,
                     )
-            self.values[id(defined)] = self.define_constant(code, defined.definition.name)
-        return self.load_constant(self.values[id(defined)])
+            name = self.values[key] = self.define_constant(code, defined.definition.name)
+            if reference is not None:
+                self.globals[reference] = lambda: self.run_code(self.load_constant(name))
+        return self.load_constant(self.values[key])
 
     def compile_body(self, defined: DefinedOperator, frame: Frame) -> ast.expr:
         """Compile the body of a definition without parameters, possibly a recursive function."""
@@ -668,6 +668,10 @@ class ExpressionCompiler:
             inner.names[definition.name] = meaning
             scope = inner
         return scope, values
+
+
+def raise_circular() -> Value:
+    raise EvaluationError("this constant needs its own value", "give the recursion an end")
 
 
 def compile_tree(tree: ast.Expression | ast.Module, mode: str) -> CodeType:

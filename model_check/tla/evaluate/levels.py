@@ -146,6 +146,8 @@ class LevelAnalysis:
                     pass
             return level | TEMPORAL if e.name in TEMPORAL_OPERATORS else level
         own = self.meaning_level(meaning)
+        if isinstance(meaning, BuiltInOperator) and meaning.name == "TLCEvalDefinition":
+            own |= NOW
         if not e.args:  # then any parameters are those of the enclosing definition
             return own
         if (
@@ -339,7 +341,16 @@ class LevelAnalysis:
 
 
 RANDOM = ("RandomElement", "RandomSubset", "RandomSetOfSubsets")
-IMPURE = (*RANDOM, "JavaTime", "TLCGet", "TLCSet")
+IMPURE = (
+    *RANDOM,
+    "JavaTime",
+    "TLCGet",
+    "TLCSet",
+    "TLCGetOrDefault",
+    "TLCGetAndSet",
+    "Trace",
+    "TLCEvalDefinition",
+)
 
 
 def bound_names(e: s.Expr) -> tuple[str, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import reduce
 from operator import or_
 from typing import Any
@@ -14,9 +14,16 @@ from ..names import DefinedOperator, LocalBinding, Scope
 from . import strict
 from .compiler_interface import Compiler
 from .frames import Frame, unassigned_read_message
-from .registers import REGISTERS, get_register, set_register
+from .registers import (
+    REGISTERS,
+    get_register,
+    get_trace,
+    register_or_default,
+    set_register,
+    update_register,
+)
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
-from .standard_modules import choose
+from .standard_modules import choose, expect_sequence
 from .values import (
     Function,
     LazyFunction,
@@ -78,7 +85,12 @@ def recursive_function(
 
 
 def unpack_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
-    return lambda parts: f(*parts)
+    return lambda parts: f(*expect_sequence(parts))
+
+
+def each_tuple(values: Iterable[Value]) -> list[Value]:
+    """Check the elements that a pattern ``<<x, y>>`` matches. Python unpacks any collection."""
+    return list(map(expect_sequence, values))
 
 
 class Thunk:
@@ -199,11 +211,19 @@ HELPERS: dict[str, Any] = {
     "union": union,
     "check_chosen_value": check_chosen_value,
     "between": between,
+    "each_tuple": each_tuple,
     "iterate_constant_set": iterate_constant_set,
     "raise_unassigned_read": raise_unassigned_read,
+    "enter_recursive_action": lambda: charge_work(1),
     "level": lambda: REGISTERS["level"],
     "get_register": get_register,
+    "get_any": get_register,
+    "get_counter": get_register,
+    "get_trace": get_trace,
+    "register_or_default": register_or_default,
+    "request_exit": set_register,
     "set_register": set_register,
+    "update_register": update_register,
     **{name: getattr(strict, name) for name in strict.__all__},
 }
 """The globals of generated code, which calls these by name."""
@@ -283,6 +303,11 @@ def membership_condition(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, 
 
 
 def is_large(e: s.Expr) -> bool:
+    match e:
+        case s.Apply("UNION", (s.SetMap(part),)):
+            return is_large(part)
+        case _:
+            pass
     return isinstance(e, s.FunctionSet) or (isinstance(e, s.Apply) and e.name in ("SUBSET", "Seq"))
 
 

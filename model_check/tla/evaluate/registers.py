@@ -1,25 +1,35 @@
 """TLCGet and TLCSet. What is not implemented exactly as in TLC is refused by name.
 
-The counters of TLC's search ("distinct", "queue", ...) depend on the order in which it works, so
-they have a value only in a POSTCONDITION, when the search is over. ``TLCGet("level")`` is compiled
-by :mod:`.expressions`.
+The counters of the search ("distinct", "queue", ...) are kept up to date by
+:mod:`..ordered_search`, and are set once more for a POSTCONDITION. ``TLCGet("level")`` is compiled
+by :mod:`.tlc_operators`.
 
-**Source** ``tlc2/module/TLCGetSet.java`` of tlaplus/tlaplus.
+**Source** ``tlc2/module/TLCGetSet.java`` and ``TLCExt.java`` of tlaplus/tlaplus.
 """
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable
+
 from ....spec.lang.errors import Span
 from ..errors import EvaluationError, TlaError
-from .values import Function, Value, show
+from .values import Function, LazyFunction, Value, function, show
 
 __all__ = [
     "AT_FIRST",
+    "COUNTERS",
+    "POSSIBLE",
     "REGISTERS",
+    "CounterUnavailable",
+    "count_if_true",
     "get_register",
+    "get_trace",
     "is_user_register",
+    "register_or_default",
     "set_register",
     "unsupported_error",
+    "update_register",
 ]
 
 AT_FIRST: dict[Value, Value] = {
@@ -29,9 +39,20 @@ AT_FIRST: dict[Value, Value] = {
 REGISTERS = dict(AT_FIRST)
 """The values stored by TLCSet, and those that the search reports about itself."""
 
-FINAL = ("diameter", "distinct", "queue", "stats")
+STATISTICS = frozenset({"diameter", "distinct", "duration", "generated", "initial", "queue"})
+COUNTERS = STATISTICS - {"initial"} | {"stats"}
+POSSIBLE = "s:_possible"
+"""The register in which TLC counts how often each formula of ``_POSSIBLE`` is true."""
 COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
 """The property that lets TLC evaluate ``\\cdot``, which is always evaluated here."""
+
+
+class CounterUnavailable(TlaError):
+    """A counter was read where the search does not maintain it."""
+
+    def __init__(self, what: str) -> None:
+        advice = "use it with `check`, in an action, an invariant, a constraint or a POSTCONDITION"
+        super().__init__(f"{what} is not supported here", advice, None, "TLA202")
 
 
 def unsupported_error(what: str, advice: str, at: Span | None = None) -> TlaError:
@@ -49,23 +70,70 @@ def get_register(key: Value) -> Value:
         if key not in REGISTERS:
             raise EvaluationError(f"TLCGet({show(key)}): nothing was set", "call TLCSet first")
         return REGISTERS[key]
-    if key == "level":
-        raise unsupported_error('TLCGet("level") with a computed argument', 'write TLCGet("level")')
-    if type(key) is str and key in REGISTERS:
-        return REGISTERS[key]
-    if type(key) is str and key.startswith("-D"):
-        return "true" if key == COMPOSITION else key
-    if key in FINAL:
-        advice = 'use it in a POSTCONDITION only; TLCGet("level") gives the depth of a state'
-        raise unsupported_error(f"TLCGet({show(key)}) during the search", advice)
-    raise unsupported_error(f"TLCGet({show(key)})", "remove it, or check this model with TLC")
+    match key:
+        case "level":
+            what = 'TLCGet("level") with a computed argument'
+            raise unsupported_error(what, 'write TLCGet("level")')
+        case "config":
+            return REGISTERS[key]
+        case "stats":
+            return LazyFunction(STATISTICS, get_counter)
+        case "all" | "all:named":  # each register has one value for each worker
+            kind = int if key == "all" else str
+            own = (k for k in REGISTERS if is_user_register(k) and type(k) is kind)
+            return function({k: (REGISTERS[k],) for k in own})
+        case str() if key in COUNTERS:
+            return get_counter(key)
+        case str() if key.startswith("-D"):
+            return "true" if key == COMPOSITION else key
+        case _:
+            advice = "remove it, or check this model with TLC"
+            raise unsupported_error(f"TLCGet({show(key)})", advice)
+
+
+def get_counter(name: str) -> Value:
+    if name == "duration" and "started" in REGISTERS:
+        return int(time.monotonic() - REGISTERS["started"])
+    if name not in REGISTERS:
+        raise CounterUnavailable(f"TLCGet({show(name)})")
+    return REGISTERS[name]
+
+
+def get_trace() -> Value:
+    """Evaluate ``Trace``: the states that lead to the one being evaluated, as records."""
+    if "trace" not in REGISTERS:
+        raise CounterUnavailable("Trace")
+    return REGISTERS["trace"]()[: REGISTERS["level"]]
 
 
 def set_register(key: Value, value: Value) -> bool:
     """Evaluate ``TLCSet(key, value)``. **Errors** TlaError."""
     if is_user_register(key):
         REGISTERS[key] = value
+    elif key == "exit" and key in REGISTERS:
+        REGISTERS[key] |= value is True
     elif key != COMPOSITION and not (key in ("exit", "pause") and value is False):
         advice = "remove it; --time, --depth and --max-states end a search early"
-        raise unsupported_error(f"TLCSet({show(key)}, ...)", advice)
+        raise unsupported_error(f"TLCSet({show(key)}, ...) here", advice)
     return True
+
+
+def register_or_default(key: Value, default: Value) -> Value:
+    """Evaluate ``TLCGetOrDefault(key, default)``."""
+    return REGISTERS.get(key, default) if is_user_register(key) else default
+
+
+def update_register(
+    key: Value, combine: Callable[[Value, Value], Value], value: Value, default: Value
+) -> Value:
+    """Evaluate ``TLCGetAndSet``, which returns the old value."""
+    old = register_or_default(key, default)
+    set_register(key, combine(old, value))
+    return old
+
+
+def count_if_true(name: str, is_true: bool) -> None:
+    """Count one evaluation of a formula of ``_POSSIBLE``."""
+    counts = Function(REGISTERS.get(POSSIBLE, ()))
+    counts[name] = counts.get(name, 0) + is_true
+    REGISTERS[POSSIBLE] = counts

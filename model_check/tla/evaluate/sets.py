@@ -32,6 +32,7 @@ __all__ = [
     "Functions",
     "GeneratedSet",
     "Integers",
+    "Interval",
     "LazySet",
     "Products",
     "Records",
@@ -46,6 +47,9 @@ __all__ = [
 
 BOOLEAN = frozenset({True, False})
 MOST_KEPT = 4096
+MOST_LISTED = 1 << 31
+"""A larger set is never listed: no memory would hold it."""
+LONGEST_EAGER_INTERVAL = 1_000_000
 MANY = 1000
 """Iterating over a set with more elements than this counts as expensive work."""
 
@@ -74,6 +78,9 @@ class LazySet:
                     "choose from a finite set, or replace the set in the configuration, as in "
                     "`Nat <- 0..3`",
                 ) from None
+            if self.size_bound() > MOST_LISTED:
+                advice = "only test membership in it, or choose smaller constants"
+                raise EvaluationError(f"{self!r} has too many elements to list", advice) from None
             self._all = frozenset(iter(self))
             return self._all
 
@@ -296,6 +303,34 @@ class GeneratedSet(LazySet):
             yield x
 
 
+def _power(base: int, exponent: int) -> int:
+    """Compute the size of a set. **Errors** OverflowError, before that would take long."""
+    if base > 1 and exponent >= sys.maxsize.bit_length():
+        raise OverflowError("the set has too many elements to count")
+    return int(base**exponent)
+
+
+class Interval(GeneratedSet):
+    """``low..high``, if it is too long to be listed in advance."""
+
+    __slots__ = ("numbers",)
+
+    def __init__(self, numbers: range) -> None:
+        self.numbers = numbers
+
+    def __contains__(self, x: object) -> bool:
+        return x.__class__ is int and x in self.numbers
+
+    def generate(self) -> Iterator[Value]:
+        return iter(self.numbers)
+
+    def __len__(self) -> int:
+        return len(self.numbers)
+
+    def __repr__(self) -> str:
+        return f"{self.numbers[0]}..{self.numbers[-1]}"
+
+
 class Subsets(GeneratedSet):
     """``SUBSET of``"""
 
@@ -316,7 +351,12 @@ class Subsets(GeneratedSet):
             yield from map(frozenset, itertools.combinations(items, size))
 
     def __len__(self) -> int:
-        return 1 << len(self.of)
+        return _power(2, len(self.of))
+
+    def __le__(self, other: Any) -> bool:
+        if isinstance(other, Subsets):
+            return self.of in other
+        return super().__le__(other)
 
     def __repr__(self) -> str:
         return f"SUBSET {show(self.of)}"
@@ -351,7 +391,7 @@ class Functions(GeneratedSet):
             yield function(dict(zip(keys, chosen, strict=True)))
 
     def __len__(self) -> int:
-        return int(len(self.range) ** len(self.domain))
+        return _power(len(self.range), len(self.domain))
 
     def __repr__(self) -> str:
         return f"[{show(self.domain)} -> {show(self.range)}]"
@@ -482,5 +522,7 @@ def interval(low: int, high: int) -> Any:
     """Compute ``low..high``."""
     if low.__class__ is not int or high.__class__ is not int:
         raise EvaluationError(f"{show(low)}..{show(high)} is not a range of numbers", "use numbers")
+    if high - low > LONGEST_EAGER_INTERVAL:
+        return Interval(range(low, high + 1))
     charge_work(max(high - low, 0) // 8)
     return frozenset(range(low, high + 1))

@@ -15,8 +15,28 @@ from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
-from .registers import get_register, set_register
-from .sets import BOOLEAN, GeneratedSet, Integers, LazySet, Sequences, Strings, Subsets, is_finite
+from .registers import (
+    get_register,
+    get_trace,
+    register_or_default,
+    set_register,
+    unsupported_error,
+    update_register,
+)
+from .sets import (
+    BOOLEAN,
+    Functions,
+    GeneratedSet,
+    Integers,
+    Interval,
+    LazySet,
+    Products,
+    Records,
+    Sequences,
+    Strings,
+    Subsets,
+    is_finite,
+)
 from .strict import cup, each, equal, expect_set, number, truth
 from .values import (
     Function,
@@ -152,11 +172,39 @@ def assert_error(_: Value, x: Value) -> bool:
     return False
 
 
+def refuse_fingerprint(_: Value) -> int:
+    raise unsupported_error("TLCFP, a fingerprint of TLC's,", "use the value itself")
+
+
+def pick_successor(automatic: Value) -> bool:
+    if not truth(automatic):
+        what = "PickSuccessor with a question to the user"
+        raise unsupported_error(what, "choose the steps with `ballotproof explore`")
+    return True
+
+
 def permutations(s: Any) -> frozenset[Value]:
     items = sort_values(expect_set(s))
     return frozenset(
         function(dict(zip(items, image, strict=True))) for image in itertools.permutations(items)
     )
+
+
+def random_element(s: Any) -> Value:
+    """Draw uniformly from a set, without listing one that is built from smaller sets."""
+    match s:
+        case Interval():
+            return random.choice(s.numbers)
+        case Subsets():
+            return frozenset(x for x in sort_values(s.of) if random.getrandbits(1))
+        case Functions():
+            return function({x: random_element(s.range) for x in sort_values(s.domain)})
+        case Records():
+            return Function({name: random_element(of) for name, of in s.fields.items()})
+        case Products():
+            return tuple(map(random_element, s.parts))
+        case _:
+            return random.choice(sort_values(expect_set(s)))
 
 
 def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
@@ -202,7 +250,7 @@ TLC: dict[str, Operator] = {
     "@@": merge_functions,
     "Permutations": permutations,
     "SortSeq": sort_seq,
-    "RandomElement": lambda s: random.choice(sort_values(expect_set(s))),
+    "RandomElement": random_element,
     "ToString": lambda value: show(sort_record_fields(value)),
     "TLCEval": lambda x: x,
     "Any": UniversalSet,
@@ -298,9 +346,16 @@ MODULES: dict[str, dict[str, Operator]] = {
         "AssertError": assert_error,
         "TLCModelValue": ModelValue.named,
         "TLCCache": lambda x, _: x,
-        "Trace": lambda: UndefinedValue(
-            evaluation_error("Trace of TLCExt is not supported", "leave it out")
-        ),
+        "Trace": get_trace,
+        "CounterExample": lambda: Function(action=frozenset(), state=frozenset()),
+        "ToTrace": lambda graph: function(dict(expect_set(apply(graph, "state")))),
+        "TLCGetOrDefault": register_or_default,
+        "TLCGetAndSet": update_register,
+        "TLCDefer": lambda _: True,
+        "TLCNoOp": lambda x: x,
+        "TLCEvalDefinition": lambda name: name,  # compiled by tlc_operators
+        "TLCFP": refuse_fingerprint,
+        "PickSuccessor": pick_successor,
     },
     "TLAPS": {},
     "Toolbox": {},

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from typing import Any
 
 from ..errors import EvaluationError
-from .sets import Filtered, LazySet
+from .sets import Filtered, Integers, LazySet, Strings
 from .values import LazyFunction, UndefinedValue, Value, contains, show, values_equal
 from .work_budget import charge_long_work, charge_work
 
@@ -149,4 +149,14 @@ def subset(a: Value, b: Value) -> bool:
 
 
 def member(x: Value, s: Value) -> bool:
-    return contains(expect_set(s), x)
+    if contains(expect_set(s), x):
+        return True
+    if isinstance(s, Integers | Strings) and kind_of(x) not in (
+        None,
+        int if isinstance(s, Integers) else str,
+    ):
+        raise EvaluationError(
+            f"TLA+ does not say whether {show(x)} is in {show(s)}",
+            "write a model value for what is of another kind: that is in no such set",
+        )
+    return False

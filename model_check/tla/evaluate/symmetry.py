@@ -6,8 +6,9 @@ import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from ..errors import EvaluationError
 from .sets import LazySet
-from .values import Function, LazyFunction, ModelValue, Value, contains, function, sort_values
+from .values import Function, LazyFunction, ModelValue, Value, contains, function, show, sort_values
 
 __all__ = ["Exchange", "Orbits", "generate_group", "make_permuter"]
 
@@ -15,12 +16,17 @@ Exchange = dict[ModelValue, ModelValue]
 
 
 def generate_group(generators: Iterable[Value]) -> list[Exchange]:
-    """Return the permutation group that the generators generate, without the identity."""
-    first = [
-        {k: v for k, v in dict(f).items() if k is not v}
-        for f in sort_values(generators)
-        if isinstance(f, Function)
-    ]
+    """Return the permutation group that the generators generate, without the identity.
+
+    **Errors** EvaluationError if one is not a function.
+    """
+    first = []
+    for f in sort_values(generators):
+        if isinstance(f, Function):
+            first.append({k: v for k, v in f.items() if k is not v})
+        elif f != ():
+            what = f"SYMMETRY has {show(f)}, which is no permutation of model values"
+            raise EvaluationError(what, "write `Permutations(S)` for a set S of model values")
     known: set[frozenset[tuple[ModelValue, ModelValue]]] = {frozenset()}
     found: list[Exchange] = [{}]
     steps: list[Exchange] = []

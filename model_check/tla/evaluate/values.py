@@ -14,6 +14,8 @@ Python also considers ``True`` equal to 1 and ``False`` equal to 0; :func:`value
 
 from __future__ import annotations
 
+import itertools
+import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
@@ -45,6 +47,8 @@ class ModelValue:
 
     __slots__ = ("name", "number")
     made: dict[str, ModelValue] = {}  # noqa: RUF012  # one for each name, in all modules
+    numbered: set[str] = set()  # noqa: RUF012  # the names that the current model has declared
+    numbers = itertools.count()
 
     def __init__(self, name: str, number: int) -> None:
         self.name = name
@@ -52,9 +56,15 @@ class ModelValue:
 
     @classmethod
     def named(cls, name: str) -> ModelValue:
-        if name not in cls.made:
-            cls.made[name] = ModelValue(name, len(cls.made))
+        if name not in cls.numbered:
+            cls.numbered.add(name)
+            cls.made.setdefault(name, ModelValue(name, 0)).number = next(cls.numbers)
         return cls.made[name]
+
+    @classmethod
+    def restart_numbering(cls) -> None:
+        """Let the next model declare its own order, whatever was checked before it."""
+        cls.numbered.clear()
 
     def __repr__(self) -> str:
         return self.name
@@ -261,6 +271,8 @@ def _sort_key(value: Value) -> tuple[Any, ...]:
             return (5, len(value), *map(_sort_key, keys), *[_sort_key(value[k]) for k in keys])
         case LazyFunction():
             return _sort_key(value.force())
+        case _ if not getattr(value, "finite", True):
+            return (3, math.inf, repr(value))
         case _:
             return (3, len(value), *map(_sort_key, sort_values(value)))
 

@@ -103,6 +103,14 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
     return t.let(x, lambda named: is_in_described_set(t, expand_lazy_constant(t, s), named))
 
 
+def member(t: TermFactory, x: Term, s: Term) -> Term:
+    """``x \\in s`` as a module says it, which has no value for a string in Nat or the like."""
+    if not isinstance(s.value, sets.Integers | sets.Strings):
+        return contains(t, s, x)
+    kind = at.INTEGER if isinstance(s.value, sets.Integers) else at.STRING
+    return t.let(x, lambda v: t("if", has_kind(t, v, kind, at.MODEL), contains(t, s, v), t.bad))
+
+
 def is_range(s: Value, low: int) -> bool:
     return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
 
@@ -183,7 +191,7 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: TermFactory.negation,
-    strict.member: lambda t, x, s: contains(t, s, x),
+    strict.member: member,
     strict.cap: intersection,
     strict.without: difference,
     strict.subset: subset,

@@ -322,7 +322,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _keep_last_path(self) -> None:
         last = self.stored.last_inside()
-        if last is None or self.system.machine.model.postcondition is None:
+        if last is None or not self.system.machine.model.postconditions:
             return
         values = [state.values for state in self.stored.path(last)]
         self.result.last_path = partial(self.system.path_through, values)

@@ -259,6 +259,8 @@ class Specialiser:
     def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
+            case "enter_recursive_action", []:
+                raise NotCompilable("a recursive action")
             case "level", []:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:
@@ -368,7 +370,7 @@ class Specialiser:
     def translate_domain(self, e: ast.expr, names: Names) -> Term:
         """Translate the set that a loop iterates over."""
         match e:
-            case ast.Call(ast.Name("each" | "iterate_constant_set"), [inner]):
+            case ast.Call(ast.Name("each" | "each_tuple" | "iterate_constant_set"), [inner]):
                 return self.translate_domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)

@@ -141,7 +141,7 @@ def test_a_counterexample_points_at_the_module_and_replays() -> None:
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_false_assumption_is_not_imported(command: str) -> None:
     result = run(command, write("INVARIANT Exclusive"), "--const", "Most=0")
-    assert result.exit_code == 64
+    assert result.exit_code == 10
     assert "the assumption ASSUME at Lock.tla:4 is false" in result.output
 
 

@@ -186,11 +186,23 @@ def test_the_long_run_is_judged_on_all_states_whatever_symmetry_merges(tmp_path:
     assert found.evidence.states == 12  # of 18
 
 
-def test_a_view_leaves_the_long_run_open(tmp_path: Path) -> None:
+def test_liveness_is_checked_without_the_view(tmp_path: Path) -> None:
     config = "CONSTANT Who = {a, b} SPECIFICATION Spec PROPERTY All VIEW Turns"
     found = written(tmp_path, TURNS, config)
-    assert isinstance(found, Unknown)
+    assert isinstance(found, Holds)
     assert found.evidence.states == 9
+    assert found.evidence.remarks.proviso == "if VIEW is sound"
+
+
+def test_liveness_is_unknown_if_a_view_hides_endless_states(tmp_path: Path) -> None:
+    module = (
+        "EXTENDS Naturals\nVARIABLES n, steps\nNext == n' = 1 - n /\\ steps' = steps + 1\n"
+        "Spec == n = 0 /\\ steps = 0 /\\ [][Next]_<<n, steps>> /\\ WF_n(Next)\n"
+        "All == []<>(n = 0)\nView == n"
+    )
+    found = written(tmp_path, module, "SPECIFICATION Spec PROPERTY All VIEW View")
+    assert isinstance(found, Unknown)
+    assert found.evidence.states == 2
     assert found.evidence.unjudged == ("All",)
 
 

@@ -421,7 +421,7 @@ def test_enabled_speaks_of_the_variables_of_its_own_module(tmp_path):
     inner = """---- MODULE Two ----
 VARIABLES u, v
 Can(A) == ENABLED A
-Apart == LET Conjunction == u' = 0 /\\ v' = 1 IN Can(Both)
+Apart == LET Both == u' = 0 /\\ v' = 1 IN Can(Both)
 Direct == ENABLED (u' = 0 /\\ v' = 1)
 ====
 I == INSTANCE Two WITH u <- x, v <- x
@@ -443,7 +443,7 @@ def test_deep_recursion_is_the_evaluators(tmp_path):
 
 @pytest.mark.parametrize(("step", "why"), [
     (r"x < 1000 /\ x' = IF x = 999 THEN 2^40 ELSE x + 1", "a number beyond"),
-    (r"""x < 1000 /\ x' = x + TLCGet("config").worker""", "TLCGet"),
+    (r"""x < 1000 /\ x' = x + IF TLCSet(1, 1) THEN TLCGet(1) ELSE 0""", "TLCGet"),
 ])  # fmt: skip
 def test_what_machine_code_cannot_take(step, why, tmp_path):
     path = counter(tmp_path, step)

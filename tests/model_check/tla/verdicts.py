@@ -182,15 +182,6 @@ REGISTERS = [
         'Post == TLCGet("distinct") = 4 /\\ TLCGet("stats").diameter = 4',
         SPEC + "POSTCONDITION Post",
     ),
-    *(
-        Case("refused", f'Inv == TLCGet("{name}") # n - 9', INV, f'TLCGet("{name}")')
-        for name in ("distinct", "queue", "generated", "diameter", "duration")
-    ),
-    Case("refused", 'Inv == TLCGet("stats").distinct # n - 9', INV, 'TLCGet("stats")'),
-    Case("refused", 'Inv == TLCSet("exit", n = 2)', INV, 'TLCSet("exit"'),
-    Case(
-        "refused", COUNTING + "Start == Init\nStep == Next /\\ Count\nInv == n < 9", STEPS, "TLCSet"
-    ),
     Case("refused", LEVEL + "Deep == <>(Level > n)", SPEC + "PROPERTY Deep", "liveness"),
 ]
 
@@ -218,7 +209,7 @@ EVALUATION = [
     Case("error", "Inv == 0 ^ n >= 0", INV),
     Case("error", "Inv == IsFiniteSet(n)", INV),
     Case("error", "Inv == Assert(n < 9, 1 \\div 0)", INV),
-    Case("refused", "P == TRUE\nQ == 1 = 2", SPEC + "POSTCONDITION Q POSTCONDITION P", "twice"),
+    broken("P == TRUE\nQ == 1 = 2", SPEC + "POSTCONDITION Q POSTCONDITION P"),
     Case("refused", "P == n >= 0", SPEC + "POSTCONDITION P", "uses a variable"),
 ]
 
@@ -264,7 +255,7 @@ CONFIGURATIONS = [
     Case("refused", "", "CHECK_DEADLOCK FALSE", "nothing says which behaviours"),
     Case("refused", "CONSTANT K", "CONSTANT K = 2", "nothing says which behaviours"),
     rejected("Inv == n < 3", "no value for Z", SPEC + "CONSTANT Z = 1\nInvariant Inv"),
-    Case("refused", "P == n = 9", SPEC + "CONSTANT Z = 1\n_POSSIBLE P", "not supported"),
+    Case("refused", "P == n = 9", SPEC + "CONSTANT Z = 1\n_PERIODIC P", "not supported"),
     Case("refused", "CONSTANT K", SPEC + "CONSTANT K = Nat", "model value named Nat"),
     Case("refused", "CONSTANT K", SPEC + "CONSTANT K = BOOLEAN", "model value named BOOLEAN"),
     accepted("CONSTANT K\nInv == n \\in K", INV + "CONSTANT K <- Nat"),
@@ -310,4 +301,89 @@ LIBRARY = [
 ]  # fmt: skip
 
 EVALUATION += LIBRARY
+PAIR = "EXTENDS Integers, TLC\nVARIABLES a, b\nInit == a = 0 /\\ b = 0\n"
+PAIR_CHECKS = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE "
+MATCHED = 'Start == Init\nInv == TRUE\nP == [](n < 4 => [](TLCGet("queue") = 1 \\/ n >= 4))\n'
+ORDER = [
+    *(
+        broken(
+            PAIR + f"Next == \\/ a = 0 /\\ a' = 1 /\\ {choice}\n"
+            f"        \\/ a = 1 /\\ b = {first} /\\ a' = 2 /\\ b' = b\nInv == a < 2\nV == a",
+            PAIR_CHECKS + "VIEW V",
+        )
+        for choice, first in [
+            ('b\' \\in {"z", "y"}', '"z"'),
+            ("\\E i, j \\in 0..1 : i # j /\\ b' = <<i, j>>", "<<1, 0>>"),
+            ("b' \\in {{9}, {1, 2}, {8}}", "{8}"),
+        ]
+    ),
+    broken('Inv == TLCGet("distinct") < 3', INV),
+    broken('Get(k) == TLCGet(k)\nInv == Get("distinct") < 3', INV),
+    accepted('Inv == TLCGet("queue") = IF n = 0 THEN 1 ELSE 0', INV),
+    accepted('Inv == TLCGet("diameter") = n + 1 /\\ TLCGet("stats").generated = n + 1', INV),
+    accepted('Inv == TLCGet("duration") >= 0 * n', INV),
+    accepted('Inv == TLCSet("exit", n = 2) /\\ n < 3', INV),
+    accepted(COUNTING + "Start == Init\nStep == Next /\\ Count\nInv == TLCGet(1) = n", STEPS),
+    accepted(
+        "Start == Init\nStep == (n < 9 \\/ n < 8) /\\ Next /\\ (TRUE \\/ TRUE)\nInv == TRUE\n"
+        'Post == TLCGet("generated") = 9',
+        STEPS + "POSTCONDITION Post",
+    ),
+    accepted("Three == n = 3\nWrap == n' < n", SPEC + "_POSSIBLE Three Wrap"),
+    broken("Three == n = 3\nNine == n' = 9", SPEC + "_POSSIBLE Three Nine"),
+    accepted("INSTANCE TLCExt\nInv == Len(Trace) = n + 1 /\\ Trace[Len(Trace)].n = n", INV),
+    broken("INSTANCE TLCExt\nInv == TLCGetAndSet(1, +, 1, 0) < 3", INV),
+    broken('INSTANCE TLCExt\nAt == n\nInv == TLCEvalDefinition("At") < 3', INV),
+    accepted(
+        "INSTANCE TLCExt\nPost == ToTrace(CounterExample) = <<>>", SPEC + "POSTCONDITION Post"
+    ),
+    accepted(MATCHED + "Step == n < 4 /\\ n' = n + 1", STEPS + "PROPERTY P"),
+    broken(MATCHED + "Step == n < 2 /\\ n' = n + 1", STEPS + "PROPERTY P"),
+    broken(MATCHED + "Step == n < 4 /\\ n' \\in {n + 1, n + 2}", STEPS + "PROPERTY P"),
+]
+
+UP = "Start == Init\nInv == n # 3\n"
+ASSIGNMENTS = [
+    broken(UP + "new == n'\nStep == new = n + 1", STEPS),
+    broken(UP + "Step == (LET new == n' IN new) = n + 1", STEPS),
+    broken(UP + "F[i \\in 1..2] == n' = n + i\nStep == F[1]", STEPS),
+    broken(UP + "Step == \\A i \\in {1}, j \\in {n} : n' = i + j", STEPS),
+    broken("Start == n = {}\nStep == n' \\subseteq 1..2\nInv == n # {2}", STEPS),
+    broken(
+        UP + "RECURSIVE Pos(_)\nPos(q) == q = <<>> \\/ (Head(q) >= 0 /\\ Pos(Tail(q)))\n"
+        "Step == Next /\\ Pos(<<n', n, 1, 2, 3, 4>>)",
+        STEPS,
+    ),
+    broken(
+        PAIR + "RECURSIVE R(_)\n"
+        "R(k) == IF k = 0 THEN a' = (a + 1) % 5 ELSE R(k - 1) \\/ (k = 6 /\\ a' = 9)\n"
+        "Next == R(a + 2) /\\ b' = a'\nInv == b < 9",
+        PAIR_CHECKS,
+    ),
+    accepted("P == [][Next \\cdot (n' = n)]_n", STAYS),
+    broken("P == [][Next \\cdot Next]_n", STAYS),
+    broken("Q(F(_)) == F(n)\nP == Q(LAMBDA v : [](v < 3))", STAYS),
+    *(
+        Case("error", f"Inv == \\A <<i, j>> \\in {{{element}}} : n >= 0", INV)
+        for element in ('"ab"', "{1, 2}", "[x |-> 1, y |-> 2]")
+    ),
+    Case("error", 'Inv == n = 0 \\/ "a" \\notin Nat', INV),
+    Case("error", "Inv == n \\notin STRING", INV),
+    accepted("Inv == n \\in 0..2000000000 /\\ SUBSET (0..n + 30) \\subseteq SUBSET (0..50)", INV),
+]
+
+READING = [
+    broken("Inv == n < 3 \\* (* \nX == 1 \\* *)", INV),
+    broken('S == "(*"\nInv == n < 3\nT == "*)"', INV),
+    broken('(* \\* *)\nInv == n < 3\n(* (* ==== *) " *)', INV),
+    broken("(* --algorithm X begin ??? end *)\nInv == n < 3", INV),
+    accepted("AXIOM FALSE"),
+    broken("---- MODULE In ----\nOk == n < 3\n====\nI == INSTANCE In\nInv == I!Ok", INV),
+    broken("CONSTANT F(_)\nInv == F(n)", INV + "CONSTANT F(0) = TRUE F(1) = FALSE"),
+    broken("CONSTANT _ ++ _\nInv == n ++ 1 < 4", INV + "CONSTANT ++ <- +"),
+    rejected("P(k) == [](n < k)", "takes arguments", STAYS),
+    Case("refused", "Sym == {1}", SPEC + "SYMMETRY Sym", "no permutation"),
+]
+
 CASES = [*CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
+CASES += [*ORDER, *ASSIGNMENTS, *READING]

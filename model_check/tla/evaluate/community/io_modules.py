@@ -93,7 +93,7 @@ def read_text(file: str) -> str:
 def parse_json(source: str, file: str) -> Value:
     try:
         return from_json(json.loads(source))
-    except ValueError as error:
+    except (ValueError, OverflowError) as error:
         raise EvaluationError(f"{file} is not JSON: {error}", "look at that place") from None
 
 
@@ -106,7 +106,7 @@ def from_json(x: Any) -> Value:
         case None:
             return ModelValue.named("null")
         case float():
-            raise ValueError(f"{x} is not an integer")
+            return int(x)  # as in TLC, the fraction is cut off
         case _:
             return x
 

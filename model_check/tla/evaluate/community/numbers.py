@@ -8,8 +8,8 @@ import random
 from collections.abc import Callable
 from typing import Any
 
-from ..sets import Integers
-from ..standard_modules import Operator, evaluation_error, expect_sequence
+from ..sets import GeneratedSet, Integers
+from ..standard_modules import Operator, evaluation_error, expect_sequence, random_element
 from ..strict import expect_set, number
 from ..values import Function, LazyFunction, Value, apply, domain, sort_values
 
@@ -105,6 +105,11 @@ STATISTICS: dict[str, Operator] = {"ChiSquare": chi_square}
 
 
 def random_subset(size: int, s: Any) -> Value:
+    if isinstance(s, GeneratedSet) and s.finite and s.size_bound() > 4 * expect_natural(size):
+        drawn: set[Value] = set()
+        while len(drawn) < size:
+            drawn.add(random_element(s))
+        return frozenset(drawn)
     return frozenset(random.sample(sort_values(expect_set(s)), min(expect_natural(size), len(s))))
 
 

@@ -1,0 +1,185 @@
+"""Compile a recursive operator that assigns variables, in continuation-passing style.
+
+Other actions are inlined. A recursive one becomes a local function for each set of variables that
+are assigned when it is called. It takes one continuation for each set that it may go on to assign;
+those sets are the least fixpoint, found by compiling the body until no new one appears.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Hashable
+from dataclasses import field, replace
+from typing import TYPE_CHECKING
+
+from ....spec.lang.classes import dataclass
+from .. import syntax as s
+from ..errors import TlaError, unsupported_construct
+from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution
+from .action_context import ActionContext, Continuation
+from .frames import Frame
+
+if TYPE_CHECKING:
+    from .actions import ActionCompiler
+
+__all__ = ["RecursiveActions", "simplify_forall"]
+
+MOST_NESTED = 16
+
+
+@dataclass(slots=True)
+class _Function:
+    """A generated function. Each of its ``exits`` lists the variables that a call may assign."""
+
+    name: str
+    defined: DefinedOperator
+    exits: list[tuple[int, ...]] = field(default_factory=list)
+
+
+class RecursiveActions:
+    """The recursive actions whose bodies are being compiled."""
+
+    def __init__(self, actions: ActionCompiler) -> None:
+        self.actions, self.x, self.code = actions, actions.x, actions.code
+        self.open: dict[Hashable, _Function] = {}
+
+    def is_open(self, defined: DefinedOperator) -> bool:
+        return any(function.defined is defined for function in self.open.values())
+
+    def compile_call(
+        self,
+        defined: DefinedOperator,
+        e: s.Apply,
+        scope: Scope,
+        frame: Frame,
+        place: ActionContext,
+        then: Continuation,
+    ) -> list[ast.stmt]:
+        """Compile a call, with the function that it calls if that does not exist yet."""
+        actions, code = self.actions, self.code
+        values: list[ast.expr] = []
+        by_name: dict[str, Substitution] = {}
+        for parameter, arg in zip(defined.definition.parameters, e.args, strict=True):
+            if parameter.arity or (value := self.compile_value(arg, scope, frame)) is None:
+                by_name[parameter.name] = self.resolve_argument(arg, scope)
+            else:
+                values.append(value)
+        may_assign = self.x.levels.definition_level(defined) & actions.assigning_level or any(
+            self.x.levels.meaning_level(arg) & actions.assigning_level for arg in by_name.values()
+        )
+        if actions.is_complete(frame) or not (may_assign or actions.mode.duplicates):
+            return actions.compile_guard(e, scope, frame, place, then)
+        target = actions.target_state(frame)
+        identities = [(name, self.identify(arg)) for name, arg in by_name.items()]
+        source = None if actions.mode.initial else frame.now
+        key = defined, actions.mode, source, *target.codes.items(), *identities
+        statements = []
+        if (function := self.open.get(key)) is None:
+            function = _Function(code.fresh_name(defined.definition.name), defined)
+            statements.append(self.define(key, function, by_name, frame))
+        place = replace(place, head=False, loops=0)
+        for assigned in list(function.exits):
+            after = replace(target, branched=target.branched or len(function.exits) > 1)
+            for i in assigned:
+                after = after.with_variable(i, code.fresh_name(actions.variables[i].name))
+            name = code.fresh_name("then")
+            body = then.make(actions.with_target_state(frame, after), place)
+            statements.append(
+                code.function_definition(name, [after.codes[i] for i in assigned], body)
+            )
+            values.append(code.name(name))
+        return [*statements, actions.call_statement(code.call(function.name, *values))]
+
+    def compile_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
+        """Compile an argument that has a value already; None for one that may assign a variable."""
+        actions = self.actions
+        variable = actions.as_variable(arg, scope, primed=not actions.mode.initial)
+        if variable is not None and variable.index not in actions.target_state(frame).codes:
+            return None
+        if actions.assigns(arg, scope, frame):
+            return None
+        try:
+            value = self.x.compile_expression(arg, scope, frame)
+        except TlaError:  # it reads a variable that the call may assign first
+            return None
+        return self.code.call("defer_error", self.code.lambda_([], value))
+
+    def resolve_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
+        """Follow a parameter that is passed on to the argument that it stands for."""
+        if isinstance(arg, s.Apply) and not arg.args:
+            meaning = self.x.levels.resolve_name(arg, scope)[0]
+            if isinstance(meaning, Substitution):
+                return self.resolve_argument(meaning.expression, meaning.scope)
+        return Substitution(arg, scope)
+
+    def identify(self, arg: Substitution) -> Hashable:
+        """Return what is equal for arguments that are certainly the same."""
+        e, scope = arg.expression, arg.scope
+        variable = self.actions.as_variable(e, scope, primed=not self.actions.mode.initial)
+        if variable is None and isinstance(e, s.Apply) and not e.args:
+            return self.x.levels.resolve_name(e, scope)[0] or e.name
+        return variable or (id(e), scope)
+
+    def define(
+        self, key: Hashable, function: _Function, by_name: dict[str, Substitution], frame: Frame
+    ) -> ast.stmt:
+        actions, code, definition = self.actions, self.code, function.defined.definition
+        assert not isinstance(definition.body, s.Instance)
+        if len(self.open) >= MOST_NESTED:
+            what = (
+                f"a recursive action that builds a new action at each call, as {definition.name},"
+            )
+            raise unsupported_construct(what, "pass only values and variables", definition.at)
+        known = actions.target_state(frame).codes.keys()
+        locals_ = {
+            p.name: LocalBinding(code.fresh_name(p.name))
+            for p in definition.parameters
+            if p.name not in by_name
+        }
+        names: dict[str, Meaning] = {**locals_, **by_name}
+        inside = function.defined.scope.child_scope(names)
+
+        def leave(after: Frame, _: ActionContext) -> list[ast.stmt]:
+            codes = actions.target_state(after).codes
+            assigned = tuple(sorted(codes.keys() - known))
+            if assigned not in function.exits:
+                function.exits.append(assigned)
+            exit_name = f"{function.name}_exit{function.exits.index(assigned)}"
+            values = [code.name(codes[i]) for i in assigned]
+            return [actions.call_statement(code.call(exit_name, *values))]
+
+        self.open[key] = function
+        place, then = ActionContext(definition.name, head=False), Continuation(leave, small=True)
+        try:
+            while True:
+                count = len(function.exits)
+                body = actions.compile_action(definition.body, inside, frame, place, then)
+                if len(function.exits) == count:
+                    break
+        finally:
+            del self.open[key]
+        parameters = [local.code for local in locals_.values()]
+        parameters += [f"{function.name}_exit{i}" for i in range(count)]
+        entry = code.expression_statement(code.call("enter_recursive_action"))
+        return code.function_definition(function.name, parameters, [entry, *body])
+
+
+def simplify_forall(e: s.Quantified) -> s.Expr:
+    r"""Rewrite ``\A`` of several names to nested ones, and ``\A`` of one to a recursive action."""
+    at, first = e.at, e.bounds[0]
+    if len(bounds := [replace(b, names=(name,)) for b in e.bounds for name in b.names]) > 1:
+        return s.Quantified("\\A", (bounds[0],), replace(e, bounds=tuple(bounds[1:])), at=at)
+    assert first.domain is not None
+
+    def apply(name: str, *args: s.Expr) -> s.Apply:
+        return s.Apply(name, args, at=at)
+
+    def let(name: str, value: s.Expr, body: s.Expr, *parameters: s.Parameter) -> s.Let:
+        return s.Let((s.Definition(name, parameters, value, at=at),), body, at=at)
+
+    loop, rest, element = f"all_{at.line}_{at.column}_", apply("rest_"), first.names[0]
+    any_element = s.Choose(s.QuantifierBound(("any_",), rest, at=at), apply("TRUE"), at=at)
+    others = apply("\\", rest, s.SetLiteral((apply(element),), at=at))
+    step = let(element, any_element, apply("/\\", e.body, apply(loop, others)))
+    body = s.If(apply("=", rest, s.SetLiteral((), at=at)), apply("TRUE"), step, at=at)
+    return let(loop, body, apply(loop, first.domain), s.Parameter("rest_", at=at))

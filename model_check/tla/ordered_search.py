@@ -1,0 +1,190 @@
+"""Breadth-first search that evaluates formulas when, and as often as, TLC with one worker does.
+
+The order matters to a model with side effects or counters (:mod:`.side_effects`), and to one whose
+VIEW merges states with different futures: of those, only the first is explored.
+
+**Source** ``ModelChecker.DoInitFunctor`` and ``Worker.addElement`` of tlaplus/tlaplus.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Hashable
+from functools import partial
+
+from ..explore.property_checks import PropertyChecker
+from ..explore.search import ActionCount, Limits, Path, Report, Search, Stopped, StopReason, path_of
+from ..explore.store import NO_PARENT, Store
+from ..explore.system import State, Transition, key_function
+from .evaluate.levels import NEXT
+from .evaluate.registers import REGISTERS, count_if_true
+from .evaluate.symmetry import make_permuter
+from .system import TlaState, TlaSystem, unwrap
+
+__all__ = ["OrderedSearch"]
+
+
+class OrderedSearch(Search):
+    """With ``duplicates``, or if the model has side effects, steps are repeated as in TLC.
+
+    Afterwards ``exited`` says whether ``TLCSet("exit", TRUE)`` ended the search. If
+    ``watches_queue`` is set, ``queue_sizes`` has for each state the values of ``TLCGet("queue")``
+    with which TLC evaluates temporal formulas there: after expanding it, or a predecessor.
+    """
+
+    system: TlaSystem
+    watches_queue = False
+
+    def __init__(
+        self,
+        system: TlaSystem,
+        claims: PropertyChecker,
+        limits: Limits,
+        *,
+        keep_going: bool = False,
+        report: Report | None = None,
+        duplicates: bool = False,
+    ) -> None:
+        super().__init__(system, claims, limits, keep_going=keep_going, report=report)
+        machine, formulas = system.machine, system.formulas
+        with machine.translating_errors():
+            duplicates |= system.has_side_effects
+            self._for_each_step = system.follow_tlc_order(duplicates=duplicates)
+            self._possible: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
+            for claim in machine.model.possible:
+                steps = bool(machine.x.levels.level_of(claim.formula, claim.scope) & NEXT)
+                self._possible[1 + steps].append(
+                    (claim.name, machine.compile_conjunction([claim], steps=steps))
+                )
+        self._permuters = [make_permuter(each) for each in formulas.group if formulas.view]
+        self._store = Store()
+        self._outside: set[State] = set()
+        self._expanding = NO_PARENT
+        self._expanded = 0
+        self._looking_at: TlaState | None = None
+        self._targets: list[int] = []
+        self.exited = False
+        self.queue_sizes: dict[State, set[int]] = {}
+
+    def explore(self) -> None:
+        result, store = self.result, self._store
+        REGISTERS.update(dict.fromkeys(("distinct", "generated", "initial", "queue"), 0))
+        REGISTERS.update(diameter=1, exit=False, started=time.monotonic(), trace=self._trace)
+        self.system.for_each_initial(self._visit_initial)
+        while self._expanded < len(store) and not REGISTERS["exit"]:
+            result.frontier = len(store) - self._expanded
+            self.report_progress()
+            self._expand(self._expanded)
+            self._expanded += 1
+        self.exited = self._expanded < len(store)
+
+    def finish(self) -> None:
+        result, store = self.result, self._store
+        result.outside = len(self._outside)
+        result.frontier = len(store) - self._expanded
+        result.expanded = store.states[: self._expanded]
+        if result.states:
+            result.last_path = lambda: path_of(self.system, store.path_to(len(store) - 1))
+
+    def current_path(self) -> Path | None:
+        states = self._trail()
+        return path_of(self.system, states) if states else None
+
+    def _trail(self) -> list[State]:
+        return [*self._store.path_to(self._expanding), *filter(None, [self._looking_at])]
+
+    def _trace(self) -> object:
+        return self.system.as_records(self._trail())
+
+    def _path(self) -> Path:
+        return path_of(self.system, self._trail())
+
+    def _visit_initial(self, state: State) -> None:
+        REGISTERS["initial"] += 1
+        self.report_progress()
+        state = self._looking_at = unwrap(state)
+        within = self._is_within(state)
+        is_new = within and self._store_if_new(state)
+        REGISTERS["queue"] += is_new
+        self.result.initial = len(self._store)
+        self._note_queue_size()
+        if is_new or not within:
+            self.record_violations(self.claims.check_initial_state(state), self._path)
+        self._looking_at = None
+
+    def _expand(self, number: int) -> None:
+        self._expanding, self._targets = number, [number]
+        REGISTERS["queue"] -= 1
+        source, steps = unwrap(self._store.states[number]), list[Transition]()
+        self._for_each_step(source, partial(self._visit_step, source, steps))
+        self.count_steps(steps)
+        if not steps:
+            self.record_violations(self.claims.check_deadlock(source, 0), self._path)
+        self._note_queue_size()
+
+    def _visit_step(self, source: TlaState, steps: list[Transition], step: Transition) -> None:
+        result, system = self.result, self.system
+        steps.append(step)
+        counts = result.actions.setdefault(step.action, ActionCount())
+        target = self._looking_at = unwrap(step.target)
+        self.report_progress()
+        if (admitted := self._is_within(target)) and not system.allows(source, target):
+            admitted = False
+            result.cut |= target != source
+        if admitted:
+            self._count_possible(source, target)
+            if system.reevaluates and system.liveness:
+                result.admitted_steps.add((source, target))
+        is_new = admitted and self._store_if_new(target)
+        counts.discovered += is_new
+        if is_new or not admitted:
+            self.record_violations(self.claims.check_state(target), self._path)
+        self.record_violations(self.claims.check_step(source, target), self._path)
+        REGISTERS["queue"] += is_new
+        self._looking_at = None
+
+    def _is_within(self, state: TlaState) -> bool:
+        REGISTERS["generated"] += 1
+        if within := self.system.within(state):
+            self._count_possible(state)
+        else:
+            self._outside.add(state)
+        return within
+
+    def _count_possible(self, *states: TlaState) -> None:
+        for name, formula in self._possible[len(states)]:
+            values = [state.values for state in states]
+            count_if_true(name, self.system.evaluate(formula, states[0].level, *values))
+
+    def _key(self, state: TlaState) -> Hashable:
+        """TLC applies VIEW to the least state of a symmetry orbit."""
+        view = self.system.formulas.view
+        if view is None or not self._permuters:
+            return key_function(self.system)(state)
+        images = [state.values, *(permute(state.values) for permute in self._permuters)]
+        least = min(images, key=self.system.machine.tlc_order.key)
+        return TlaState((self.system.evaluate(view, state.level, least),))
+
+    def _store_if_new(self, state: TlaState) -> bool:
+        """Store a state unless it is known, and return whether it was new. **Errors** Stopped."""
+        result, store, limits, key = self.result, self._store, self.limits, self._key(state)
+        if (known := store.number(key)) is not None:
+            self._targets.append(known)
+            return False
+        if limits.depth is not None and state.level > limits.depth:
+            raise Stopped(StopReason.DEPTH)
+        if limits.states is not None and len(store) >= limits.states:
+            raise Stopped(StopReason.STATES)
+        self._targets.append(store.add(state, self._expanding, key))
+        result.levels += [0] * (state.level - len(result.levels))
+        result.levels[-1] += 1
+        REGISTERS["distinct"] = result.states = len(store)
+        REGISTERS["diameter"] = result.depth = state.level
+        return True
+
+    def _note_queue_size(self) -> None:
+        if self.watches_queue:
+            for number in self._targets:
+                state = self._store.states[number]
+                self.queue_sizes.setdefault(state, set()).add(REGISTERS["queue"])
+        self._targets = []

@@ -1,0 +1,97 @@
+"""Where modules and configurations are found, and what is said about the way they were read."""
+
+import zlib
+
+import pytest
+
+from ballotproof.model_check.tla.comments import blank_comments
+from ballotproof.model_check.tla.pluscal import describe_stale_translation
+
+from .test_command import run
+from .test_verdicts import written
+from .verdicts import INV, ORDER, Case
+
+
+def check(case, folder, *options):
+    return run("check", str(written(case, folder)), *options)
+
+
+def test_blanking_comments_keeps_columns_strings_and_inner_modules():
+    rest = "\n---- MODULE B ----\n====\nc\n====\n"
+    text = f'x "\n---- MODULE A ----\n"(*" (* é (* b *) *) \\* (*{rest}d'
+    bare = f'   \n---- MODULE A ----\n"(*" (* é         *) \\*   {rest} '
+    assert blank_comments(text) == bare
+
+
+def test_a_module_is_found_in_the_library_path(tmp_path, monkeypatch):
+    case = Case("violated", "INSTANCE Limits\nInv == n < Most", INV)
+    assert "TLA_PATH" in check(case, tmp_path).output
+    (tmp_path / "library").mkdir()
+    (tmp_path / "library/Limits.tla").write_text("---- MODULE Limits ----\nMost == 3\n====")
+    monkeypatch.setenv("TLA_PATH", str(tmp_path / "library"))
+    assert check(case, tmp_path).exit_code == 12
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+def test_the_apalache_module_is_built_in(engine, tmp_path):
+    text = r"""INSTANCE Apalache
+Start == n := 0
+Step == n' := (n + 1) % 4
+Inv == /\ ApaFoldSet(LAMBDA sum, x : 10 * sum + x, n, 1..2) = 100 * n + 12
+       /\ ApaFoldSeqLeft(LAMBDA sum, x : sum - x, n, MkSeq(2, LAMBDA i : i)) = n - 3
+       /\ Repeat(LAMBDA x, i : 2 * x + i, 2, n) = 4 * n + 4
+       /\ FunAsSeq(SetAsFun({<<1, n>>, <<2, 7>>}), 1, 2) = <<Guess({n})>>"""
+    found = check(
+        Case("holds", text, "INIT Start NEXT Step INVARIANT Inv"), tmp_path, "--engine", engine
+    )
+    assert (found.exit_code, "4 states" in found.output) == (0, True)
+
+
+def test_a_configuration_may_follow_the_module_in_its_file(tmp_path):
+    path = written(Case("violated", "Inv == n < 3"), tmp_path)
+    assert "contains no configuration" in run("check", str(path), "--config", str(path)).output
+    path.write_text(path.read_text() + f"---- CONFIG It ----\n{INV}\n====")
+    assert run("check", str(path)).exit_code == 0
+    assert run("check", str(path), "--config", str(path)).exit_code == 12
+
+
+def pluscal(algorithm, translation, generated):
+    checksum = zlib.crc32(generated.encode())
+    return (
+        f"(* --algorithm A {{ {{ a: n := {algorithm} }} }} *)\n"
+        f'\\* BEGIN TRANSLATION (chksum(pcal) = "1" /\\ chksum(tla) = "{checksum:x}")\n'
+        f"{translation}\n\\* END TRANSLATION"
+    )
+
+
+def test_a_stale_translation_gets_a_warning(tmp_path):
+    step = "Step == n' = n % 3"
+    assert describe_stale_translation(pluscal("n % 3 (* + 1 *)", step, step)) is None
+    assert "TLA+ translation" in describe_stale_translation(pluscal("n % 3", step + " + 1", step))
+    found = check(Case("holds", pluscal("n % 4", step, step)), tmp_path)
+    assert found.exit_code == 0
+    assert "the PlusCal algorithm has changed since its last translation" in found.output
+
+
+@pytest.mark.parametrize("case", ORDER[:3])
+def test_native_code_is_not_green_where_a_view_depends_on_tlcs_order(case, tmp_path):
+    assert check(case, tmp_path, "--engine", "native").exit_code == 12
+
+
+@pytest.mark.parametrize(
+    ("text", "keyword", "headline"),
+    [
+        ("V == n % 2", "VIEW V", "holds, if VIEW is sound"),
+        ("V == <<n, n % 2>>", "VIEW V", "holds for"),
+        ('V == TLCSet("exit", n = 1)', "CONSTRAINT V", 'holds, until TLCSet("exit") ends'),
+    ],
+)
+def test_the_headline_says_what_the_verdict_rests_on(text, keyword, headline, tmp_path):
+    assert headline in check(Case("holds", text + "\nInv == n < 9", INV + keyword), tmp_path).output
+
+
+def test_options_without_an_effect_on_modules_say_so(tmp_path):
+    found = check(Case("holds", "Inv == n < 9", INV), tmp_path, "--no-cache", "--engine", "python")
+    assert found.exit_code == 0
+    assert "--no-cache has no effect" in found.output
+    assert "--engine python means the evaluator" in found.output
