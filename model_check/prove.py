@@ -138,10 +138,12 @@ def prove(
     cache: bool = True,
     least: bool = False,
     report: Report | None = None,
+    related: Proof | None = None,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
-    With ``least``, a successful proof is also reduced to a minimal set of lemmas.
+    With ``least``, a successful proof is also reduced to a minimal set of lemmas. The cache of a
+    ``related`` proof serves too, for the queries that are the same in both.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python.
@@ -150,9 +152,13 @@ def prove(
     conditions = conditions_of(proof)
     cells = conditions.select_obligations(selection)
     found = find_witnesses(conditions)
-    store = ProofCache(conditions, enabled=cache)
+    store = ProofCache(proof, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
-    prover = Prover(conditions, settings, store.read(), cores)
+    memory = store.read()
+    if related is not None:
+        for name, known in ProofCache(related, enabled=cache).read().items():
+            memory[name] = [*memory.get(name, ()), *known]
+    prover = Prover(conditions, settings, memory, cores)
     results: dict[str, ObligationResult] = {}
     if not (found.broken or found.false):
         wanted = {c.name for c in cells}

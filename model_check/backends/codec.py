@@ -51,7 +51,7 @@ from ..ir.sorts import (
     UnionSort,
 )
 
-__all__ = ["Codec", "State", "Value", "all_records"]
+__all__ = ["Codec", "State", "Value", "all_records", "referenced_classes"]
 
 Value = Any
 """A value of the interpreter; see the table above."""
@@ -94,7 +94,7 @@ class Codec:
 
     @cached_property
     def _classes(self) -> dict[str, type[Any]]:
-        return {c.__name__: c for c in _referenced_classes(self.protocol)}
+        return {c.__name__: c for c in referenced_classes(self.protocol)}
 
     @cached_property
     def _enums(self) -> dict[str, type[Enum]]:
@@ -305,7 +305,7 @@ class Codec:
 
 
 # ------------------------------------------------------------------------------- Python classes
-def _referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
+def referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
     """Return the record classes and enumerations that a protocol mentions anywhere."""
     found: dict[type[Any], None] = {}
 
@@ -336,7 +336,7 @@ def _referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
                     visit(value)
                 abstract = getattr(method, "__abstract__", None)
                 if abstract is not None:
-                    for other in _referenced_classes(abstract):
+                    for other in referenced_classes(abstract):
                         found.setdefault(other)
     return list(found)
 

@@ -98,3 +98,6 @@ class ProveOptions:
     json: bool = False
     quiet: bool = False
     certify: str | None = None
+    auto: bool = False
+    time_s: float | None = None
+    write: str | None = None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Generic, TypeVar
 
@@ -11,6 +11,7 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
+from ..induction.proof_reuse import with_lemmas_first
 from ..models import FoundModule, TlaModel, is_tla
 from .common import print_error
 from .options import Options, ProveOptions
@@ -49,7 +50,7 @@ def lookup_with_import(options: Options | ProveOptions) -> Lookup:
 
     def lookup(target: str) -> list[FoundProof]:
         if not is_tla(target):
-            return find_proofs(target)
+            return [replace(f, proof=with_lemmas_first(f.proof)) for f in find_proofs(target)]
         from .tla_import import import_proof  # noqa: PLC0415  # loads the parser
 
         configuration = Path(options.config) if options.config else None

@@ -17,6 +17,7 @@ from .arguments import (
     POSITIVE,
     RESOURCES,
     TLA_CONSTANTS,
+    Duration,
     given_options,
     output_file_option,
 )
@@ -27,6 +28,22 @@ from .shell import main
 @main.command(short_help="Prove a protocol safe for every number of nodes, ballots, terms.")
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
 @click.option("--all", "every_model", is_flag=True, help="Slow proofs too.")
+@click.option(
+    "--auto",
+    is_flag=True,
+    help="Infer the lemmas that are missing. This is implied for a file without PROOFS.",
+)
+@click.option(
+    "--time",
+    "time_s",
+    type=Duration(),
+    metavar="TIME",
+    help="With --auto: stop each proof after 90, 90s, 5m or 1h (exit code 14). [default: 10m]",
+)
+@output_file_option(
+    "--write",
+    "With --auto: write the proof as a new Python file, which is checked without a search.",
+)
 @click.option(
     "--bounded", is_flag=True, help="Check the proof's finite instances, with counterexamples."
 )
@@ -141,6 +158,9 @@ def prove(**given: Any) -> int:
     preserves them. Each pair of an action and a property is a proof obligation, which Z3 must prove
     in first-order logic.
 
+    With --auto, the lemmas are inferred from small instances, and then proved in the same way. A
+    variant starts from the lemmas and ghost fields of its base's proof.
+
     With --bounded, the obligations are checked on the proof's finite instances, over all states
     that the types allow, reachable or not. A failure is shown as a counterexample to induction: a
     state, a step, and the violated property. If that state is reachable, the path to it is shown,
@@ -149,8 +169,9 @@ def prove(**given: Any) -> int:
     A TARGET is a module or folder of proofs, a protocol class, or a file with or without ::Class.
     The default is all shipped proofs that are not slow.
 
-    A TLA+ module is imported, and its invariants must be inductive together. The verdict names
-    what the import fixes or leaves out, and is inconclusive (14) if that includes a property.
+    A TLA+ module is imported, and its invariants must be inductive together, unless --auto adds
+    lemmas. The verdict names what the import fixes or leaves out, and is inconclusive (14) if that
+    includes a property.
 
     With --json, the output is one document, with the status of each obligation and every behaviour
     as an ITF trace.
@@ -162,6 +183,7 @@ def prove(**given: Any) -> int:
 
     \b
     Examples:
+      ballotproof prove mine.py --auto --write mine_proof.py
       ballotproof prove paxos.single_decree
       ballotproof prove paxos.single_decree --solver both --details
       ballotproof prove mine.py::MyProof --cell accept
@@ -199,6 +221,9 @@ FINITE = {
 """The options of ``prove`` that need ``--bounded``, each with its error message."""
 
 EVERY_SIZE = {
+    "auto": "--auto is for proofs for every size; leave out --bounded",
+    "time_s": "--time is for --auto; leave it out, or leave out --bounded",
+    "write": "--write is for --auto; leave it out, or leave out --bounded",
     "seeds": "--seeds is for proofs for every size; leave out --bounded",
     "smtlib": "--smtlib is for proofs for every size; leave out --bounded",
     "certify": "--certify is for proofs for every size; leave out --bounded",
@@ -273,7 +298,7 @@ def mutate(**given: Any) -> int:
     "--states",
     type=POSITIVE,
     metavar="N",
-    help="Test the candidates on N reachable states of each instance. [default: 1000]",
+    help="Test the candidates on about N reachable states of each instance. [default: 24000]",
 )
 @RESOURCES
 @JSON
@@ -283,10 +308,8 @@ def suggest(**given: Any) -> int:
     """Propose lemmas for a proof, or for a protocol without one, whose induction fails.
 
     A missing lemma excludes a counterexample to induction and holds in all reachable states.
-    Candidates are short clauses about messages, nodes and map entries: comparisons, membership,
-    tests for None, and statements about all members of a quorum. Those that hold in sampled states,
-    exclude counterexamples and are inductive on the instance (Houdini) are tried for every size.
-    The output is source code to paste, and says how far it was proved.
+    The search is that of `prove --auto`. The output is source code to paste, and says how far it
+    was proved.
 
     \b
     Exit codes: 0 nothing fails in the instance, or the lemmas complete the proof; 14 some proof
@@ -296,7 +319,7 @@ def suggest(**given: Any) -> int:
     \b
     Examples:
       ballotproof suggest mine.py::MyProof
-      ballotproof suggest mine.py --states 5000
+      ballotproof suggest mine.py --states 100000
     """
     from .suggest import SuggestOptions, run_suggest  # noqa: PLC0415  # keeps --help quick
 

@@ -27,9 +27,11 @@ from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
 from ..induction.minimise import MinimalProof
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
+from ..infer import Inference
 from ..prove import ProofResult, prove
 from .certify import CertificateAnswer, Certifier
 from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
+from .inferred import InferenceAnswer, Inferrer, StartingProofs, format_inference
 from .options import ProveOptions
 from .proof_runs import ProofAttempt, attempt_proofs, lookup_with_import, selected_proofs
 
@@ -41,9 +43,9 @@ SLOW = 5
 
 def run_prove(options: ProveOptions) -> int:
     """Prove everything that the targets name, and return the exit code."""
-    found, slow = selected_proofs(
-        options.targets, slow=options.every_model, lookup=lookup_with_import(options)
-    )
+    starts = StartingProofs(lookup_with_import(options), auto=options.auto)
+    found, slow = selected_proofs(options.targets, slow=options.every_model, lookup=starts)
+    inferrer = Inferrer(starts, options, found)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -64,21 +66,29 @@ def run_prove(options: ProveOptions) -> int:
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     attempts: list[ProofAttempt[ProofResult]] = []
-    for attempt in run_proofs(found, settings, options, progress, certifier):
+    for attempt in run_proofs(found, settings, options, progress, certifier, inferrer):
         if not options.json and attempt.made is not None:
             if attempts and not options.quiet:
                 echo_lines("")
-            echo_lines(list(format_proof_report(attempt.found, attempt.made, options, paint)))
+            inference = inferrer.results.get(attempt.found.identity)
+            report = format_proof_report(attempt.found, attempt.made, options, paint, inference)
+            echo_lines([*report, *inferrer.written_lines()])
             if certifier is not None:
                 echo_lines(list(certifier.report_lines(attempt.found.identity, paint)))
         attempts.append(attempt)
+        if attempt.code is ExitCode.INTERRUPTED:
+            break
     code = worst_exit_code(a.code for a in attempts)
     if graph is not None:
         write_graphs(graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
         answers = [json_answer(a.found, a.made) for a in attempts if a.made is not None]
+        tried = [a for a in attempts if a.made is not None]
+        answers = [
+            msgspec.structs.replace(x, exit_code=int(a.code), inference=inferrer.answer(a.found))
+            for x, a in zip(answers, tried, strict=True)
+        ]
         if certifier is not None:
-            tried = [a for a in attempts if a.made is not None]
             answers = [
                 msgspec.structs.replace(
                     x, exit_code=int(a.code), certificate=certifier.answers[a.found.identity]
@@ -102,6 +112,7 @@ def run_proofs(
     options: ProveOptions,
     progress: Progress,
     certifier: Certifier | None = None,
+    inferrer: Inferrer | None = None,
 ) -> Iterator[ProofAttempt[ProofResult]]:
     """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
     certified is inconclusive."""
@@ -110,9 +121,9 @@ def run_proofs(
         progress.report_text(lambda: f"{done} of {of}: {name}")
 
     def prove_one(one: FoundProof) -> ProofResult:
-        made = prove(
-            one.proof, settings_for_proof(settings, one, found),
-            selection=options.cells, cache=options.cache, least=options.minimise,
+        own = settings_for_proof(settings, one, found)
+        made = (inferrer and inferrer.prove(one, own, progress)) or prove(
+            one.proof, own, selection=options.cells, cache=options.cache, least=options.minimise,
             report=report_progress,
         )  # fmt: skip
         print_warnings(warn_of_unchecked_methods(one.proof.protocol))
@@ -125,6 +136,8 @@ def run_proofs(
     for a in attempt_proofs(
         found, prove_one, lambda made: made.code, progress, keep_errors=options.json
     ):
+        if inferrer and (inference := inferrer.results.get(a.found.identity)) and not a.error:
+            a = replace(a, code=inference.code)  # noqa: PLW2901  # it knows of Ctrl-C
         held = a.code is ExitCode.HOLDS
         lacking = held and certifier and not certifier.answers[a.found.identity].verified
         yield replace(a, code=ExitCode.INCONCLUSIVE) if lacking else a
@@ -190,20 +203,25 @@ def settings_for_proof(
 
 # ----------------------------------------------------------------------------------------- text
 def format_proof_report(
-    one: FoundProof, p: ProofResult, options: ProveOptions, paint: Paint
+    one: FoundProof,
+    p: ProofResult,
+    options: ProveOptions,
+    paint: Paint,
+    inference: Inference | None = None,
 ) -> Iterator[str]:
-    """Format the full report of a proof."""
+    """Format the full report of a proof. Inferred lemmas replace the table of what is proved."""
     yield format_headline(one, p, paint)
     if options.quiet:
         if p.minimal is not None:
             yield summarise_minimisation(p.minimal)
         return
     yield from format_vacuity_check(p, paint)
+    if inference is not None:
+        yield from format_inference(inference, paint)
     if not p.results:
         return
-    yield ""
-    yield from format_obligation_matrix(p, paint)
-    yield ""
+    if inference is None or p.unproved or options.details:
+        yield from ("", *format_obligation_matrix(p, paint), "")
     yield from format_statistics(p)
     yield from format_open_obligations(p, paint)
     if options.details:
@@ -227,6 +245,8 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
             what = paint("open", "no properties, so nothing is proved")
         case ExitCode.VACUOUS:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
+        case _ if p.partial and not p.results:
+            what = paint("open", "open: no inductive invariant was found")
         case _ if p.dropped and not (p.unproved or p.partial):
             rest = "" if p.scope is None else f"; the rest is proved for {p.scope}"
             what = paint("open", f"in part: the import leaves out {', '.join(p.dropped)}{rest}")
@@ -447,7 +467,7 @@ def format_open_obligations(p: ProofResult, paint: Paint) -> Iterator[str]:
         yield "  A lemma may be missing; `suggest` looks for one."
         return
     yield "  An open proof obligation is neither proved nor refuted."
-    yield "  `prove --bounded` looks for a counterexample to induction, and `suggest` for a lemma."
+    yield "  `prove --bounded` looks for a counterexample to induction, and `--auto` for lemmas."
 
 
 def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[str]:
@@ -565,6 +585,8 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     seconds: float
     certificate: CertificateAnswer | None = None
     """Null without ``--certify``."""
+    inference: InferenceAnswer | None = None
+    """Null unless lemmas were to be inferred."""
 
 
 class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):

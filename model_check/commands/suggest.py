@@ -3,33 +3,33 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 import msgspec
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import UsageError
-from ...spec.lang.model import sorts_of
 from ...spec.lang.proof import Proof
 from ..answers.paint import Paint, paint_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
-from ..frontend.discover import FoundProof, find_models, find_proofs
-from ..induction.prover import ProverSettings
-from ..induction.suggestion.candidates import Candidate, invariant_source, missing_imports
-from ..induction.suggestion.houdini import InferenceLimits, LemmaSuggester, Suggestions
+from ..frontend.discover import FoundProof, find_proofs
+from ..induction.conditions import conditions_of
+from ..induction.finite_instance import ObligationStatus, fastest_solver, try_encode_instance
+from ..induction.inference.lemma_source import helper_lines
+from ..induction.inference.proof_source import import_lines
+from ..induction.inference.starting_proof import StartingProof
+from ..induction.inference.subclasses import classes_by_name
+from ..induction.prover import ProverSettings, established_invariants
+from ..infer import QUERY_RESOURCES, Inference, prove_automatically
+from ..prove import prove
 from .common import echo_json, echo_lines
-from .proof_runs import attempt_proofs
+from .inferred import StartingProofs
+from .proof_runs import attempt_proofs, named_proofs
 
-__all__ = ["SuggestOptions", "format_suggestions", "run_suggest"]
-
-RESOURCES = 2_000_000
-"""Z3's resource limit for one query: about two seconds."""
-
-SHOWN = 8
-"""The number of candidates to show that close no proof obligation."""
+__all__ = ["SuggestOptions", "Suggestions", "format_suggestions", "run_suggest", "suggest_lemmas"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -43,24 +43,77 @@ class SuggestOptions:
     quiet: bool = False
 
 
+@dataclass(frozen=True, slots=True)
+class Suggestions:
+    """The obligations that are ``failing`` in the ``place`` where the proof was tried, and what
+    inference has made of them; ``inference`` is None if nothing fails."""
+
+    failing: list[str]
+    place: str
+    inference: Inference | None = None
+
+    @property
+    def broken(self) -> tuple[str, ...]:
+        """The properties that a reachable state violates."""
+        found = self.inference and self.inference.result.witnesses.broken
+        return found.claims if found else ()
+
+    @property
+    def left(self) -> list[str]:
+        """An obligation that still fails in an instance, if there is one."""
+        obstacle = self.inference and self.inference.obstacle
+        return [obstacle.obligation] if obstacle else []
+
+    @property
+    def open(self) -> list[str]:
+        """The obligations that are not proved for every size with the lemmas."""
+        return [r.name for r in self.inference.result.unproved] if self.inference else []
+
+
+def suggest_lemmas(
+    start: StartingProof,
+    settings: ProverSettings,
+    states: int | None = None,
+    report: Callable[[str], None] = lambda _: None,
+) -> Suggestions:
+    """Infer lemmas for a proof if one of its obligations fails."""
+    made = _find_failing_obligations(start.proof, settings)
+    if not made.failing:
+        return made
+    inference = prove_automatically(start, settings, states=states, cache=False, report=report)
+    return replace(made, inference=inference)
+
+
+def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggestions:
+    """Check a proof on its instance, or for every size if no instance can be encoded."""
+    conditions = conditions_of(proof)
+    for model in sorted(proof.instances, key=lambda m: m.slow)[:1]:
+        if finite := try_encode_instance(conditions, model, fastest_solver()):
+            statuses = {c.name: finite.check_obligation(c) for c in conditions.obligations}
+            failing = [name for name, x in statuses.items() if x is not ObligationStatus.HOLDS]
+            return Suggestions(failing, f"`{model.name}`")
+    result = prove(proof, replace(settings, thorough=False))
+    failing = [r.name for r in result.unproved] if result.results else list(conditions.goals)
+    return Suggestions(failing, "the proof for every size")
+
+
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
-    found = {f.identity: f for target in options.targets for f in proofs_or_defaults(target)}
-    effort = InferenceLimits() if options.states is None else InferenceLimits(states=options.states)
-    settings = ProverSettings(resources=options.resources or RESOURCES)
+    starts = StartingProofs(find_proofs, auto=True)
+    found = named_proofs(options.targets, lookup=starts)
+    settings = ProverSettings(resources=options.resources or QUERY_RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = paint_for(sys.stdout)
     codes: list[ExitCode] = []
     answers: list[ProofSuggestionsAnswer] = []
 
     def suggest_for(one: FoundProof) -> Suggestions:
-        return LemmaSuggester(
-            one.proof, effort, settings, lambda x: progress.report_text(lambda: x)
-        ).run()
+        start = starts.start_of(one) or StartingProof.given(one.proof)
+        return suggest_lemmas(
+            start, settings, options.states, lambda x: progress.report_text(lambda: x)
+        )
 
-    for number, attempt in enumerate(
-        attempt_proofs(list(found.values()), suggest_for, exit_code_of, progress)
-    ):
+    for number, attempt in enumerate(attempt_proofs(found, suggest_for, exit_code_of, progress)):
         codes.append(attempt.code)
         if attempt.made is None:
             continue
@@ -77,114 +130,55 @@ def run_suggest(options: SuggestOptions) -> int:
     return int(code)
 
 
-def proofs_or_defaults(target: str) -> list[FoundProof]:
-    """Return the proofs that a target names; a protocol without one gets a proof with no lemmas.
-
-    **Errors** UsageError if the target names neither.
-    """
-    try:
-        return find_proofs(target)
-    except UsageError as error:
-        try:
-            models = [f for f in find_models(target) if not f.model.slow]
-        except UsageError:
-            raise error from None
-        made: dict[str, FoundProof] = {}
-        for f in models:
-            protocol = f.model.protocol
-            same = [m.model for m in models if m.model.protocol is protocol]
-            proof = Proof(name="as claimed", protocol=protocol, of=protocol, instances=same[:1])
-            made.setdefault(protocol.__qualname__, FoundProof(f.module, proof))
-        if not made or any(not f.model.sizes and sorts_of(f.model.protocol) for f in models):
-            raise
-        return list(made.values())
-
-
 def exit_code_of(made: Suggestions) -> ExitCode:
-    """The exit code for one proof."""
-    if made.broken:
-        return ExitCode.SAFETY
-    if made.failing and (made.left or made.unproved_obligations or not made.closing):
-        return ExitCode.INCONCLUSIVE
-    return ExitCode.HOLDS
+    """Return the exit code for one proof."""
+    if made.inference is None or made.inference.code is ExitCode.VACUOUS:
+        return ExitCode.HOLDS
+    return made.inference.code
 
 
 # ----------------------------------------------------------------------------------------- text
 def format_suggestions(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
     """Report the failing obligations, the proposed lemmas, and how far these were proved."""
-    instance = f"`{min(one.proof.instances, key=lambda m: m.slow).name}`"
     head = f"{one.identity} ({one.proof.protocol.__name__})"
-    if not made.failing:
-        yield f"{head}: no proof obligation fails in {instance}, so no lemma is missing there"
+    if (inference := made.inference) is None:
+        yield f"{head}: no proof obligation fails in {made.place}, so no lemma is missing there"
         yield "  `ballotproof prove` says what is proved for every size"
         return
-    some = ", ".join(made.failing[:4]) + (", ..." if len(made.failing) > 4 else "")
     fail = "proof obligation fails" if len(made.failing) == 1 else "proof obligations fail"
-    yield f"{paint('action', head)}: {len(made.failing)} {fail} in {instance}: {some}"
+    some = _some(made.failing)
+    yield f"{paint('action', head)}: {len(made.failing)} {fail} in {made.place}: {some}"
     if made.broken:
         yield paint("bad", f"  a reachable state violates {', '.join(made.broken)}")
-        yield "  no lemma repairs that; `ballotproof check` shows the behaviour"
+        yield "  no lemma repairs that; `ballotproof prove --auto` shows the behaviour"
         return
-    states = sum(len(m.states) for m in made.met)
-    every = " (all reachable states)" * all(m.complete for m in made.met)
-    yield (
-        f"  {count(made.candidates, 'candidate')} true in {states:,} states of "
-        f"{count(len(made.met), 'instance')}{every}"
-    )
-    yield ""
-    yield from format_lemmas(one, made, paint)
+    tried = count(inference.proposed, "candidate")
+    yield from (f"  {tried} tried on {count(inference.instances, 'instance')}", "")
+    if exit_code_of(made) is ExitCode.HOLDS:
+        yield paint("good", "with these lemmas every proof obligation is proved for every size")
+    elif made.left:
+        yield paint("open", f"no candidates prove {_some(made.left)}; these may help")
+    elif made.open:
+        yield paint("open", f"with these lemmas, not proved for every size: {_some(made.open)}")
+    else:
+        yield paint("open", f"inference stopped: {inference.reason or 'an assumption is false'}")
+    if dropped := [x for x in inference.source.dropped if x in inference.invariants]:
+        yield f"and without {', '.join(dropped)}"
+    lines, protocol = inference.source.method_lines(), one.proof.protocol
+    defined = vars(sys.modules[protocol.__module__])
+    if needed := import_lines(lines, classes_by_name(protocol), defined):
+        yield from ("", *(f"    {line}" for line in needed))
+    yield from ("", *lines)
 
 
-def format_lemmas(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
-    """List the lemmas, starting with those that close a proof obligation."""
-    if made.closing:
-        if made.unproved_obligations:
-            yield paint("open", "with these lemmas no proof obligation fails in the instance")
-        else:
-            yield paint("good", "with these lemmas every proof obligation is proved for every size")
-        yield ""
-        yield from format_lemma_source(one, made, made.closing)
-    if made.left:
-        yield paint("open", f"no candidates prove {', '.join(made.left)}")
-    elif made.unproved_obligations:
-        some = ", ".join(made.unproved_obligations[:6]) + (
-            ", ..." if len(made.unproved_obligations) > 6 else ""
-        )
-        yield paint("open", f"not proved for every size: {some}")
-    certain = {x: c for x, c in made.others.items() if made.proved[x]}
-    bounded = {x: c for x, c in made.others.items() if not made.proved[x]}
-    for said, chosen in (
-        ("invariants for every size, which may help", certain),
-        ("inductive in the instance, relative to the invariants", bounded),
-    ):
-        if chosen:
-            yield ""
-            yield said
-            yield ""
-            yield from format_lemma_source(one, made, dict(list(chosen.items())[:SHOWN]))
-
-
-def format_lemma_source(
-    one: FoundProof, made: Suggestions, chosen: dict[str, Candidate]
-) -> Iterator[str]:
-    """Format lemmas as methods of the proof's class, preceded by the imports that they need."""
-    helpers = {h.name: h for c in chosen.values() for h in c.helpers}
-    lines = [line for h in helpers.values() for line in (*h.source_lines(), "")]
-    for name, c in chosen.items():
-        why = made.needed.get(name)
-        doc = f"Without it {why} fails." if why else ""
-        lines += [*invariant_source(c, name, doc), ""]
-    needed = missing_imports(one.proof, lines)
-    yield from (f"    {line}" for line in needed)
-    if needed:
-        yield ""
-    yield from lines
+def _some(names: list[str]) -> str:
+    return ", ".join(names[:4]) + (", ..." if len(names) > 4 else "")
 
 
 # ----------------------------------------------------------------------------------------- JSON
 class LemmaAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """A candidate: ``text`` is the method, with the helpers it calls. ``proved`` says that it holds
-    for every size; otherwise it is inductive on the instance alone, if the invariants hold."""
+    for every size; otherwise it is only known to hold in the sampled states."""
 
     name: str
     claim: str
@@ -220,28 +214,32 @@ class SuggestAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 def json_answer(one: FoundProof, made: Suggestions) -> ProofSuggestionsAnswer:
     """Convert the suggestions for ``--json``."""
-    lemmas = [
-        LemmaAnswer(
-            name=name,
-            claim=c.one_line,
-            text="\n".join(
-                [*(x for h in c.helpers for x in h.source_lines()), *invariant_source(c, name)]
-            ),
-            closes=name in made.closing,
-            needed_for=made.needed.get(name),
-            proved=made.proved[name],
-        )
-        for name, c in {**made.closing, **made.others}.items()
-    ]
+    lemmas = [] if made.inference is None else list(_lemma_answers(made, made.inference))
     return ProofSuggestionsAnswer(
         module=one.module,
         proof=one.proof.name,
         exit_code=int(exit_code_of(made)),
         failing=made.failing,
         left=made.left,
-        open=made.unproved_obligations,
+        open=made.open,
         broken=list(made.broken),
-        states=sum(len(m.states) for m in made.met),
-        candidates=made.candidates,
+        states=made.inference.states if made.inference else 0,
+        candidates=made.inference.proposed if made.inference else 0,
         lemmas=lemmas,
     )
+
+
+def _lemma_answers(made: Suggestions, inference: Inference) -> Iterator[LemmaAnswer]:
+    result = inference.result
+    proved = established_invariants(result.conditions, result.results) if result.results else ()
+    for lemma in inference.source.lemmas:
+        users = (r.name for r in result.results.values() if lemma.name in r.lemmas)
+        helpers = [line for helper in lemma.helpers for line in helper_lines(helper)]
+        yield LemmaAnswer(
+            name=lemma.name,
+            claim=lemma.expression,
+            text="\n".join([*helpers, *lemma.method_lines()]),
+            closes=bool(result.results) and not made.left,
+            needed_for=next((x for x in users if not x.endswith(f"/{lemma.name}")), None),
+            proved=lemma.name in proved,
+        )

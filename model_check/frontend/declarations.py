@@ -47,7 +47,9 @@ def read_constants(d: ProtocolContext) -> None:
     for name, const in constants_of(d.protocol).items():
         fail = error_factory(member_span(d.protocol, name))
         try:
-            d.constants[name] = d.annotations.value_sort(const.annotation(), fail)
+            is_map = get_origin(const.annotation()) is Map
+            sort_of = d.annotations.field_sort if is_map else d.annotations.value_sort
+            d.constants[name] = sort_of(const.annotation(), fail)
         except SpecError as error:
             d.errors.add(error)
             d.unknown_names.add(name)

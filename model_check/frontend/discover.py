@@ -37,11 +37,10 @@ from ...spec.lang.errors import (
     Span,
     UsageError,
 )
-from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
-from ...spec.lang.values import SubsetOf
 from .importing import (
     PROOFS,
     SPEC,
@@ -58,6 +57,7 @@ __all__ = [
     "SPEC",
     "FoundModel",
     "FoundProof",
+    "NoProofsError",
     "example_modules",
     "find_models",
     "find_proofs",
@@ -206,6 +206,10 @@ def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
 
 
 # ------------------------------------------------------------------------------------- finding
+class NoProofsError(UsageError):
+    """A file has no ``PROOFS``."""
+
+
 def find_proofs(target: str) -> list[FoundProof]:
     """All proofs that a target names: a module of ``proofs`` or a folder there, a protocol or the
     class of a proof, or a file. **Errors** UsageError when there is none, SpecError."""
@@ -225,7 +229,10 @@ def find_proofs(target: str) -> list[FoundProof]:
         if not chosen:
             known = list(dict.fromkeys(f"{left}::{p.proof.protocol.__name__}" for p in proofs))
             if not known:
-                raise UsageError("\n".join(_missing_proofs_advice(left, module, name)))
+                raise NoProofsError(
+                    f"{left} has no PROOFS, a list of Proof(...); `ballotproof prove {left} --auto "
+                    "--write proof.py` infers one and writes it"
+                )
             raise UsageError(f"nothing is called {target!r}; its proofs are {', '.join(known)}")
         return chosen
     modules = shipped_modules(PROOFS)
@@ -248,25 +255,6 @@ def find_proofs(target: str) -> list[FoundProof]:
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"
         f"there are proofs of {', '.join(modules) or 'nothing'}"
     )
-
-
-def _missing_proofs_advice(place: str, module: ModuleType, wanted: str) -> Iterator[str]:
-    """Explain that a file has no proofs, with code to paste."""
-    yield f"{place} has no PROOFS, a list of Proof(...); nothing to prove"
-    for protocol in [p for p in protocols_in(module) if wanted in ("", p.__name__)][-1:]:
-        name = protocol.__name__
-        if any(base.__module__.startswith(SPEC) for base in {*protocol.__bases__} - {Protocol}):
-            yield f"`ballotproof compare {place}` tries the proof of its base, if that has one."
-        yield "To begin a proof of your own, add:\n\nfrom ballotproof import Model, Proof\n"
-        if hasattr(module, "MODELS"):
-            yield f"SMALL = [m for m in MODELS if m.protocol is {name}][:1]"
-        else:
-            sorts = [s.__name__ for s in sorts_of(protocol) if not issubclass(s, SubsetOf)]
-            given = f"sizes={{{', '.join(f'{sort}: 2' for sort in sorts)}}}"
-            if constants := constants_of(protocol):
-                given += f", constants={dict.fromkeys(constants, 2)}"
-            yield f'SMALL = [Model(name="small", protocol={name}, {given})]'
-        yield f'PROOFS = [Proof(name="any size", protocol={name}, of={name}, instances=SMALL)]'
 
 
 def _refuse_tla(target: str) -> None:

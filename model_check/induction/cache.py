@@ -17,6 +17,7 @@ from typing import Generic, TypeVar, assert_never
 import msgspec
 
 from ...spec.lang.model import Model
+from ...spec.lang.proof import Proof
 from ..backends.fol.signature import EncodingOptions
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
@@ -73,9 +74,8 @@ class JsonCache(Generic[T]):
 class ProofCache:
     """The cache entry of one proof."""
 
-    def __init__(self, conditions: VerificationConditions, *, enabled: bool = True) -> None:
-        protocol = conditions.proof.protocol
-        self._name = key([protocol.__module__, protocol.__qualname__, conditions.proof.name])
+    def __init__(self, proof: Proof, *, enabled: bool = True) -> None:
+        self._name = key([proof.protocol.__module__, proof.protocol.__qualname__, proof.name])
         self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
 
     def read(self) -> CachedProofs:

@@ -33,8 +33,11 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
+from ..backends.fol.thresholds import ThresholdQuorums
 from ..frontend.read import read
 from ..ir import nodes as n
+from ..ir import walk
+from ..ir.sorts import SeqSort
 from ..ir.wellformed import Stage, check_wellformed
 from ..passes.abstract_records import RecordAbstraction, find_sealable_records
 from ..passes.inline import inline
@@ -240,6 +243,22 @@ class VerificationConditions:
         )
 
     @cached_property
+    def thresholds(self) -> ThresholdQuorums:
+        """The pass that replaces counted majorities by quorums. It has seen all obligations."""
+        made = ThresholdQuorums()
+        for action in (self.spec.init, *self.spec.actions):
+            made(action)
+        for p in (*self.invariants, *self.steps, *self.assumptions):
+            made(p)
+        return made
+
+    @cached_property
+    def has_sequences(self) -> bool:
+        """Whether an action or an invariant reads a sequence or a range."""
+        bodies = [*(a.body for a in self.spec.actions), *(p.body for p in self.invariants)]
+        return any(isinstance(e.sort, SeqSort) for x in bodies for e in walk.subexpressions(x))
+
+    @cached_property
     def invariants_by_name(self) -> dict[str, n.Property]:
         """The invariants by name."""
         return {p.name: p for p in self.invariants}
@@ -273,7 +292,7 @@ def conditions_of(proof: Proof) -> VerificationConditions:
         steps=tuple(p for p in steps if p.name in goals or not _is_property_of(p, original)),
         assumptions=extended.properties_of_kind(n.PropertyKind.ASSUMPTION),
         goals=goals,
-        candidates=candidates,
+        candidates=tuple(p for p in candidates if p.kind is n.PropertyKind.INVARIANT),
     )
 
 
@@ -304,7 +323,8 @@ def _candidate_invariants(
     proof: Proof, original: n.Spec, extended: n.Spec
 ) -> tuple[n.Property, ...]:
     """Return the invariants that the proof or the command line marks as candidates."""
-    own = extended.properties_of_kind(n.PropertyKind.INVARIANT)
+    kinds = (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
+    own = [p for p in extended.properties if p.kind in kinds]
     possible = {p.name: p for p in own if not _is_property_of(p, original)}
     for name in proof.candidates:
         if name not in possible:

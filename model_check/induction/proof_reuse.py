@@ -11,6 +11,7 @@ import linecache
 import sys
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 from types import ModuleType
@@ -23,12 +24,18 @@ from ..answers.comparison import ProofReuse
 from ..frontend.discover import PROOFS, shipped_proofs
 from ..ir import nodes as n
 from .cache import ProofCache
-from .conditions import ProofObligation, VerificationConditions, conditions_of
+from .conditions import ProofObligation, VerificationConditions, conditions_of, read_specification
 from .prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .strategies import FIRST_TRY_RESOURCES, Strategy
 from .witnesses import VacuityWitnesses, find_witnesses
 
-__all__ = ["check_proof_on_variant", "find_proof"]
+__all__ = [
+    "check_proof_on_variant",
+    "combine_proof_with_variant",
+    "find_proof",
+    "with_hints_of",
+    "with_lemmas_first",
+]
 
 ROUNDS = (
     (slice(3), FIRST_TRY_RESOURCES),
@@ -56,6 +63,48 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
     return None
 
 
+def with_lemmas_first(proof: Proof) -> Proof:
+    """Return the proof ``class P(Variant, Lemmas)`` as ``class P(Lemmas, Variant)`` if it adds
+    nothing, and an action of the variant hides the one that updates the ghost fields."""
+    proof.check()
+    bases = proof.protocol.__bases__
+    adds = getattr(proof.protocol, "__annotations__", None) or any(
+        not name.startswith("_") for name in vars(proof.protocol)
+    )
+    if adds or len(bases) != 2 or bases[0] is not proof.of or not issubclass(bases[1], Protocol):
+        return proof
+    try:
+        read_specification(proof, proof.protocol)
+    except SpecError:
+        with suppress(SpecError, Unsupported):
+            protocol = combine_proof_with_variant(bases[1], proof.of, proof.of)
+            instances = [replace(m, protocol=protocol) for m in proof.instances]
+            swapped = replace(proof, protocol=protocol, instances=instances)
+            if known := next(
+                (f.proof for f in shipped_proofs() if f.proof.protocol is bases[1]), None
+            ):
+                swapped = with_hints_of(known, swapped)
+            conditions_of(swapped)
+            return swapped
+    return proof
+
+
+def with_hints_of(known: Proof, proof: Proof) -> Proof:
+    """Give a proof the solver hints of one whose lemmas it inherits, as far as they apply.
+
+    **Errors** SpecError when the proof cannot be read.
+    """
+    conditions = conditions_of(proof)
+    names = {"defined", *conditions.invariants_by_name, *(p.name for p in conditions.steps)}
+    rows = {"", "init", *names, *(a.name for a in conditions.spec.actions)}
+    hints = {
+        cell: tuple(x for x in used if x.removesuffix("'") in names)
+        for cell, used in known.lemmas.items()
+        if cell.rpartition("/")[0] in rows and cell.rpartition("/")[2] in names
+    }
+    return replace(proof, lemmas={**hints, **proof.lemmas}, order=known.order)
+
+
 def check_proof_on_variant(
     base: type[Protocol],
     variant: Model,
@@ -74,7 +123,7 @@ def check_proof_on_variant(
         return ProofReuse(reason=f"{base.__name__} has none.")
     try:
         before = conditions_of(proof)
-        protocol = _combine_proof_with_variant(proof.protocol, base, mine)
+        protocol = combine_proof_with_variant(proof.protocol, base, mine)
         instances = [_instance_of_combined_proof(proof, protocol, variant)]
         after = conditions_of(
             replace(proof, protocol=protocol, of=mine, instances=instances, goals=None)
@@ -89,8 +138,8 @@ def check_proof_on_variant(
     untouched = _unchanged_obligations(before, after) if shipped else []
     cells = [cell for cell in after.obligations if cell.name not in untouched]
     start_s = time.process_time()
-    store = ProofCache(after, enabled=cache)
-    memory = ProofCache(before, enabled=cache).read() | store.read()
+    store = ProofCache(after.proof, enabled=cache)
+    memory = ProofCache(before.proof, enabled=cache).read() | store.read()
     prover = _TimeLimitedProver(after, ProverSettings(), memory)
     results = prover.prove_in_rounds(cells, start_s + seconds)
     store.write({name: r.known for name, r in results.items() if r.known is not None})
@@ -123,7 +172,7 @@ def _instance_of_combined_proof(proof: Proof, protocol: type[Protocol], variant:
     )
 
 
-def _combine_proof_with_variant(
+def combine_proof_with_variant(
     lemmas: type[Protocol], base: type[Protocol], mine: type[Protocol]
 ) -> type[Protocol]:
     """Create ``class MineProof(Lemmas, Mine)``, with source text for the front end to read.

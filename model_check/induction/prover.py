@@ -3,10 +3,11 @@ cvc5."""
 
 from __future__ import annotations
 
+import math
 import re
 import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import Enum
 from functools import partial
@@ -41,9 +42,17 @@ from .strategies import (
     first_attempt_style,
     guess_lemma_sets,
     main_style,
+    model_based_strategy,
 )
 
-__all__ = ["RESOURCES", "ObligationResult", "ProofStatus", "Prover", "ProverSettings"]
+__all__ = [
+    "RESOURCES",
+    "ObligationResult",
+    "ProofStatus",
+    "Prover",
+    "ProverSettings",
+    "established_invariants",
+]
 
 
 RESOURCES = 10_000_000
@@ -92,13 +101,19 @@ class ObligationResult:
     confirmed: bool | None = None
     stable: tuple[int, int] | None = None
     known: CachedProof | None = None
+    model_sizes: tuple[tuple[str, int], ...] = ()
+    """The size of each sort in a model that refutes the obligation, if the solver has found one."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProverSettings:
-    """The prover's options. ``resources`` is the limit for one query, in Z3's resource units."""
+    """The prover's options. ``resources`` is the limit for one query, in Z3's resource units. No
+    query starts after ``deadline_s``, a value of ``time.monotonic()``. Without ``thorough``, only
+    the strategies that usually succeed are tried."""
 
     resources: int = RESOURCES
+    deadline_s: float | None = None
+    thorough: bool = True
     jobs: int = 1
     solver: str = "z3"
     seeds: int = 0
@@ -288,23 +303,35 @@ class Prover:
         invariants)."""
         start_s = time.process_time()
         best = "no strategy"
+        sizes: tuple[tuple[str, int], ...] = ()
         try:
             if cell.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(cell):
                 return ObligationResult(
                     cell.name, ProofStatus.UNCHANGED, lemmas=(cell.property_name,)
                 )
             for strategy in self.strategies(cell, among):
+                if time.monotonic() >= (self.settings.deadline_s or math.inf):
+                    best = "the time limit was reached"
+                    break
                 reply = self.try_strategy(cell, strategy)
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
                     result = self.finish_proved_obligation(cell, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
+                if reply.answer is SolverAnswer.SATISFIABLE:
+                    if among is None and set(strategy.lemmas) >= set(
+                        self.usable_hypotheses(cell, None)
+                    ):
+                        best, sizes = _describe_model(reply.sizes), reply.sizes
+                        break
                 best = reply.reason or best
         except Unsupported as error:
             return ObligationResult(cell.name, ProofStatus.UNSUPPORTED, reason=str(error))
         except NotInductive as error:
             best = str(error)
         seconds = time.process_time() - start_s
-        return ObligationResult(cell.name, ProofStatus.UNKNOWN, seconds=seconds, reason=best)
+        return ObligationResult(
+            cell.name, ProofStatus.UNKNOWN, seconds=seconds, reason=best, model_sizes=sizes
+        )
 
     def is_syntactically_preserved(self, cell: ProofObligation) -> bool:
         """Return whether the invariant is the same formula in the post-state as in the
@@ -334,7 +361,7 @@ class Prover:
         )
         if among is not None:
             yield from self.likely_implication_strategies(cell, among)
-            if not self._in_haste:
+            if self.settings.thorough and not self._in_haste:
                 yield from abstracting_strategies(main, self.exact_source_hints(cell, among), most)
                 yield from escalating_strategies(main, named, [little], styles=2)
                 yield from escalating_strategies(
@@ -345,7 +372,10 @@ class Prover:
         yield from escalating_strategies(main, named, [small], styles=0)
         if self._in_haste:
             return
+        yield from self.model_based_strategies(cell, named, more)
         yield from escalating_strategies(main, named, [little], styles=0)
+        if not self.settings.thorough:
+            return
         yield from abstracting_strategies(main, self.exact_source_hints(cell), most)
         yield from escalating_strategies(main, named, [little], styles=2)
         yield from escalating_strategies(main, named, [more], styles=2)
@@ -353,7 +383,18 @@ class Prover:
         yield from abstracting_strategies(main, cores[:1], most)
         found = [*named, *cores]
         yield from escalating_strategies(main, found, [little, min(most, 8 * FIRST_TRY_RESOURCES)])
+        yield from self.model_based_strategies(cell, [*cores, *named], most)
         yield from escalating_strategies(main, [*found, *self.heuristic_hints(cell)], [most])
+
+    def model_based_strategies(
+        self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
+    ) -> Iterator[Strategy]:
+        """Yield MBQI from the first hint, and from all hypotheses, which may refute the obligation.
+        It seldom ends on quantifiers over the indices of a sequence."""
+        if not self.conditions.has_sequences:
+            every = LemmaHint("all lemmas", tuple(self.usable_hypotheses(cell, None)))
+            for hint in (*hints[:1], every):
+                yield model_based_strategy(main_style(self.conditions), hint, limit)
 
     def likely_strategies(
         self, cell: ProofObligation, named: Sequence[LemmaHint]
@@ -493,7 +534,11 @@ class Prover:
             return SolverResult(SolverAnswer.UNKNOWN)
         for problem in problems:
             reply = solve_with_z3(
-                lowering.signature, problem, resources=strategy.resources, seed=seed
+                lowering.signature,
+                problem,
+                resources=strategy.resources,
+                seed=seed,
+                models=strategy.models,
             )
             work += reply.work
             if reply.answer is not SolverAnswer.UNSATISFIABLE:
@@ -669,6 +714,35 @@ class Prover:
             ]
             file = self.settings.smtlib / f"{name}.smt2"
             file.write_text("\n".join(head) + f"\n{text}(check-sat)\n", encoding="utf-8")
+
+
+def established_invariants(
+    conditions: VerificationConditions, results: Mapping[str, ObligationResult]
+) -> set[str]:
+    """Return the largest set of invariants whose obligations are all proved from that set.
+
+    These hold in every reachable state of every instance, provided that no action reads an
+    undefined value.
+    """
+    found = set(conditions.invariants_by_name)
+    while True:
+        lost = set()
+        for cell in conditions.obligations:
+            if cell.property_name not in found:
+                continue
+            r = results[cell.name]
+            if not r.status.holds or not {x.removesuffix("'") for x in r.lemmas} <= found:
+                lost.add(cell.property_name)
+        if not lost:
+            return found
+        found -= lost
+
+
+def _describe_model(sizes: Iterable[tuple[str, int]]) -> str:
+    where = ", ".join(f"{sort}={size}" for sort, size in sizes)
+    return (
+        f"a lemma is missing: the solver has found a counterexample{f' with {where}' * bool(where)}"
+    )
 
 
 CVC5_RESOURCES = 60_000

@@ -27,6 +27,7 @@ from .conditions import ObligationKind, ProofObligation, VerificationConditions
 __all__ = ["Query", "QueryEncoder", "is_trivially_preserved"]
 
 R = TypeVar("R")
+Body = TypeVar("Body", n.Action, n.Property)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +78,10 @@ class QueryEncoder:
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
+    def prepare(self, x: Body) -> Body:
+        """Return an action or a property with quorums for counts, and sealed records if any."""
+        return self.seal(self.conditions.thresholds(x))
+
     def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
         """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""
         if key not in self._made:
@@ -91,7 +96,7 @@ class QueryEncoder:
             return ()
         env = SymbolicEnvironment({}, {})
         return tuple(
-            self.evaluator.evaluate_formula(self.seal(p).value, env)
+            self.evaluator.evaluate_formula(self.prepare(p).value, env)
             for p in self.conditions.assumptions
         )
 
@@ -100,7 +105,7 @@ class QueryEncoder:
         if name not in self._hypotheses:
             p = self.conditions.invariants_by_name[name]
             self._hypotheses[name] = self.evaluator.evaluate_formula(
-                self.seal(p).value, SymbolicEnvironment({}, self.before)
+                self.prepare(p).value, SymbolicEnvironment({}, self.before)
             )
         return self._hypotheses[name]
 
@@ -110,7 +115,7 @@ class QueryEncoder:
         Actions are cached by identity, because one may be called ``init`` like the initial states.
         """
         if id(action) not in self._cases:
-            found = execute_symbolically(self.evaluator, self.seal(action), self.before)
+            found = execute_symbolically(self.evaluator, self.prepare(action), self.before)
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
@@ -159,7 +164,7 @@ class QueryEncoder:
 
     def _encode_invariant_after(self, name: str, case: ActionCase) -> Term:
         return self.evaluator.evaluate_formula(
-            self.seal(self.conditions.invariants_by_name[name]).value,
+            self.prepare(self.conditions.invariants_by_name[name]).value,
             SymbolicEnvironment({}, case.fields),
         )
 
@@ -167,11 +172,11 @@ class QueryEncoder:
         """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not ObligationKind.STEP:
             return self.evaluator.evaluate_formula(
-                self.seal(goal).value, SymbolicEnvironment({}, case.fields)
+                self.prepare(goal).value, SymbolicEnvironment({}, case.fields)
             )
         env = SymbolicEnvironment({}, self.before, case.fields)
         held, obligations = self._collect_definedness(
-            lambda: self.evaluator.evaluate_formula(self.seal(goal).value, env)
+            lambda: self.evaluator.evaluate_formula(self.prepare(goal).value, env)
         )
         return t.conjunction((*obligations, held))
 
@@ -204,12 +209,12 @@ class QueryEncoder:
         if cell.action is not None:
             action = cell.action
             found, obligations = self._collect_definedness(
-                lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
+                lambda: execute_symbolically(self.evaluator, self.prepare(action), self.before)
             )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = self.seal(cell.goal).value
+            body = self.prepare(cell.goal).value
             _, obligations = self._collect_definedness(
                 lambda: self.evaluator.evaluate_formula(body, SymbolicEnvironment({}, self.before))
             )

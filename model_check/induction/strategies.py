@@ -27,6 +27,7 @@ __all__ = [
     "first_attempt_style",
     "guess_lemma_sets",
     "main_style",
+    "model_based_strategy",
 ]
 
 FIRST_TRY_RESOURCES = 200_000
@@ -47,13 +48,14 @@ class LemmaHint:
 @dataclass(frozen=True, slots=True)
 class Strategy:
     """One way to try an obligation. ``split`` makes one query for each combination of outcomes of
-    the action's branch conditions."""
+    the action's branch conditions. ``models`` adds model-based quantifier instantiation (MBQI)."""
 
     name: str
     lemmas: tuple[str, ...]
     style: EncodingOptions
     resources: int
     split: bool = False
+    models: bool = False
 
 
 def main_style(conditions: VerificationConditions) -> EncodingOptions:
@@ -123,6 +125,16 @@ def abstracting_strategies(
                 ("quorums closed, with laws", replace(bare, closed="quorums", laws=True), little),
             ):
                 yield Strategy(f"{h.name}, {said}", h.lemmas, style, limit)
+
+
+def model_based_strategy(main: EncodingOptions, hint: LemmaHint, limit: int) -> Strategy:
+    """Return the strategy that leaves instantiation to the solver's candidate models. It decides
+    stratified formulas, and so can also refute an obligation.
+
+    Tags only hinder it. An order among the integers needs them, since they say which are in it.
+    """
+    style = replace(main, tags=main.order == "int", named=False)
+    return Strategy(f"{hint.name}, by models", hint.lemmas, style, limit, models=True)
 
 
 def assumes_own_invariant(cell: ProofObligation) -> bool:

@@ -787,7 +787,7 @@ class Diagnostic(Enum):
     CONSTANT_TYPE = (
         "BP610",
         "the constant {name} has the type {type}, which a model cannot bind",
-        "use int, bool, a sort, an enumeration, a pair of them, frozenset or tuple of them",
+        "use int, bool, a sort, an enumeration, or a tuple, frozenset or Map of them",
     )
     FIFO_WITHOUT_ENDS = (
         "BP611",

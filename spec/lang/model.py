@@ -28,7 +28,7 @@ from .source import (
     show_type,
     valid_hints_and_errors,
 )
-from .values import Const, QuorumOf, Sort, SubsetOf, Universe
+from .values import Const, Map, QuorumOf, Sort, SubsetOf, Universe, fill
 
 __all__ = ["AssumptionFails", "Deadlocks", "Expectation", "Holds", "Model", "Violated"]
 
@@ -409,13 +409,15 @@ def _convert_constant(
             raise wrong()
         parts = [_convert_constant(x, arguments[0], universe, wrong) for x in value]
         return UNBINDABLE if any(x is UNBINDABLE for x in parts) else origin(parts)
-    if origin is tuple and len(arguments) == 2:
-        if not isinstance(value, tuple) or len(value) != 2:
+    if origin is tuple and len(arguments) >= 2:
+        if not isinstance(value, tuple) or len(value) != len(arguments):
             raise wrong()
-        pair = tuple(
+        items = tuple(
             _convert_constant(x, a, universe, wrong) for x, a in zip(value, arguments, strict=True)
         )
-        return UNBINDABLE if any(x is UNBINDABLE for x in pair) else pair
+        return UNBINDABLE if any(x is UNBINDABLE for x in items) else items
+    if origin is Map:
+        return _convert_map(value, arguments, universe, wrong)
     if annotation in (int, bool):
         if type(value) is not annotation:
             raise wrong()
@@ -433,6 +435,28 @@ def _convert_constant(
             raise wrong()
         return pool[value - annotation.origin]
     return UNBINDABLE
+
+
+def _convert_map(
+    value: Any, arguments: tuple[Any, ...], universe: Universe, wrong: Callable[[], SpecError]
+) -> Any:
+    """Convert a dict that has an entry for every key to a map, with its keys in order."""
+    key, of = arguments
+    if not isinstance(value, Mapping):
+        raise wrong()
+    entries = {
+        _convert_constant(k, key, universe, wrong): _convert_constant(x, of, universe, wrong)
+        for k, x in value.items()
+    }
+    sorts = get_args(key) or (key,)
+    is_finite = all(is_class(x, Sort) or is_class(x, Enum) for x in sorts)
+    if not is_finite or any(x is UNBINDABLE or isinstance(x, Map) for x in entries.values()):
+        return UNBINDABLE
+    with universe:
+        keys = [k for k, _ in fill(get_args(key) or key, None).items()]
+    if len(keys) != len(value) or entries.keys() != set(keys):
+        raise wrong()
+    return Map({k: entries[k] for k in keys})
 
 
 def evaluate_assumptions(protocol: type[Protocol], universe: Universe) -> dict[str, bool]:

@@ -11,7 +11,7 @@ import os
 
 TYPE_CHECKING = False  # as type checkers know it; `typing` itself would be most of the import
 if TYPE_CHECKING:
-    from .api import check, check_history, read_history, verify
+    from .api import check, check_history, prove, read_history, verify
     from .histories import HistoryResult as HistoryResult
     from .model_check.answers.result import Result as Result
     from .spec.lang import (
@@ -80,6 +80,7 @@ __all__ = [
     # checking
     "check",
     "check_history",
+    "prove",
     "read_history",
     "verify",
     # the language
@@ -144,6 +145,7 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
         "Result": "model_check.answers.result",
         "check": "api",
         "check_history": "api",
+        "prove": "api",
         "read_history": "api",
         "verify": "api",
     }

@@ -25,11 +25,12 @@ if TYPE_CHECKING:
     from .model_check.models import TlaModel
     from .model_check.observed.history.objects import SharedObject
     from .model_check.observed.history.operation import History
+    from .proving import ProofOutcome
     from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
     from .spec.lang.quorum import QuorumSystem
 
-__all__ = ["check", "check_history", "read_history", "verify"]
+__all__ = ["check", "check_history", "prove", "read_history", "verify"]
 
 ObjectName = Literal["register", "kv", "queue", "mutex", "set", "counter", "txn"]
 Consistency = Literal[
@@ -161,6 +162,41 @@ def verify(
         raise AssertionError(f"{result.headline}\n\n{result}")
     result.warn()
     return result
+
+
+def prove(
+    what: Model | type[Protocol],
+    /,
+    *,
+    network: NetworkModel | None = None,
+    restarts: bool | None = None,
+    timeout: float | None = None,
+) -> ProofOutcome:
+    """Prove a protocol's invariants and step invariants for every size, inferring the lemmas.
+
+    ``assert prove(Lease)`` passes only if everything is proved. A model serves as the instance that
+    shows that each action can happen; without one, the ``MODELS`` of the protocol's file or a small
+    instance do. ``network`` and ``restarts`` are those of :class:`~ballotproof.Proof`, and follow
+    the models by default. The search ends after ``timeout`` seconds, by default 600. Ctrl-C raises
+    KeyboardInterrupt.
+
+    **Errors** UsageError for a wrong argument; SpecError for an error in the specification.
+    """
+    __tracebackhide__ = True  # pytest then shows the line of the test, not this one
+    from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
+
+    _check_limits(timeout=timeout)
+    if not isinstance(what, Model) and (not is_class(what, Protocol) or what is Protocol):
+        raise UsageError(
+            f"{what!r} is neither a protocol nor a model; write prove(Lease) for "
+            "`class Lease(Protocol)`"
+        )
+    try:
+        return prove_protocol(what, network, restarts, timeout)
+    except InternalError:
+        raise
+    except BallotproofError as error:  # the author's error: our traceback would not help
+        raise error.with_traceback(None) from None
 
 
 class _GrowthWarning:

@@ -47,6 +47,7 @@ ROAD = (
     "induction",
     "validation.proofs",
     "prove",
+    "infer",
     "convert",
     "tla.replay_module",
     "commands",

@@ -13,7 +13,7 @@ from . import terms as t
 from .terms import Term
 from .values import ElementFamily, nest_families, values_equal
 
-__all__ = ["encode_cardinality_comparison"]
+__all__ = ["counted_set", "encode_cardinality_comparison"]
 
 MAX_COUNT = 3
 """The largest number that a count may be compared with; each element needs its own variables."""
@@ -25,7 +25,7 @@ def encode_cardinality_comparison(
     """Encode a comparison of a count with a small literal, or return None for any other.
     ``elements`` returns the families of a set, with fresh variables on each call."""
     count, number = (e.right, e.left) if isinstance(e.left, n.Literal) else (e.left, e.right)
-    k, of = number.value if isinstance(number, n.Literal) else None, _counted_set(count)
+    k, of = number.value if isinstance(number, n.Literal) else None, counted_set(count)
     if of is None or k is None or not 0 <= k <= MAX_COUNT:
         return None
     first = elements(of)  # even for 0, to collect definedness obligations
@@ -44,7 +44,7 @@ def encode_cardinality_comparison(
     return t.negate(at_least(k + isinstance(e, n.Le)))
 
 
-def _counted_set(e: n.Expr) -> n.Expr | None:
+def counted_set(e: n.Expr) -> n.Expr | None:
     """Return the set whose size ``e`` is, or None. A sequence may have duplicates, so it is not
     one."""
     match e:
@@ -52,7 +52,7 @@ def _counted_set(e: n.Expr) -> n.Expr | None:
             return e.of
         case n.Fold(n.Op.SUM, n.If(test, n.Literal(1) as one, n.Literal(0)), (*outer, last)):
             last = replace(last, where=test if last.where is None else n.And((last.where, test)))
-            return _counted_set(replace(e, body=one, generators=(*outer, last)))
+            return counted_set(replace(e, body=one, generators=(*outer, last)))
         case n.Fold(n.Op.SUM, n.Literal(1), over) if all(
             isinstance(g.domain, n.Range) or not isinstance(g.domain.sort, SeqSort) for g in over
         ):

@@ -102,6 +102,16 @@ class NamedFormulas:
 
         return unfold_at_polarity(f, True)
 
+    def unfold_everywhere(self, term: Term) -> Term:
+        """Replace all named formulas in a term of any sort, and those within them."""
+        if not self._has_named_formula(term):
+            return term
+        if term.function in self.meanings:
+            variables, meaning = self.meanings[term.function]
+            values = dict(zip(variables, term.args, strict=True))
+            return self.unfold_everywhere(t.substitute(meaning, values))
+        return t.map_subterms(term, self.unfold_everywhere)
+
     def prepare_hypothesis(self, f: Term) -> Term:
         """Prepare a hypothesis: it is instantiated on demand where a named formula is a premise."""
         kept = self.unfold(f, keep=False)

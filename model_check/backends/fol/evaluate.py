@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
+from functools import cached_property
 from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
@@ -28,11 +29,13 @@ from ...ir.sorts import (
     Sort,
     SubsetSort,
     UnionSort,
+    is_ordered,
     records_of,
 )
 from . import terms as t
 from .cardinality import encode_cardinality_comparison
 from .definitions import NamedFormulas
+from .extrema import Extrema
 from .signature import Signature, UnsupportedEncoding
 from .terms import Term
 from .values import (
@@ -203,7 +206,11 @@ class SymbolicEvaluator:
             case n.Size():
                 if isinstance(e.of.sort, SeqSort):
                     return self.evaluate_sequence(e.of, env).length
-                self.raise_unsupported(e, "the number of elements of a set")
+                self.raise_unsupported(
+                    e,
+                    "the number of elements of a set, unless it is compared with 0 to 3 or with "
+                    "a share of its sort",
+                )
             case n.At() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
             case n.Fold():
@@ -596,11 +603,31 @@ class SymbolicEvaluator:
             case n.Op.SUM:
                 self.raise_unsupported(e, "a sum")
             case n.Op.MIN | n.Op.MAX:
-                self.raise_unsupported(e, "the minimum or maximum of a set")
+                return self._evaluate_extremum(e, env)
             case n.Op.SEQ:
                 self.raise_unsupported(e, "a sequence comprehension")
             case _:
                 assert_never(e.op)
+
+    @cached_property
+    def extrema(self) -> Extrema:
+        """The functions that stand for ``max`` and ``min``."""
+        return Extrema(self.signature)
+
+    def _evaluate_extremum(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
+        """Encode ``max`` or ``min``. Python evaluates the default even if it is not used."""
+        if not is_ordered(e.body.sort):
+            self.raise_unsupported(e, f"the minimum or maximum of values of {e.body.sort}")
+        families = [
+            replace(f, value=self.evaluate(e.body, inner))
+            for f, inner in self.symbolic_iterations(e.generators, env)
+        ]
+        unfold = self.definitions.unfold_everywhere if self.definitions else lambda x: x
+        some, found = self.extrema.encode(families, e.body.sort, unfold, greatest=e.op is n.Op.MAX)
+        if e.default is None:
+            self.add_definedness_obligation(some, e)
+            return ite_value(some, found, self._undefined_value(e.sort))
+        return ite_value(some, _as_option(found, e.sort), self.evaluate(e.default, env))
 
     def encode_quantifier(
         self, e: n.Fold, generators: Sequence[n.Generator], env: SymbolicEnvironment

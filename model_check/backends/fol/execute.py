@@ -15,7 +15,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BagSort, OptionSort, SeqSort, Sort
+from ...ir.sorts import BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from .terms import Term
@@ -30,6 +30,7 @@ from .values import (
     TupleValue,
     Value,
     element_families,
+    filter_set,
     ite_value,
     merge_record_cases,
     nest_families,
@@ -259,19 +260,43 @@ class _SymbolicExecutor:
                                 x, "a loop that changes one map at two different keys"
                             )
                         own, reads = (name, key) if once else None, [key, x.value.value]
-                    case n.With(collection=n.Field(name=name), element=e) if name == x.field:
-                        reads = [e]
-                    case n.UnionOf(left=n.Field(name=name), right=e) if name == x.field:
+                    case (
+                        n.With(n.Field(name=name), e)
+                        | n.Without(n.Field(name=name), e)
+                        | n.UnionOf(n.Field(name=name), e)
+                        | n.Minus(n.Field(name=name), e)
+                    ) if name == x.field:
+                        self.check_updates_commute(s, x.field)
                         reads = [e]
                     case _:
                         self.ev.raise_unsupported(x, "this assignment in a loop, which is none of "
-                                       "self.f[k] = e, self.s.add(e) and self.s |= e")  # fmt: skip
+                                       "self.f[k] = e, self.s.add(e), self.s.discard(e), "
+                                       "self.s |= e and self.s -= e")  # fmt: skip
+            elif x is s and isinstance(s.domain.sort, SetSort):
+                reads = []  # Python evaluates it once, and iterates over that value
             else:
                 reads = list(walk.expressions_of(x))
             for e in reads:
                 self.check_reads(e, changed, written, own)
             if isinstance(x, n.Assign):
                 written.add(x.field)
+
+    def check_updates_commute(self, s: n.Loop, field: str) -> None:
+        """Refuse a loop in which one iteration may add to a set what another removes. They cannot
+        if all updates name the same element, and each variable of a loop is a part of that."""
+        inside = list(walk.statements_in((s,)))
+        updates = [x.value for x in inside if isinstance(x, n.Assign) and x.field == field]
+        if len({isinstance(x, n.Without | n.Minus) for x in updates}) == 1:
+            return
+        first, *others = (x.element if isinstance(x, n.With | n.Without) else None for x in updates)
+        parts = walk.children(first) if isinstance(first, n.Tuple | n.Record) else [first]
+        names = {x.name for x in parts if isinstance(x, n.Var)}
+        loops = [x for x in inside if isinstance(x, n.Loop)]
+        is_own = all(x.name in names and _has_distinct_iterations(x) for x in loops)
+        is_nested = len({x.name for x in loops}) == len(loops)
+        is_fixed = names.isdisjoint(x.name for x in inside if isinstance(x, n.Let))
+        if not (is_own and is_nested and is_fixed) or any(x != first for x in others):
+            self.ev.raise_unsupported(s, "a loop in which one iteration may undo another")
 
     def check_reads(
         self, e: n.Expr, changed: set[str], written: set[str], own: tuple[str, n.Expr] | None
@@ -418,17 +443,17 @@ class _SymbolicExecutor:
             case n.Put():
                 assert isinstance(old, MapValue)
                 return self.map_after_loop(steps, s.value, old, env)
-            case n.With():
+            case n.With() | n.Without():
                 element = s.value.element
 
-                def added_elements() -> list[ElementFamily]:
+                def single_elements() -> list[ElementFamily]:
                     return [
                         replace(f, value=self.ev.evaluate(element, inner))
                         for f, inner in self.symbolic_iterations(steps, env)
                     ]
 
-                return self.add_elements(old, added_elements)
-            case n.UnionOf():
+                return self.update_set(old, single_elements, s.value)
+            case n.UnionOf() | n.Minus():
                 right = s.value.right
 
                 def united_elements() -> list[ElementFamily]:
@@ -438,13 +463,19 @@ class _SymbolicExecutor:
                         for g in self.ev.element_families(right, inner)
                     ]
 
-                return self.add_elements(old, united_elements)
+                return self.update_set(old, united_elements, s.value)
             case _:
                 raise InternalError(f"{s.span}: not here")
 
-    def add_elements(self, old: Value, elements: Callable[[], list[ElementFamily]]) -> Value:
+    def update_set(
+        self, old: Value, elements: Callable[[], list[ElementFamily]], update: n.Expr
+    ) -> Value:
+        """Return a set with the elements of all iterations, or without them."""
         assert isinstance(old, SetValue)
-        return set_union(old, self.ev.lazy_set(elements))
+        changed = self.ev.lazy_set(elements)
+        if isinstance(update, n.Without | n.Minus):
+            return filter_set(old, lambda v: t.negate(set_contains(changed, v)))
+        return set_union(old, changed)
 
     def map_after_loop(
         self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: SymbolicEnvironment

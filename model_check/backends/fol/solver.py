@@ -16,7 +16,7 @@ from typing import Any, cast
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
 from ....spec.lang.classes import dataclass
-from .signature import Signature
+from .signature import Signature, display_name
 from .terms import Term
 
 __all__ = [
@@ -49,6 +49,8 @@ class SolverResult:
     reason: str = ""
     used: tuple[str, ...] = ()
     work: int = 0
+    sizes: tuple[tuple[str, int], ...] = ()
+    """The size of each sort of the specification in the model, if the answer is SATISFIABLE."""
 
 
 # ------------------------------------------------------------------------------------------ Z3
@@ -119,7 +121,9 @@ def _run_z3(text: str, problem: Problem, resources: int, seed: int, models: bool
         used = tuple(short for name, short in names.items() if name in core)
         return SolverResult(SolverAnswer.UNSATISFIABLE, used=used, work=work)
     if answer == "sat" and models:
-        return SolverResult(SolverAnswer.SATISFIABLE, work=work)
+        model: Any = solver.model()
+        sizes = ((display_name(x.name()), len(model.get_universe(x))) for x in model.sorts())
+        return SolverResult(SolverAnswer.SATISFIABLE, work=work, sizes=tuple(sorted(sizes)))
     reason = str(solver.reason_unknown()) if answer == "unknown" else "incomplete quantifiers"
     return SolverResult(SolverAnswer.UNKNOWN, reason=_explain_unknown(reason), work=work)
 

@@ -163,6 +163,8 @@ def _describe_axioms(f: Function) -> str:
             "first": f"{sort} has a least element",
             "member": f"any two elements of {sort} intersect",
         }[suffix]
+    if f.name.startswith(("max.", "min.")):
+        return "a set that is not empty has a greatest and a least element, since it is finite"
     if f.name.replace("/more", "").endswith("/len"):
         return "the length of a sequence is not negative"
     return "a field's value belongs to its ordered sort, which is a set of integers"

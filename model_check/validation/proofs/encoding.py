@@ -49,7 +49,7 @@ class StateEncoding:
             for tag in self._signature.tag_facts([(t.int_literal(0), sort)])
         }
         definitions = {} if lowering.definitions is None else lowering.definitions.meanings
-        self.structure = FiniteStructure(definitions, carriers)
+        self.structure = FiniteStructure(definitions, carriers, lowering.evaluator.extrema.meanings)
         self.structure.members = _MemberValues(self._signature.enums)
         self.structure.universe = _SortDomains(self.structure.universe, self._signature.enums)
         self._elements = elements
@@ -93,6 +93,12 @@ class StateEncoding:
                     if (function := signature.less_or_equal(sort, *variables).function) is not None:
                         terms = v.as_term(literal(sort, a)), v.as_term(literal(sort, b))
                         yield t.apply_function(function, terms), s.BOOL, True
+        for sort, threshold in self._lowering.conditions.thresholds.found.items():
+            sets = threshold.least_sets(codec.sort_size(sort.of))
+            self.structure.universe[signature.sort_name(sort)] = range(len(sets))
+            for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):
+                terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))
+                yield signature.quorum_membership(sort, *terms), s.BOOL, True
         for name, declared in codec.spec.constants:
             try:
                 constant = signature.uninterpreted_value(f"const.${name}", declared)

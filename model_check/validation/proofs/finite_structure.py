@@ -15,8 +15,11 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from functools import partial
 from typing import Any
 
+from ....spec.lang.errors import InternalError
 from ...backends.fol import terms as t
+from ...backends.fol.extrema import Extremum
 from ...backends.fol.terms import Function, Term
+from ...backends.fol.values import as_term
 
 __all__ = ["Assignment", "FiniteStructure", "UndeterminedFormula"]
 
@@ -50,11 +53,18 @@ class FiniteStructure:
 
     A relation is false where its table has no row. Any other function has an arbitrary but fixed
     value there, so that a formula which wrongly depends on it is noticed. ``definitions`` give
-    named formulas their meaning. ``carriers`` has, for the tag of each order that is encoded among
+    named formulas their meaning, and ``extrema`` the functions for ``max`` and ``min``.
+    ``carriers`` has, for the tag of each order that is encoded among
     the integers, the number of its elements. ``work`` counts the bindings tried.
     """
 
-    def __init__(self, definitions: Definitions, carriers: Mapping[str, int]) -> None:
+    def __init__(
+        self,
+        definitions: Definitions,
+        carriers: Mapping[str, int],
+        extrema: Mapping[Function, Extremum] | None = None,
+    ) -> None:
+        self._extrema: Mapping[Function, Extremum] = {} if extrema is None else extrema
         self.universe: dict[str, Sequence[Hashable]] = {t.BOOL: (False, True)}
         self.members: dict[Term, Hashable] = {}
         self.tables: defaultdict[Function, dict[tuple[Any, ...], Any]] = defaultdict(dict)
@@ -148,6 +158,8 @@ class FiniteStructure:
             variables, formula = self._definitions[function]
             meaning, pairs = self._compile(formula), list(zip(variables, parts, strict=True))
             return lambda given: meaning(given | {x: part(given) for x, part in pairs})
+        if function in self._extrema:
+            return self._memoise(term, partial(self._choose_extremum, function, parts))
         table = self.tables[function]
 
         def apply(given: Assignment) -> Any:
@@ -155,6 +167,22 @@ class FiniteStructure:
             return table[row] if row in table else self._arbitrary_value(function, row)
 
         return apply
+
+    def _choose_extremum(self, function: Function, parts: list[Compiled], given: Assignment) -> Any:
+        """Return the element of a set that satisfies the axiom of its ``max`` or ``min``."""
+        meaning, row = self._extrema[function], tuple([part(given) for part in parts])
+        inner = dict(zip(meaning.variables, row, strict=True))
+        elements = {
+            self.evaluate(as_term(family.value), solution)
+            for family in meaning.families
+            for solution in self.find_solutions(family.guard, family.binders, inner)
+        }
+        for x in elements:
+            if self.evaluate(meaning.law, {**inner, meaning.result: x}):
+                return x
+        if elements:
+            raise InternalError(f"engines disagree: the axiom of {function.name} is false")
+        return self._arbitrary_value(function, row)
 
     def _arbitrary_value(self, function: Function, row: tuple[Any, ...]) -> Any:
         if function.range == t.BOOL:

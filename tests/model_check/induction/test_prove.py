@@ -183,7 +183,7 @@ def test_a_file_without_proofs(tmp_path: Path) -> None:
     file = tmp_path / "mine.py"
     file.write_text("from ballotproof.spec.paxos.single_decree import SingleDecree\n")
     for target in (file, f"{file}::SingleDecree"):
-        run = CliRunner().invoke(main, ["prove", str(target)])
+        run = CliRunner().invoke(main, ["prove", "--bounded", str(target)])
         assert run.exit_code == ExitCode.USAGE
         assert f"{file} has no PROOFS, a list of Proof(...)" in run.output
 

@@ -14,20 +14,18 @@ import pytest
 
 from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.commands.suggest import SuggestOptions, format_suggestions, run_suggest
+from ballotproof.model_check.commands.suggest import (
+    Suggestions,
+    SuggestOptions,
+    format_suggestions,
+    run_suggest,
+    suggest_lemmas,
+)
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.cores import OnDemand
-from ballotproof.model_check.induction.mutation.search import search_instances
+from ballotproof.model_check.induction.inference.starting_proof import StartingProof
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
-from ballotproof.model_check.induction.suggestion.candidates import add_candidate_lemmas
-from ballotproof.model_check.induction.suggestion.houdini import (
-    InferenceLimits,
-    LemmaSuggester,
-    Suggestions,
-)
-from ballotproof.model_check.induction.suggestion.state_samples import sample_states
-from ballotproof.model_check.induction.suggestion.truth_tables import TruthTables
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
 from ballotproof.proofs.raft.election import ElectionProof
@@ -87,40 +85,7 @@ def proof_of(target: str) -> FoundProof:
 
 
 def suggested(target: str) -> Suggestions:
-    return LemmaSuggester(proof_of(target).proof, InferenceLimits(), SETTINGS).run()
-
-
-def test_what_is_true_of_every_state_met_is_true_in_plain_python() -> None:
-    """Every candidate, read and run as an invariant, in all states of an instance."""
-    found = proof_of("commit.two_phase")
-    conditions = conditions_of(found.proof)
-    met = sample_states(conditions, search_instances(found.proof)[-1], 1_000)
-    assert met.complete
-    assert len(met.states) == 288
-    tables = TruthTables(found.proof.protocol, conditions.spec)
-    for state in met.states:
-        tables.add_reachable_state(met.execution, state)
-    candidates = [c for t in tables.tables for c in t.mine_candidates()]
-    assert len(candidates) > 100
-    named = {f"candidate_{i}": c for i, c in enumerate(candidates)}
-    protocol = add_candidate_lemmas(found.proof, named).protocol
-    with met.execution.universe:
-        for state in met.states:
-            thawed = met.execution.thaw(state)
-            assert all(getattr(protocol, name)(thawed) for name in named)
-
-
-def test_a_literal_more_says_less() -> None:
-    """No candidate has all literals of another: that one says the same, and more."""
-    found = proof_of("commit.two_phase")
-    conditions = conditions_of(found.proof)
-    met = sample_states(conditions, search_instances(found.proof)[-1], 1_000)
-    tables = TruthTables(found.proof.protocol, conditions.spec)
-    for state in met.states:
-        tables.add_reachable_state(met.execution, state)
-    for table in tables.tables:
-        said = [{(x.text, s) for x, s in c.literals} for c in table.mine_candidates()]
-        assert not any(a < b for a in said for b in said)
+    return suggest_lemmas(StartingProof.given(proof_of(target).proof), SETTINGS)
 
 
 def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
@@ -129,10 +94,11 @@ def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
     found = proof_of("commit.two_phase")
     made = suggested("commit.two_phase")
     assert made.failing
-    assert made.closing
+    assert made.inference is not None
+    assert made.inference.source.lemmas
     assert not made.left
-    assert not made.unproved_obligations
-    conditions = conditions_of(add_candidate_lemmas(found.proof, made.closing))
+    assert not made.open
+    conditions = conditions_of(made.inference.source.proof)
     prover = Prover(conditions, SETTINGS, {}, OnDemand(conditions, cache=False))
     assert all(r.status.holds for r in prover.prove(conditions.obligations).values())
     assert "    @invariant" in list(format_suggestions(found, made, PLAIN))
@@ -156,9 +122,10 @@ def test_each_lemma_is_found(
     leave_out(cls, lemma)
     made = suggested(target)
     assert made.failing
-    assert made.closing
+    assert made.inference is not None
+    assert made.inference.source.lemmas
     assert not made.left
-    assert not made.unproved_obligations
+    assert not made.open
 
 
 def test_a_proof_that_lacks_nothing(capsys: pytest.CaptureFixture[str]) -> None:
@@ -227,6 +194,7 @@ def test_what_is_proposed_can_be_pasted(
     spec.loader.exec_module(module)
     assert issubclass(module.Pasted, TwoPhase)
     read = conditions_of(type(found.proof)(name="p", protocol=module.Pasted, of=TwoPhase))
-    proved = conditions_of(add_candidate_lemmas(found.proof, made.closing))
-    for name in made.closing:
+    assert made.inference is not None
+    proved = conditions_of(made.inference.source.proof)
+    for name in (x.name for x in made.inference.source.lemmas):
         assert read.invariants_by_name[name].body == proved.invariants_by_name[name].body

@@ -1,0 +1,64 @@
+"""Leader election over a network, with the electing quorum kept in a variable."""
+
+from ballotproof.spec.lang import Model, Protocol, QuorumOf, Set, Sort, action, invariant, require
+
+
+class Node(Sort):
+    pass
+
+
+class Quorum(QuorumOf[Node]):
+    pass
+
+
+class Election(Protocol):
+    requests: Set[tuple[Node, Node]]
+    voted: Set[Node]
+    vote_messages: Set[tuple[Node, Node]]
+    votes: Set[tuple[Node, Node]]
+    leader: Set[Node]
+    voting_quorum: Quorum
+
+    def init(self, q: Quorum) -> None:
+        self.voting_quorum = q
+        self.requests = Set()
+        self.voted = Set()
+        self.vote_messages = Set()
+        self.votes = Set()
+        self.leader = Set()
+
+    @action
+    def request_vote(self, source: Node, dest: Node) -> None:
+        self.requests.add((source, dest))
+
+    @action
+    def send_vote(self, source: Node, dest: Node, request: bool) -> None:
+        require(source not in self.voted and (dest, source) in self.requests)
+        self.vote_messages.add((source, dest))
+        self.voted.add(source)
+        if request:
+            self.requests.add((source, dest))
+        else:
+            self.requests.discard((source, dest))
+
+    @action
+    def receive_vote(self, n: Node, sender: Node) -> None:
+        require((sender, n) in self.vote_messages)
+        self.votes.add((n, sender))
+
+    @action
+    def choose_voting_quorum(self, q: Quorum, n: Node) -> None:
+        require(all((n, m) in self.votes for m in q))
+        self.voting_quorum = q
+
+    @action
+    def become_leader(self, n: Node) -> None:
+        require(all((n, m) in self.votes for m in self.voting_quorum))
+        self.leader.add(n)
+
+    @invariant
+    def one_leader(self) -> bool:
+        return all(n == m for n in self.leader for m in self.leader)
+
+
+MODELS = [Model(name="small", protocol=Election, sizes={Node: 3})]

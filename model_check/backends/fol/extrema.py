@@ -1,0 +1,144 @@
+"""Encode the greatest or least element of a set by a function that an axiom defines.
+
+The axiom says: if the set is not empty, the function's value is in it and bounds it. Every set of
+an instance is finite, so such a value exists, and the axiom excludes no instance. The function's
+arguments are the variables and the parameters of the action on which the set depends.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import field
+from functools import cache
+
+from ....spec.lang.classes import dataclass
+from ...ir.sorts import Sort
+from . import terms as t
+from .signature import Signature
+from .smtlib import format_term
+from .terms import Function, Term
+from .values import ElementFamily, as_term
+
+__all__ = ["Extrema", "Extremum"]
+
+RESULT = "extremum!"
+
+
+@dataclass(frozen=True, slots=True)
+class Extremum:
+    """The meaning of a function of ``variables``: that value ``result`` of the ``families`` which
+    satisfies ``law``. It has none if the families are empty."""
+
+    variables: tuple[Term, ...]
+    families: tuple[ElementFamily, ...]
+    result: Term
+    law: Term
+
+
+@dataclass
+class Extrema:
+    """The functions for ``max`` and ``min`` of one signature, with their ``meanings``."""
+
+    signature: Signature
+    meanings: dict[Function, Extremum] = field(default_factory=dict)
+    _known: dict[Term, Function] = field(default_factory=dict)
+
+    def encode(
+        self,
+        families: Sequence[ElementFamily],
+        sort: Sort,
+        unfold: Callable[[Term], Term],
+        *,
+        greatest: bool,
+    ) -> tuple[Term, Term]:
+        """Return the formula that the families have an element, and the extreme one if they do.
+        ``unfold`` replaces named formulas by their definitions."""
+        pairs = [(unfold(f.guard), unfold(as_term(f.value))) for f in families]
+        bound = {x for f in families for x in f.binders}
+        inputs = [x for pair in pairs for part in pair for x in _inputs(part) if x not in bound]
+        variables = {
+            x: t.variable(f"{RESULT}{i}", x.sort) for i, x in enumerate(dict.fromkeys(inputs))
+        }
+        lifted = tuple(
+            ElementFamily(
+                f.binders,
+                _replace(guard, variables),
+                _replace(value, variables),
+                tuple(
+                    tuple(_replace(p, variables) for p in ps)
+                    for ps in f.patterns
+                    if all(x in variables or x in bound for p in ps for x in _inputs(p))
+                ),
+            )
+            for f, (guard, value) in zip(families, pairs, strict=True)
+        )
+        function = self._declare(tuple(variables.values()), lifted, sort, greatest=greatest)
+        return _is_inhabited(families), t.apply_function(function, tuple(variables))
+
+    def _declare(
+        self,
+        variables: tuple[Term, ...],
+        families: tuple[ElementFamily, ...],
+        sort: Sort,
+        *,
+        greatest: bool,
+    ) -> Function:
+        signature = self.signature
+        result = t.variable(RESULT, signature.sort_name(sort))
+        members, bounds = [], []
+        for f in families:
+            value = as_term(f.value)
+            low, high = (value, result) if greatest else (result, value)
+            members.append(t.exists(f.binders, f.guard, t.equal(result, value), f.patterns))
+            within = signature.less_or_equal(sort, low, high)
+            bounds.append(t.forall(f.binders, f.guard, within, f.patterns))
+        tags = signature.tag_facts([(result, sort)])
+        law = t.conjunction((t.disjunction(members), *bounds, *tags))
+        key = t.alpha_normalise(t.conjunction((law, *(_uses(x) for x in (*variables, result)))))
+        if key not in self._known:
+            # All styles must choose the same name, for a certificate to serve them all.
+            text = format_term(t.alpha_normalise(_without_tags(law)))
+            name = f"{'max' if greatest else 'min'}.{hashlib.sha256(text.encode()).hexdigest()[:8]}"
+            while any(f.name == name for f in self.meanings):
+                name += "+"
+            function = Function(name, tuple(x.sort for x in variables), result.sort)
+            self._known[key] = function
+            self.meanings[function] = Extremum(variables, families, result, law)
+            value = t.apply_function(function, variables)
+            axiom = t.implies(_is_inhabited(families), t.substitute(law, {result: value}))
+            signature.axioms[function] = [t.forall(variables, t.TRUE, axiom, [(value,)])]
+        return self._known[key]
+
+
+def _uses(x: Term) -> Term:
+    """Build an atom that keeps a variable and its sort in a key, whatever else is simplified."""
+    return t.apply_function(Function("uses", (x.sort,), t.BOOL), (x,))
+
+
+def _is_inhabited(families: Sequence[ElementFamily]) -> Term:
+    return t.disjunction(t.exists(f.binders, f.guard, t.TRUE, f.patterns) for f in families)
+
+
+def _inputs(term: Term) -> list[Term]:
+    """Return the free variables of a term, and the constants that stand for parameters."""
+    return [
+        x
+        for x in (*t.subterms(_without_tags(term)), *t.subterms(term))
+        if x in term.free or (x.op == "app" and not x.args and "!" in x.name)
+    ]
+
+
+def _replace(term: Term, values: Mapping[Term, Term]) -> Term:
+    @cache
+    def replace_in(x: Term) -> Term:
+        return values.get(x) or (t.map_subterms(x, replace_in) if x.args else x)
+
+    return replace_in(term)
+
+
+@cache
+def _without_tags(term: Term) -> Term:
+    if term.name.startswith("tag."):
+        return t.TRUE
+    return t.map_subterms(term, _without_tags) if term.args else term

@@ -1,0 +1,51 @@
+"""A lemma as the search sees it: a conjunction of literals that no reachable state satisfies."""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
+
+from ...ir.sorts import Sort
+from .predicates import Predicate
+
+__all__ = ["RELATIONS", "Claim", "Constraint", "Lemma", "Literal"]
+
+RELATIONS: Mapping[str, Callable[[int, int], bool]] = {
+    "<": operator.lt,
+    "<=": operator.le,
+    "!=": operator.ne,
+}
+
+
+class Literal(NamedTuple):
+    """Says that a predicate has this value for the variables with these numbers."""
+
+    predicate: Predicate
+    variables: tuple[int, ...]
+    value: bool
+
+
+class Constraint(NamedTuple):
+    """Compares two variables by one of :data:`RELATIONS`."""
+
+    left: int
+    relation: str
+    right: int
+
+
+class Lemma(NamedTuple):
+    """Says that no values of variables of these sorts satisfy all literals and constraints."""
+
+    sorts: tuple[Sort, ...]
+    literals: tuple[Literal, ...]
+    constraints: tuple[Constraint, ...]
+
+    @property
+    def cost(self) -> int:
+        """A measure of how hard the lemma is to read."""
+        return sum(x.predicate.cost for x in self.literals) + len(self.sorts)
+
+
+Claim = Lemma | str
+"""An inferred lemma, or the name of a property that the proof already has."""

@@ -1,0 +1,276 @@
+"""Write a lemma as a person would: a named invariant with loops, conditions and a conclusion.
+
+A literal that says "this message was sent" becomes a loop over the messages, and one that says
+"this is the node's term" is substituted. So the cube ``Vote(a, t) in sent, term[a] == u, u < t``
+is written ``all(self.term[v.node] >= v.term for v in self.sent)``.
+"""
+
+from __future__ import annotations
+
+import ast
+import keyword
+import re
+import textwrap
+from collections.abc import Collection, Iterator, Sequence
+from itertools import count
+
+from ....spec.lang.classes import dataclass
+from ...ir.sorts import INT
+from .lemma import Lemma, Literal
+from .predicates import Helper, Membership, Predicate, substitute
+
+__all__ = ["LemmaSource", "LemmaWriter", "can_be_written", "helper_lines"]
+
+WIDTH = 100
+MAX_INLINE = 48
+"""A quantified predicate of more characters becomes a helper method."""
+
+OPPOSITES: dict[type[ast.cmpop], type[ast.cmpop]] = {
+    ast.Eq: ast.NotEq, ast.Lt: ast.GtE, ast.Gt: ast.LtE, ast.In: ast.NotIn, ast.Is: ast.IsNot,
+}  # fmt: skip
+OPPOSITES |= {y: x for x, y in OPPOSITES.items()}
+
+
+@dataclass(frozen=True, slots=True)
+class LemmaSource:
+    """A lemma as a method: its name, its expression, and the helpers that this calls."""
+
+    name: str
+    expression: str
+    helpers: tuple[Helper, ...]
+
+    def method_lines(self, doc: str = "") -> list[str]:
+        """Format the lemma as an ``@invariant``, indented for the body of a class."""
+        lines = ["    @invariant", f"    def {self.name}(self) -> bool:"]
+        if doc:
+            indent = " " * 8
+            lines += textwrap.wrap(
+                f'"""{doc}"""', WIDTH, initial_indent=indent, subsequent_indent=indent
+            )
+        return [*lines, *_return_lines(self.expression)]
+
+
+def helper_lines(helper: Helper) -> list[str]:
+    """Format a helper, indented for the body of a class."""
+    parameters = ", ".join(filter(None, ["self", helper.parameters]))
+    return [f"    def {helper.name}({parameters}) -> bool:", *_return_lines(helper.body)]
+
+
+def can_be_written(lemma: Lemma) -> bool:
+    """Return whether something bounds each int variable; no loop can range over all ints."""
+    return _Quantifier(lemma, {}, spare=False).is_complete
+
+
+class LemmaWriter:
+    """Writes the lemmas of one class, with names that differ from each other and from ``taken``."""
+
+    def __init__(self, taken: Collection[str]) -> None:
+        self._taken = set(taken)
+        self._calls: dict[Predicate, Predicate] = {}
+
+    def write(self, lemma: Lemma) -> LemmaSource:
+        """Return the source of a lemma."""
+        for x in lemma.literals:
+            if x.predicate not in self._calls:
+                self._calls[x.predicate] = self._as_call(x.predicate)
+        made = _Quantifier(lemma, self._calls, spare=True)
+        if not made.is_complete:
+            made = _Quantifier(lemma, self._calls, spare=False)
+        helpers = {h.name: h for x in lemma.literals for h in self._calls[x.predicate].helpers}
+        return LemmaSource(self._claim_name(_name_of(lemma)), made.text(), tuple(helpers.values()))
+
+    def _claim_name(self, wanted: str) -> str:
+        names = (wanted if i == 1 else f"{wanted}_{i}" for i in count(1))
+        name = next(x for x in names if x not in self._taken)
+        self._taken.add(name)
+        return name
+
+    def _as_call(self, p: Predicate) -> Predicate:
+        """Return the predicate as a call of a new helper, if its text is long."""
+        if len(p.text) <= MAX_INLINE or " for " not in p.text:
+            return p
+        used = set(re.findall(r"\w+", p.text))
+        names = [_fresh_variable(str(sort), used) for sort in p.sorts]
+        parameters = ", ".join(f"{x}: {sort}" for x, sort in zip(names, p.sorts, strict=True))
+        helper = Helper(self._claim_name(p.word), parameters, _tidy(p.apply(names)))
+        text = f"self.{helper.name}({', '.join(f'${i}' for i in range(len(names)))})"
+        return Predicate(p.sorts, text, p.word, p.cost, (*p.helpers, helper), p.membership)
+
+
+def _name_of(lemma: Lemma) -> str:
+    def words(value: bool) -> list[str]:
+        return list(dict.fromkeys(x.predicate.word for x in lemma.literals if x.value is value))
+
+    premises, conclusions = words(True), words(False)
+    if conclusions:
+        front = "_and_".join(premises[:2]) + "_implies" if premises else "always"
+        return f"{front}_{'_or_'.join(conclusions[:2])}"
+    if len(premises) > 1:
+        return f"{'_and_'.join(premises[:-1][:2])}_excludes_{premises[-1]}"
+    if len(lemma.literals) > 1:
+        return f"{premises[0]}_unique"
+    return f"{premises[0]}_well_formed" if lemma.constraints else f"never_{premises[0]}"
+
+
+def _fresh_variable(kind: str, used: set[str]) -> str:
+    letter = kind[0].lower()
+    names = (letter if i == 1 else f"{letter}{i}" for i in count(1))
+    name = next(x for x in names if x not in used and not keyword.iskeyword(x))
+    used.add(name)
+    return name
+
+
+class _Quantifier:
+    """Chooses the loops that bind a lemma's variables. With ``spare``, a lemma that has no other
+    conclusion keeps its last literal as one."""
+
+    def __init__(self, lemma: Lemma, calls: dict[Predicate, Predicate], *, spare: bool) -> None:
+        self.lemma = lemma
+        self.terms: dict[int, str] = {}
+        self.loops: list[str] = []
+        self.conditions: list[str] = []
+        self.is_complete = True
+        literals = [
+            x._replace(predicate=calls.get(x.predicate, x.predicate)) for x in lemma.literals
+        ]
+        self._used = {word for x in literals for word in re.findall(r"\w+", x.predicate.text)}
+        positive = [x for x in literals if x.value]
+        self._negative = [x for x in literals if not x.value]
+        kept = positive[-1:] if spare and not self._negative and not lemma.constraints else []
+        left = positive[: len(positive) - len(kept)]
+        order = sorted(left, key=lambda x: x.predicate.membership is None)
+        while binder := next((x for x in order if x in left and self._can_bind(x)), None):
+            left.remove(binder)
+            self._bind(binder)
+        self._bind_by_loops(range(len(lemma.sorts)))
+        self.conditions += [self._format(x) for x in (*left, *kept)]
+
+    def _can_bind(self, literal: Literal) -> bool:
+        p, variables, _ = literal
+        given = [i for i, _ in p.membership.parts] if p.membership else []
+        given += [len(variables) - 1] if p.term else []
+        needed = {x for i, x in enumerate(variables) if i not in given} - self.terms.keys()
+        is_new = any(variables[i] not in {*self.terms, *needed} for i in given)
+        return is_new and all(self.lemma.sorts[x] != INT for x in needed)
+
+    def _bind(self, literal: Literal) -> None:
+        p, variables, _ = literal
+        if p.membership is not None:
+            self._bind_by_membership(p.membership, p, variables)
+        elif p.term is not None:
+            self._bind_by_loops(variables[:-1])
+            self.terms[variables[-1]] = f"({substitute(p.term, self._arguments(variables))})"
+
+    def _bind_by_membership(self, how: Membership, p: Predicate, variables: Sequence[int]) -> None:
+        given = dict(how.parts)
+        self._bind_by_loops([x for i, x in enumerate(variables) if i not in given])
+        is_element = list(given.values()) == [""]
+        name = _fresh_variable(str(p.sorts[how.parts[0][0]]) if is_element else "m", self._used)
+        self.loops.append(f"for {name} in {substitute(how.domain, self._arguments(variables))}")
+        for i, path in how.parts:
+            if self.terms.setdefault(variables[i], name + path) != name + path:
+                self.conditions.append(f"{name}{path} == {self.terms[variables[i]]}")
+        arguments = self._arguments(variables)
+        self.conditions += [substitute(x, arguments).replace("@", name) for x in how.tests]
+
+    def _bind_by_loops(self, variables: Sequence[int]) -> None:
+        for x in variables:
+            if x not in self.terms:
+                sort = self.lemma.sorts[x]
+                self.is_complete &= sort != INT
+                self.terms[x] = _fresh_variable(str(sort), self._used)
+                self.loops.append(f"for {self.terms[x]} in {sort}")
+
+    def _arguments(self, variables: Sequence[int]) -> list[str]:
+        return [self.terms.get(x, "") for x in variables]
+
+    def _format(self, literal: Literal) -> str:
+        return f"({literal.predicate.apply(self._arguments(literal.variables))})"
+
+    def text(self) -> str:
+        """Return the lemma as one expression."""
+        compared = [f"{self.terms[i]} {op} {self.terms[j]}" for i, op, j in self.lemma.constraints]
+        conditions = [*self.conditions, *sorted(compared, key=lambda x: " != " in x)]
+        conclusions = [self._format(x) for x in self._negative]
+        if not conclusions:
+            conclusions = [_negate(conditions.pop()) if conditions else "False"]
+        if not self.loops:
+            return _tidy(" or ".join([*map(_negate, conditions), *conclusions]))
+        tests = f" if {' and '.join(conditions)}" if conditions else ""
+        return _tidy(f"all({' or '.join(conclusions)} {' '.join(self.loops)}{tests})")
+
+
+def _negate(text: str) -> str:
+    """Negate a formula. Only comparisons of elements and ints occur, whose orders are total.
+
+    >>> _negate("a < b"), _negate("not x"), _negate("f(x)")
+    ('a >= b', 'x', 'not (f(x))')
+    """
+    match tree := ast.parse(text, mode="eval").body:
+        case ast.UnaryOp(ast.Not(), operand):
+            return ast.unparse(operand)
+        case ast.Compare(ops=[op]) if "frozenset" not in text:
+            tree.ops = [OPPOSITES[type(op)]()]
+            return ast.unparse(tree)
+        case _:
+            return f"not ({text})"
+
+
+def _tidy(text: str) -> str:
+    """Remove the brackets that are not needed, and the underscores of generated variables."""
+    used = set(re.findall(r"\w+", text))
+    tree = ast.parse(text, mode="eval").body
+    names = [x for x in ast.walk(tree) if isinstance(x, ast.Name)]
+    generated = dict.fromkeys(x.id for x in names if re.fullmatch(r"[a-z]\d?_", x.id))
+    short = {x: _fresh_variable(x, used) for x in generated}
+    for x in names:
+        x.id = short.get(x.id, x.id)
+    return _unparse(tree)
+
+
+def _unparse(tree: ast.expr) -> str:
+    """Print an expression; unlike ``ast.unparse``, without double brackets around a generator."""
+    text = ast.unparse(tree)
+    for x in ast.walk(tree):
+        match x:
+            case ast.Call(ast.Name(name), [ast.GeneratorExp() as inner]):
+                whole = ast.unparse(inner)
+                text = text.replace(f"{name}({whole})", f"{name}{whole}")
+            case ast.BoolOp(values=parts):
+                for part in (y for y in parts if isinstance(y, ast.UnaryOp)):
+                    whole = ast.unparse(part)
+                    text = text.replace(f" ({whole})", f" {whole}")
+            case _:
+                pass
+    return text
+
+
+def _return_lines(expression: str) -> list[str]:
+    tree = ast.parse(expression, mode="eval").body
+    is_broken = isinstance(tree, ast.BoolOp) and 15 + len(expression) > WIDTH
+    if is_broken:
+        return ["        return (", *_wrap(tree, 12, ""), "        )"]
+    return list(_wrap(tree, 8, "return "))
+
+
+def _wrap(tree: ast.expr, indent: int, front: str) -> Iterator[str]:
+    """Break an expression that is too long at its loops and connectives."""
+    margin, text = " " * indent, _unparse(tree)
+    match tree if indent + len(front) + len(text) > WIDTH else None:
+        case ast.Call(ast.Name(name), [ast.GeneratorExp(body, loops)]):
+            yield f"{margin}{front}{name}("
+            yield from _wrap(body, indent + 4, "")
+            for loop in loops:
+                yield from _wrap(loop.iter, indent + 4, f"for {ast.unparse(loop.target)} in ")
+                for test in loop.ifs:
+                    yield from _wrap(test, indent + 4, "if ")
+            yield f"{margin})"
+        case ast.BoolOp(op, parts):
+            for i, part in enumerate(parts):
+                word = f"{type(op).__name__.lower()} " if i else front
+                if isinstance(part, ast.BoolOp | ast.IfExp):
+                    yield from (f"{margin}{word}(", *_wrap(part, indent + 4, ""), f"{margin})")
+                else:
+                    yield from _wrap(part, indent, word)
+        case _:
+            yield f"{margin}{front}{text}"

@@ -1,0 +1,263 @@
+"""Mine predicates from a protocol's own text: its helpers, quantified formulas and quorum tests.
+
+A formula becomes a predicate when each term that comes from outside it, such as ``m.ballot``,
+is replaced by an argument. A quorum test also gives "a quorum has done so, or has not passed this
+ballot and so still may", which the proofs of the Paxos family rest on.
+
+**Source** the second form is *choosable* in L. Lamport, D. Malkhi, L. Zhou, "Vertical Paxos and
+Primary-Backup Replication" (2009), section 3.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from ...ir import nodes as n
+from ...ir import sorts as s
+from ...ir import walk
+from .predicates import VARIABLE_SORTS, Predicate, snake_case, substitute
+
+__all__ = ["mine_predicates"]
+
+MAX_ARITY = 4
+SIMPLE_LENGTH = 110
+"""A formula of more characters is complex, and is used only if the simple ones do not suffice."""
+
+SIMPLE, COMPLEX = 4, 7
+"""The costs of mined predicates."""
+
+OPERATORS: Mapping[type[n.Expr], str] = {
+    n.Eq: "==", n.Lt: "<", n.Le: "<=", n.Add: "+", n.Sub: "-", n.Mul: "*", n.Div: "//",
+    n.UnionOf: "|", n.Intersect: "&", n.Minus: "-", n.Within: "<=", n.Concat: "+", n.Mod: "%",
+}  # fmt: skip
+FOLDS = {n.Op.ALL: "all", n.Op.ANY: "any", n.Op.SUM: "sum", n.Op.SET: "frozenset"}
+
+
+class _NotPrintableError(Exception):
+    """The expression reads a local that has no finite sort, or has no source form here."""
+
+
+def mine_predicates(
+    spec: n.Spec, claims: Iterable[str], progress: Sequence[Predicate], variables: Sequence[s.Sort]
+) -> list[Predicate]:
+    """Mine the actions and the properties ``claims`` of a specification that is not inlined.
+
+    ``progress`` are the predicates that may mean that a node has passed a ballot. A quorum stays an
+    argument only if its sort is among ``variables``; otherwise a predicate speaks of some quorum.
+    """
+    wanted = set(claims)
+    roots = [a.body for a in spec.actions]
+    statements = [p.body for p in spec.properties if p.name in wanted]
+    helpers = _called_helpers(spec, [*roots, *statements])
+    made = [p for f in helpers for p in _helper_predicate(spec, f, variables)]
+    for body in (*roots, *statements, *(f.body for f in helpers)):
+        assigned = [x for x in walk.statements_in(body) if isinstance(x, n.Let)]
+        times = Counter(x.name for x in assigned)
+        definitions = {x.name: x.value for x in assigned if times[x.name] == 1}
+        whole = walk.expressions_of(body[-1]) if body in statements else ()
+        for e in walk.subexpressions(body):
+            if e.sort == s.BOOL and e not in whole and _is_quantified(e):
+                made += _formula_predicates(e, definitions, progress, variables)
+    return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
+
+
+def _called_helpers(spec: n.Spec, bodies: Iterable[tuple[n.Stmt, ...]]) -> list[n.Function]:
+    found: dict[str, n.Function] = {}
+    work = list(bodies)
+    for body in work:
+        calls = [e.function for e in walk.subexpressions(body) if isinstance(e, n.Call)]
+        calls += [x.function for x in walk.statements_in(body) if isinstance(x, n.Perform)]
+        for name in calls:
+            if name not in found:
+                found[name] = spec.function(name)
+                work.append(found[name].body)
+    return list(found.values())
+
+
+def _helper_predicate(
+    spec: n.Spec, f: n.Function, variables: Sequence[s.Sort]
+) -> Iterator[Predicate]:
+    sorts = tuple(sort for _, sort in f.parameters)
+    if f.result == s.BOOL and not f.writes and all(sort in variables for sort in sorts):
+        bodies = [f.body, *(g.body for g in _called_helpers(spec, [f.body]))]
+        size = sum(1 for body in bodies for _ in walk.subexpressions(body))
+        text = f"self.{f.name}({', '.join(f'${i}' for i in range(len(sorts)))})"
+        yield Predicate(sorts, text, f.name, SIMPLE - 1 if size <= 20 else COMPLEX)
+
+
+def _is_quantified(e: n.Expr) -> bool:
+    """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
+    return isinstance(e, n.Fold | n.Within) or (isinstance(e, n.Lt | n.Le) and bool(_counts(e)))
+
+
+def _counts(e: n.Expr) -> list[n.Expr]:
+    """Return the sums, and the sizes of sets other than whole sorts, in an arithmetic formula."""
+    if isinstance(e, n.Size):
+        return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.All) else []
+    if isinstance(e, n.Binary):
+        return [*_counts(e.left), *_counts(e.right)]
+    return [e] if isinstance(e, n.Fold) and e.op is n.Op.SUM else []
+
+
+def _formula_predicates(
+    e: n.Expr,
+    definitions: Mapping[str, n.Expr],
+    progress: Sequence[Predicate],
+    variables: Sequence[s.Sort],
+) -> Iterator[Predicate]:
+    printer = _Printer(definitions)
+    try:
+        text = printer.format(e, frozenset())
+        test = printer.format_quorum_test(e)
+    except _NotPrintableError:
+        return
+    sorts = tuple(x.sort for x in printer.arguments)
+    names = re.findall(r"\b([A-Z]\w*)\(|\.of\((\w+)\)", text) or re.findall(r"self\.(\w+)()", text)
+    word = snake_case("".join(names[0])) if names else "state"
+    cost = SIMPLE if len(text) <= SIMPLE_LENGTH and len(sorts) <= 3 else COMPLEX
+    if test is None:
+        amount = "all" if text.startswith("all") else "some"
+        if all(sort in variables for sort in sorts):
+            yield Predicate(sorts, text, f"{amount}_{word}", cost)
+        return
+    yield from _close_quorums(Predicate(sorts, text, f"quorum_{word}", cost), variables)
+    frame, member, sort, condition = test
+    for passed in progress if cost == SIMPLE else ():
+        for i in (i for i, x in enumerate(sorts) if passed.sorts == (sort, x)):
+            may = f"{condition} or not {passed.apply([member, f'${i}'])}"
+            made = Predicate(
+                sorts, frame.replace("@", may), f"quorum_{word}_possible", cost, passed.helpers
+            )
+            yield from _close_quorums(made, variables)
+
+
+def _close_quorums(p: Predicate, variables: Sequence[s.Sort]) -> Iterator[Predicate]:
+    """Yield the predicate for some quorums, and for given ones if lemmas quantify over those."""
+    hidden = [i for i, sort in enumerate(p.sorts) if isinstance(sort, s.SubsetSort)]
+    if all(sort in variables for sort in p.sorts):
+        yield p
+    if hidden:
+        kept = [i for i in range(len(p.sorts)) if i not in hidden]
+        names = [f"${kept.index(i)}" if i in kept else f"q{i}_" for i in range(len(p.sorts))]
+        loops = " ".join(f"for {names[i]} in {p.sorts[i]}" for i in hidden)
+        text = f"any({substitute(p.text, names)} {loops})"
+        yield Predicate(tuple(p.sorts[i] for i in kept), text, p.word, p.cost, p.helpers)
+
+
+class _Printer:
+    """Prints an expression as Python, with a placeholder for each term that comes from outside.
+
+    Operands are always in parentheses; the formatter of lemmas removes those that are not needed.
+    """
+
+    def __init__(self, definitions: Mapping[str, n.Expr]) -> None:
+        self.definitions = definitions
+        self.arguments: list[n.Expr] = []
+
+    def format_quorum_test(self, e: n.Expr) -> tuple[str, str, s.Sort, str] | None:
+        """Take apart a test of a quorum or a count: return its text with ``@`` for the condition on
+        a member, the member's name and sort, and the condition."""
+        match e:
+            case n.Within(left=n.Members(of=quorum, sort=s.SetSort(of=sort))):
+                frame = f"all(@ for n_ in {self.format(quorum, frozenset())})"
+                return frame, "n_", sort, f"n_ in {self.format(e.right, frozenset())}"
+            case n.Fold(n.Op.ALL, body, (n.Generator(name, sort, n.Members(of=quorum), None),)):
+                frame = f"all(@ for {name} in {self.format(quorum, frozenset())})"
+                return frame, name, sort, self.format(body, frozenset({name}))
+            case n.Lt() | n.Le() if len(counts := _counts(e)) == 1:
+                match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
+                    case n.Fold(generators=(n.Generator(name, sort, n.All(), n.Expr() as test),)):
+                        condition = self.format(test, frozenset({name}))
+                        frame = self.format(e, frozenset()).replace(f" if {condition}", " if @")
+                        return frame, name, sort, condition
+                    case _:
+                        return "", "", s.BOOL, ""
+            case _:
+                return None
+
+    def format(self, e: n.Expr, bound: frozenset[str]) -> str:
+        """Print an expression under quantifiers that bind the names ``bound``."""
+        names = walk.variable_names(e)
+        is_term = isinstance(e, n.Var | n.Attr | n.Item | n.Get | n.Unwrap)
+        if is_term and isinstance(e.sort, VARIABLE_SORTS) and names and not names & bound:
+            if e not in self.arguments:
+                self.arguments.append(e)
+            if len(self.arguments) > MAX_ARITY + 1:
+                raise _NotPrintableError
+            return f"${self.arguments.index(e)}"
+        match e:
+            case n.Var(name) if name in bound and name.isidentifier():
+                return name
+            case n.Var(name) if name in self.definitions:
+                return self.format(self.definitions[name], frozenset())
+            case n.Fold(op, default=None) if op in FOLDS:
+                loops = []
+                for g in e.generators:
+                    loops.append(f"for {g.name} in {self.format(g.domain, bound)}")
+                    bound |= {g.name}
+                    loops += [] if g.where is None else [f"if {self.format(g.where, bound)}"]
+                return f"{FOLDS[op]}({self.format(e.body, bound)} {' '.join(loops)})"
+            case _:
+                return _format_node(e, [self.format(x, bound) for x in walk.children(e)])
+
+
+def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
+    """Print one node, given the text of its children."""
+    listed = ", ".join(parts)
+    match e:
+        case n.Literal(int(index), s.EnumSort(name, members)):
+            return f"{name}.{members[index]}"
+        case n.Literal():
+            return str(e.value)
+        case n.First():
+            return f"{e.sort}.first()"
+        case n.Field() | n.Constant():
+            return f"self.{e.name}"
+        case n.All():
+            return str(e.of)
+        case n.Some() | n.Unwrap() | n.As() | n.Members():
+            return listed
+        case n.Record():
+            return f"{e.sort.name}({listed})"
+        case n.Call():
+            return f"self.{e.function}({listed})"
+        case n.Tuple() | n.Seq():
+            return f"({listed}{',' * (len(parts) == 1)})"
+        case n.SetOf() if parts:
+            return f"frozenset({{{listed}}})"
+        case n.Attr():
+            return f"{listed}.{e.name}"
+        case n.Item():
+            return f"{listed}[{e.index}]"
+        case n.Get() | n.At():
+            return f"{parts[0]}[{parts[1]}]"
+        case n.Of():
+            return f"{listed}.of({e.record})"
+        case n.IsRecord():
+            return f"isinstance({listed}, {e.record})"
+        case n.IsNone():
+            return f"({listed} is None)"
+        case n.Not(n.IsNone()):
+            return listed.removesuffix("None)") + "not None)"
+        case n.Not():
+            return f"(not {listed})"
+        case n.And() | n.Or():
+            return "(" + f" {type(e).__name__.lower()} ".join(parts) + ")"
+        case n.Implies():
+            return f"(not {parts[0]} or {parts[1]})"
+        case n.If():
+            return f"({parts[1]} if {parts[0]} else {parts[2]})"
+        case n.In():
+            return f"({parts[0]} in {parts[1]})"
+        case n.Size():
+            return f"len({listed})"
+        case n.Range():
+            return f"range({listed})"
+        case n.Within(left=n.Members()):
+            return f"all(n_ in {parts[1]} for n_ in {parts[0]})"
+        case _ if type(e) in OPERATORS:
+            return f"({parts[0]} {OPERATORS[type(e)]} {parts[1]})"
+        case _:
+            raise _NotPrintableError

@@ -1,0 +1,209 @@
+"""Write inferred lemmas as an ordinary proof: a class in memory, and a file with the same class."""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from enum import Enum
+from functools import cached_property
+from pathlib import Path
+
+from ....spec.lang import invariant
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import SOURCE_MAPS
+from ....spec.lang.model import Model, sorts_of
+from ....spec.lang.network import SetNetwork
+from ....spec.lang.proof import Proof
+from ....spec.lang.values import Sort
+from ..finite_instance import proof_instance
+from .lemma_source import WIDTH, LemmaSource, helper_lines
+from .starting_proof import StartingProof
+from .subclasses import classes_by_name, compile_module
+
+__all__ = ["ProofSource", "import_lines"]
+
+LANGUAGE = "ballotproof.spec.lang"
+
+
+@dataclass(frozen=True)
+class ProofSource:
+    """A starting proof with further ``lemmas``, and without its own lemmas ``dropped``.
+
+    ``support`` has, for a property or lemma, the others that are needed to preserve it.
+    """
+
+    start: StartingProof
+    lemmas: Sequence[LemmaSource] = ()
+    support: Mapping[str, tuple[str, ...]] | None = None
+    dropped: Sequence[str] = ()
+
+    @property
+    def class_name(self) -> str:
+        """The name of the class that holds the lemmas."""
+        name = f"{self.start.proof.of.__name__}Proof"
+        return f"Inferred{name}" if any(x.__name__ == name for x in self.start.bases) else name
+
+    def needed_for(self, name: str) -> list[str]:
+        """Return the properties and lemmas whose preservation rests on a lemma."""
+        return [x for x, used in (self.support or {}).items() if name in used and x != name]
+
+    def method_lines(self) -> list[str]:
+        """Format the lemmas and then their helpers as the body of a class."""
+        methods = []
+        for lemma in self.lemmas:
+            users = ", ".join(self.needed_for(lemma.name))
+            methods.append(lemma.method_lines(f"Needed to preserve {users}." if users else ""))
+        methods += map(helper_lines, {h.name: h for x in self.lemmas for h in x.helpers}.values())
+        return [line for method in methods for line in ("", *method)][1:]
+
+    def class_lines(self) -> list[str]:
+        """Format the class that holds the lemmas."""
+        bases = ", ".join(x.__name__ for x in self.start.bases)
+        doc = f'    """{self.start.proof.of.__name__}, with an inductive invariant."""'
+        methods = self.method_lines()
+        return [f"class {self.class_name}({bases}):", doc, *[""] * bool(methods), *methods]
+
+    @cached_property
+    def _names(self) -> dict[str, type]:
+        proof = self.start.proof
+        given = (*self.start.bases, proof.of)
+        sized = [x for m in proof.instances for x in (*m.sizes, *m.quorums)]
+        return {**classes_by_name(proof.protocol), **{x.__name__: x for x in (*sized, *given)}}
+
+    @cached_property
+    def proof(self) -> Proof:
+        """The proof that :meth:`file_text` defines."""
+        start = self.start.proof
+        text = "\n".join(self.class_lines()) + "\n"
+        module = compile_module(text, {**self._names, "invariant": invariant})
+        hints = {
+            cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
+            for cell, used in start.lemmas.items()
+            if cell.rpartition("/")[2] not in self.dropped
+        }
+        for name, used in (self.support or {}).items():
+            is_new = any(x.name in (name, *used) for x in self.lemmas)
+            if others := tuple(x for x in used if x != name and is_new):
+                hints = {k: v for k, v in hints.items() if k.rpartition("/")[2] != name}
+                hints[name] = others
+        made = replace(
+            start,
+            protocol=getattr(module, self.class_name),
+            lemmas=hints,
+            candidates=tuple(dict.fromkeys([*start.candidates, *self.dropped])),
+        )
+        return replace(made, instances=[proof_instance(made, m) for m in start.instances])
+
+    def file_text(self) -> str:
+        """Return a file that defines the proof. It imports the protocol; one that was translated
+        from TLA+ has no lasting file, so its text comes first."""
+        of = self.start.proof.of
+        body = [*self.class_lines(), "", "", *self._proof_lines()]
+        home = getattr(sys.modules[of.__module__], "__file__", "")
+        if home in SOURCE_MAPS:
+            text = Path(home).read_text(encoding="utf-8")
+            imports = import_lines(body, self._names, vars(sys.modules[of.__module__]))
+            future = "from __future__ import annotations\n\n"
+            added = "".join(f"{line}\n" for line in imports)
+            return "\n".join([text.replace(future, future + added, 1), "", *body, ""])
+        doc = (
+            f'"""Why {of.__name__} is safe: lemmas that `ballotproof prove --auto` inferred.\n\n'
+            '`ballotproof prove` checks this file without searching.\n"""'
+        )
+        head = [doc, "", "from __future__ import annotations", ""]
+        return "\n".join([*head, *import_lines(body, self._names, ()), "", "", *body, ""])
+
+    def _proof_lines(self) -> Iterator[str]:
+        proof = self.proof
+        yield from ("PROOFS = [", "    Proof(", f"        name={_source(proof.name)},")
+        yield from (f"        protocol={self.class_name},", f"        of={proof.of.__name__},")
+        defaults = Proof(name="", protocol=proof.protocol, of=proof.of)
+        for name in ("network", "restarts", "goals", "order", "candidates"):
+            if (value := getattr(proof, name)) != getattr(defaults, name):
+                yield from _entry(f"{name}=", value, 8)
+        if proof.lemmas:
+            yield from _entry("lemmas=", proof.lemmas, 8)
+        yield "        instances=["
+        for model in proof.instances:
+            yield from ("            Model(", *self._model_lines(model), "            ),")
+        yield from ("        ],", "    ),", "]")
+
+    def _model_lines(self, model: Model) -> Iterator[str]:
+        yield from _entry("name=", model.name, 16)
+        yield f"{' ' * 16}protocol={self.class_name},"
+        pools = model.universe().elements
+        quorums = {
+            sort: _Call("explicit", [{x.index + 1 for x in q} or () for q in pools[sort]])
+            for sort in sorts_of(model.protocol)
+            if sort in model.quorums
+        }
+        network = None if isinstance(model.network, SetNetwork) else model.network
+        given = {"sizes": model.sizes, "quorums": quorums, "constants": model.constants}
+        rest = {"restarts": model.restarts, "lengths": model.lengths, "integers": model.integers}
+        for name, value in {**given, "network": network, **rest}.items():
+            if value:
+                yield from _entry(f"{name}=", value, 16)
+
+
+@dataclass(frozen=True, slots=True)
+class _Call:
+    function: str
+    arguments: Sequence[object]
+
+
+def _source(value: object) -> str:
+    """Format an argument of a model or a proof as Python."""
+    match value:
+        case _Call():
+            return f"{value.function}({', '.join(map(_source, value.arguments))})"
+        case str() if '"' not in value and "'" not in value:
+            return f'"{repr(value)[1:-1]}"'
+        case type():
+            return value.__name__
+        case Enum():
+            return f"{type(value).__name__}.{value.name}"
+        case Sort():
+            return str(value.index + value.origin)
+        case Mapping():
+            return "{" + ", ".join(f"{_source(k)}: {_source(v)}" for k, v in value.items()) + "}"
+        case set() | frozenset():
+            return "{" + ", ".join(sorted(map(_source, value))) + "}" if value else "set()"
+        case tuple() | list():
+            return f"({', '.join(map(_source, value))}{',' * (len(value) == 1)})"
+        case _:
+            return repr(value)
+
+
+def _entry(front: str, value: object, indent: int) -> Iterator[str]:
+    """Format an argument or an entry, with one line for each part if it is too long."""
+    margin = " " * indent
+    line = f"{margin}{front}{_source(value)},"
+    if len(line) <= WIDTH or not isinstance(value, Mapping | tuple):
+        yield line
+    elif isinstance(value, Mapping):
+        parts = (x for k, v in value.items() for x in _entry(f"{_source(k)}: ", v, indent + 4))
+        yield from (f"{margin}{front}{{", *parts, f"{margin}}},")
+    else:
+        parts = (x for v in value for x in _entry("", v, indent + 4))
+        yield from (f"{margin}{front}(", *parts, f"{margin}),")
+
+
+def import_lines(
+    text: Iterable[str], classes: Mapping[str, type], defined: Iterable[str]
+) -> list[str]:
+    """Return the imports that some source needs, apart from the names that are ``defined``."""
+    code = re.sub(r'(?s)""".*?"""|".*?"', "", "\n".join(text))
+    used = set(re.findall(r"(?<![\w.])\w+", code)) - set(defined)
+    ours = ("BagNetwork", "FifoNetwork", "SetNetwork", "Model", "Proof", "explicit", "invariant")
+    homes = {**dict.fromkeys(ours, LANGUAGE), **{x: c.__module__ for x, c in classes.items()}}
+    wanted: dict[str, list[str]] = {}
+    for name in sorted(used & homes.keys()):
+        wanted.setdefault(homes[name], []).append(name)
+    lines = []
+    for module, names in sorted(wanted.items(), key=lambda x: (x[0] != LANGUAGE, x[0])):
+        line = f"from {module} import {', '.join(names)}"
+        long = [f"from {module} import (", *(f"    {x}," for x in names), ")"]
+        lines += [line] if len(line) <= WIDTH else long
+    return lines

@@ -1,0 +1,228 @@
+"""Sample reachable states by running hundreds of random walks at once on an instance's circuit.
+
+Each walk has its own constants and quorums, and its own bias among the actions (swarm testing).
+Most walks use the elements of an order from the bottom up, since a jump to the highest ballot ends
+most of what can happen.
+
+**Source** A. Groce et al., "Swarm Testing" (ISSTA 2012).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cached_property, reduce
+from operator import or_
+from random import Random
+from typing import TypeVar
+
+from ....spec.lang.classes import dataclass
+from ...backends.z3.solver import SatAnswer
+from ...ir import sorts as s
+from .bit_parallel import Columns, Cone
+from .instance import DEFINED, Instance, Step
+
+__all__ = ["Samples", "Simulator", "Walks"]
+
+Option = TypeVar("Option")
+
+PARAMETER_CHOICES = 64
+"""The number of random choices of constants and quorums in one simulation."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Samples:
+    """States as columns. ``present`` has a bit for each state, among ``size`` positions."""
+
+    columns: Columns
+    present: int
+    size: int
+
+    def followed_by(self, other: Samples) -> Samples:
+        """Return the states of both."""
+        columns = dict(self.columns)
+        for x, column in other.columns.items():
+            columns[x] = columns.get(x, 0) | column << self.size
+        return Samples(columns, self.present | other.present << self.size, self.size + other.size)
+
+    def state_at(self, position: int) -> dict[int, int]:
+        """Return the inputs that are true in one state."""
+        return {x: 1 for x, column in self.columns.items() if column >> position & 1}
+
+
+@dataclass(frozen=True, slots=True)
+class Walks:
+    """The states of ``width`` walks, time after time, and the walks that took each step."""
+
+    samples: Samples
+    width: int
+    taken: Sequence[Sequence[tuple[Step, int]]]
+
+    def steps_to(self, position: int) -> list[Step]:
+        """Return the steps that lead to a state from the first one of its walk."""
+        time, walk = divmod(position, self.width)
+        return [step for moves in self.taken[:time] for step, who in moves if who >> walk & 1]
+
+
+class _StepTable:
+    """Some steps, with the part of the circuit that says which are enabled and what they write."""
+
+    def __init__(self, instance: Instance, steps: Sequence[Step]) -> None:
+        self.steps = steps
+        outputs = list(dict.fromkeys(y for x in steps for y in (x.enabled, *x.changes.values())))
+        self.cone = Cone(instance.circuit, outputs)
+        self.levels = [
+            max(
+                (x for sort, x in instance.argument_elements(step) if s.is_ordered(sort)), default=0
+            )
+            for step in steps
+        ]
+
+
+class Simulator:
+    """Takes random walks in one instance. The same seed gives the same walks."""
+
+    def __init__(self, instance: Instance, seed: int) -> None:
+        self.instance = instance
+        self.random = Random(seed)
+
+    @cached_property
+    def _actions(self) -> _StepTable:
+        return _StepTable(self.instance, self.instance.steps)
+
+    def walk_from_start(self, width: int, length: int) -> Walks:
+        """Take ``width`` walks of at most ``length`` steps from initial states."""
+        choices = self._choose_parameters()
+        columns: dict[int, int] = {}
+        every = sum(1 << i for i in range(0, width, len(choices) or 1))
+        for i, inputs in enumerate(choices):
+            for x in inputs:
+                columns[x] = columns.get(x, 0) | every << i & (1 << width) - 1
+        table = _StepTable(self.instance, self.instance.initial_steps)
+        present = (1 << width) - 1 if choices else 0
+        moves = self._advance(table, columns, present, width, {}, [], stutter=True)
+        present = reduce(or_, (who for _, who in moves), 0)
+        return self._walk(columns, present, width, length)
+
+    def walk_from(self, state: Mapping[int, int], width: int, length: int) -> Walks:
+        """Take walks from one state."""
+        full = (1 << width) - 1
+        return self._walk({x: full for x, bit in state.items() if bit}, full, width, length)
+
+    def _choose_parameters(self) -> list[list[int]]:
+        """Choose random constants and quorums that satisfy the assumptions, as true inputs."""
+        instance, solver = self.instance, self.instance.state_solver()
+        inputs = instance.inputs_of(instance.parameters)
+        required = [instance.distinct_subsets()]
+        if solver.solve(*required) is not SatAnswer.SATISFIABLE:
+            required = []
+            if solver.solve() is not SatAnswer.SATISFIABLE:
+                return []
+        made = []
+        for _ in range(PARAMETER_CHOICES if inputs else 1):
+            density = self.random.choice((0.25, 0.5, 0.5, 0.75))
+            wanted = [2 * x + (self.random.random() > density) for x in inputs]
+            self.random.shuffle(wanted)
+            while solver.solve(*required, *wanted) is not SatAnswer.SATISFIABLE:
+                core = solver.unsat_core()
+                wanted.remove(next(x for x in reversed(wanted) if x in core))
+            made.append([x for x in inputs if solver.is_true(2 * x)])
+        return made
+
+    def _walk(self, columns: dict[int, int], present: int, width: int, length: int) -> Walks:
+        bits = self.random.getrandbits
+        names = dict.fromkeys(x.action.name for x in self.instance.steps)
+        rare = {name: bits(width) & bits(width) for name in names}
+        top = max(self._actions.levels, default=0)
+        free = bits(width) & bits(width)
+        allowed = [present, *[free] * top]  # the walks that may use each element of an order
+        states, moved, taken = [dict(columns)], [present], []
+        for _ in range(length):
+            self.instance.circuit.check_deadline()
+            moves = self._advance(self._actions, columns, present, width, rare, allowed)
+            who = reduce(or_, (who for _, who in moves), 0)
+            if not who and allowed[top] & present == present:
+                break
+            rising = (present ^ who) | (bits(width) & bits(width) & bits(width))
+            for level in range(top, 0, -1):
+                allowed[level] |= allowed[level - 1] & rising
+            states.append(dict(columns))
+            moved.append(who)
+            taken.append(moves)
+        joined = {x: _join([state.get(x, 0) for state in states], width) for x in columns}
+        return Walks(Samples(joined, _join(moved, width), width * len(states)), width, taken)
+
+    def _advance(
+        self,
+        table: _StepTable,
+        columns: dict[int, int],
+        present: int,
+        width: int,
+        rare: Mapping[str, int],
+        allowed: Sequence[int],
+        *,
+        stutter: bool = False,
+    ) -> list[tuple[Step, int]]:
+        """Let each walk take a step, and return who took which. It chooses an action first, seldom
+        one that is ``rare`` for it, and then the arguments."""
+        values = dict(zip(table.cone.outputs, table.cone.evaluate(columns, present), strict=True))
+        options: dict[str, list[tuple[Step, int]]] = {}
+        for step, level in zip(table.steps, table.levels, strict=True):
+            if who := values[step.enabled] & (allowed[level] if allowed else present):
+                changed = present if stutter else 0
+                for x, new in step.changes.items():
+                    changed |= values[new] ^ columns.get(x, 0)
+                if who := who & changed:
+                    options.setdefault(step.action.name, []).append((step, who))
+        enabled = [(name, reduce(or_, (who for _, who in x))) for name, x in options.items()]
+        common = reduce(or_, (who & ~rare.get(name, 0) for name, who in enabled), 0)
+        bits = self.random.getrandbits
+        common &= bits(width) | bits(width) | bits(width)
+        enabled = [(name, who & ~(common & rare.get(name, 0))) for name, who in enabled]
+        moves = [
+            move
+            for name, who in self._choose(enabled, present, width)
+            for move in self._choose(options[name], who, width)
+        ]
+        for step, who in moves:
+            for x, new in step.changes.items():
+                columns[x] = columns.get(x, 0) & ~who | values[new] & who
+        return moves
+
+    def _choose(
+        self, options: list[tuple[Option, int]], walks: int, width: int
+    ) -> list[tuple[Option, int]]:
+        """Give each walk one of the options that are open to it, roughly uniformly."""
+        self.random.shuffle(options)
+        bits = self.random.getrandbits
+        chosen = [0] * len(options)
+        for halvings in (3, 1, 0) if len(options) > 4 else (1, 0):
+            for i, (_, able) in enumerate(options):
+                if who := able & walks:
+                    for _ in range(halvings):
+                        who &= bits(width)
+                    chosen[i] |= who
+                    walks ^= who
+        return [(x, who) for (x, _), who in zip(options, chosen, strict=True) if who]
+
+    def violations(self, walks: Walks) -> dict[str, int]:
+        """Return the states that violate each property of the proof, if there are any. A step
+        invariant is violated in the state after the step."""
+        instance, samples = self.instance, walks.samples
+        names = list(instance.conditions.invariants_by_name)
+        bad = [*(instance.holds_literal(x) ^ 1 for x in names), instance.error]
+        columns = Cone(instance.circuit, bad).evaluate(samples.columns, samples.present)
+        found = dict(zip([*names, DEFINED], columns, strict=True))
+        cone, second = instance.step_invariants
+        if second:
+            inputs = {x: column << walks.width for x, column in samples.columns.items()}
+            pairs = zip(second, instance.state_inputs, strict=True)
+            inputs |= {y: samples.columns.get(x, 0) for y, x in pairs}
+            arrived = samples.present >> walks.width << walks.width
+            held = cone.evaluate(inputs, (1 << samples.size + walks.width) - 1)
+            steps = zip(instance.conditions.steps, held, strict=True)
+            found |= {p.name: arrived & ~column for p, column in steps}
+        return {name: column for name, column in found.items() if column}
+
+
+def _join(parts: Sequence[int], width: int) -> int:
+    return int.from_bytes(b"".join([x.to_bytes(width // 8, "little") for x in parts]), "little")

@@ -1,0 +1,102 @@
+"""Make the proof from which inference starts: one without lemmas, or that of a base class."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.model import Model, evaluate_assumptions
+from ....spec.lang.network import NetworkModel, SetNetwork
+from ....spec.lang.proof import Proof
+from ....spec.lang.protocol import Protocol
+from ..finite_instance import proof_instance
+from ..proof_reuse import combine_proof_with_variant, find_proof, with_hints_of
+
+__all__ = ["StartingProof", "starting_proof"]
+
+MAX_INSTANCES = 3
+
+
+@dataclass(frozen=True, slots=True)
+class StartingProof:
+    """A proof to which lemmas are added, in a class with these ``bases``.
+
+    ``inherited`` is the proof of a base whose lemmas and ghost state it has. ``note`` says why
+    there is none, if a base has a proof that does not fit. ``models`` are the user's own.
+    """
+
+    proof: Proof
+    bases: tuple[type[Protocol], ...]
+    inherited: Proof | None = None
+    note: str = ""
+    models: Sequence[Model] = ()
+
+    @classmethod
+    def given(cls, proof: Proof) -> StartingProof:
+        """Start from a proof that the user wrote."""
+        return cls(proof, (proof.protocol,))
+
+
+def starting_proof(
+    protocol: type[Protocol],
+    models: Sequence[Model],
+    *,
+    network: NetworkModel | None = None,
+    restarts: bool | None = None,
+    inherit: bool = True,
+) -> StartingProof:
+    """Return the proof of a protocol's properties to start from.
+
+    By default it covers restarts if one of the models has them, and the set network unless none
+    has that.
+    """
+    networks = [m.network for m in models]
+    is_general = not models or any(x is None or isinstance(x, SetNetwork) for x in networks)
+    proof = Proof(
+        name="inferred",
+        protocol=protocol,
+        of=protocol,
+        network=network or (None if is_general else networks[0]),
+        restarts=any(m.restarts for m in models) if restarts is None else restarts,
+    )
+    proof.check()
+    start = _inherit(proof) if inherit else StartingProof.given(proof)
+    usable = [m for m in models if all(evaluate_assumptions(protocol, m.universe()).values())]
+    chosen = [m for m in usable if not m.slow] or usable or models
+    distinct = {repr((m.sizes, m.quorums, m.constants)): m for m in reversed(chosen)}
+    chosen = [m for m in chosen if m in distinct.values()][:MAX_INSTANCES]
+    instances = [replace(proof_instance(start.proof, m), fairness=(), slow=False) for m in chosen]
+    if start.inherited is not None:
+        instances += [
+            proof_instance(start.proof, m)
+            for m in start.inherited.instances[:1]
+            if _fits(proof_instance(start.proof, m))
+        ]
+    return replace(start, proof=replace(start.proof, instances=instances), models=usable)
+
+
+def _fits(model: Model) -> bool:
+    try:
+        return all(evaluate_assumptions(model.protocol, model.universe()).values())
+    except SpecError:
+        return False
+
+
+def _inherit(proof: Proof) -> StartingProof:
+    """Add the lemmas and the ghost state of the nearest base whose proof fits."""
+    mine, note = proof.of, ""
+    for base in mine.__mro__[1:]:
+        if base is Protocol or not issubclass(base, Protocol) or not (known := find_proof(base)):
+            continue
+        try:
+            combined = combine_proof_with_variant(known.protocol, base, mine)
+            made = with_hints_of(known, replace(proof, protocol=combined))
+        except (SpecError, Unsupported) as error:
+            said = getattr(error, "message", error)
+            note = note or f"the proof of {base.__name__} does not fit: {said}"
+            continue
+        bases = (mine,) if combined is mine else (known.protocol, mine)
+        return StartingProof(made, bases, known)
+    return StartingProof(proof, (mine,), note=note)

@@ -1,0 +1,33 @@
+"""Compile generated subclasses of a protocol, which the front end reads like any other class."""
+
+from __future__ import annotations
+
+import itertools
+import linecache
+import sys
+from collections.abc import Mapping
+from types import ModuleType
+
+from ....spec.lang.model import sorts_of
+from ....spec.lang.protocol import Protocol
+from ...backends.codec import referenced_classes
+
+__all__ = ["classes_by_name", "compile_module"]
+
+_numbers = itertools.count()
+
+
+def classes_by_name(protocol: type[Protocol]) -> dict[str, type]:
+    """Return the sorts, records and enumerations that a protocol uses."""
+    return {c.__name__: c for c in (*sorts_of(protocol), *referenced_classes(protocol))}
+
+
+def compile_module(text: str, names: Mapping[str, object]) -> ModuleType:
+    """Run generated source as a module that exists only in memory, with ``names`` defined."""
+    name = f"inferred_{next(_numbers)}"
+    file = f"<{name}>"
+    linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
+    module = sys.modules[name] = ModuleType(name)
+    vars(module).update({**names, "__file__": file})
+    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # generated source only
+    return module

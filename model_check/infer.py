@@ -1,0 +1,348 @@
+"""Prove a protocol without lemmas from its author: infer them, and hand them to the prover.
+
+This is the driver of ``prove --auto``. The search (:mod:`.induction.inference`) is not trusted: its
+result is the source of a proof, which :func:`.prove.prove` checks like any other. If the prover
+leaves an obligation open, the search learns from a larger instance and tries again.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from ..spec.lang.classes import dataclass
+from ..spec.lang.errors import Unsupported
+from ..spec.lang.model import Model
+from .answers.counterexample import Behaviour
+from .answers.verdict import ExitCode, Unknown, violations_of
+from .check import check
+from .explore.search import Limits, StopReason
+from .induction.conditions import conditions_of
+from .induction.inference.bounds import first_bounds, larger_bounds, smaller_bounds, with_sizes
+from .induction.inference.concrete import replay_counterexample, replay_violation, witness_models
+from .induction.inference.instance import DEFINED, Bounds
+from .induction.inference.lemma import Claim
+from .induction.inference.lemma_source import LemmaWriter
+from .induction.inference.proof_source import ProofSource
+from .induction.inference.search import LemmaSearch, SampledViolationError, SearchLimits
+from .induction.inference.starting_proof import StartingProof
+from .induction.prover import ProofStatus, ProverSettings
+from .induction.witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
+from .prove import ProofResult, cpu_time_s, prove
+
+__all__ = ["DEFAULT_SECONDS", "QUERY_RESOURCES", "Inference", "Obstacle", "prove_automatically"]
+
+DEFAULT_SECONDS = 600.0
+QUERY_RESOURCES = 1_600_000
+"""The default limit for one query, in Z3's resource units; other lemmas may be easier to prove."""
+
+MAX_ROUNDS = 8
+CHECKED_STATES = 300_000
+"""This many states of the user's models are searched for a violation."""
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """A counterexample to induction that no lemma excludes: a step that violates ``claim``."""
+
+    claim: str
+    obligation: str
+    model: Model
+    behaviour: Behaviour
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inference:
+    """The lemmas that were inferred, and the prover's ``result`` for them.
+
+    ``invariants`` are those that the proof started with. ``reason`` says why the search stopped
+    short, if it did. ``states`` were sampled in ``instances``, and ``proposed`` lemmas answered
+    ``counterexamples`` to induction.
+    """
+
+    source: ProofSource
+    result: ProofResult
+    invariants: Collection[str]
+    reason: str = ""
+    obstacle: Obstacle | None = None
+    interrupted: bool = False
+    instances: int = 0
+    states: int = 0
+    counterexamples: int = 0
+    proposed: int = 0
+
+    @property
+    def code(self) -> ExitCode:
+        """The exit code of the command."""
+        return ExitCode.INTERRUPTED if self.interrupted else self.result.code
+
+
+def prove_automatically(
+    start: StartingProof,
+    settings: ProverSettings,
+    *,
+    seconds: float | None = None,
+    states: int | None = None,
+    cache: bool = True,
+    least: bool = False,
+    report: Callable[[str], None] = lambda _: None,
+) -> Inference:
+    """Infer the lemmas that a proof lacks and prove it, within a time limit.
+
+    About ``states`` reachable states are sampled in each instance. After Ctrl-C the result has what
+    was found so far.
+
+    **Errors** as :func:`.prove.prove`.
+    """
+    deadline_s = time.monotonic() + (DEFAULT_SECONDS if seconds is None else seconds)
+    limits = SearchLimits(deadline_s=deadline_s, states=states or SearchLimits().states)
+    run = _Run(start, replace(settings, deadline_s=deadline_s), limits, report, cache, least)
+    try:
+        return run.run()
+    except TimeoutError:
+        return run.give_up("the time limit was reached")
+    except KeyboardInterrupt:
+        return replace(run.give_up("interrupted"), interrupted=True)
+
+
+class _Run:
+    """One attempt at a proof. ``search`` exists once the proof as it was given has failed."""
+
+    def __init__(
+        self,
+        start: StartingProof,
+        settings: ProverSettings,
+        limits: SearchLimits,
+        report: Callable[[str], None],
+        cache: bool,
+        least: bool,
+    ) -> None:
+        self.start_s, self.start_cpu_s = time.monotonic(), cpu_time_s()
+        self.settings, self.limits, self.report = settings, limits, report
+        self.cache, self.least = cache, least
+        self.start, self.conditions = start, conditions_of(start.proof)
+        steps = [p.name for p in self.conditions.steps if p.name not in self.conditions.goals]
+        self.unused = steps if start.inherited else []  # a step invariant is never a hypothesis
+        if self.unused:
+            kept = tuple(p for p in self.conditions.steps if p.name not in steps)
+            self.conditions = replace(self.conditions, steps=kept)
+        self.optional = [
+            x
+            for x in self.conditions.invariants_by_name
+            if start.inherited and x not in self.conditions.goals
+        ]
+        self.search: LemmaSearch | None = None
+        self.last: tuple[ProofSource, ProofResult] | None = None
+
+    def run(self) -> Inference:
+        try:
+            if self.start.proof.instances and (settled := self.try_given_lemmas()):
+                return settled
+            return self.infer()
+        except SampledViolationError as found:
+            self.report(f"replaying a violation of {found.claim}")
+            if (
+                violation := replay_violation(self.shrink(found)) or replay_violation(found)
+            ) is None:
+                return self.give_up(f"{found.claim} fails if two quorums have the same members")
+            return self.refuted(violation)
+        except Unsupported as error:
+            if self.last is None and self.start.proof.instances:
+                self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
+            return self.give_up(f"no lemmas were inferred: {error}")
+
+    def shrink(self, found: SampledViolationError) -> SampledViolationError:
+        """Return a violation in an instance that is as small as the walks can find."""
+        assert self.search is not None
+        for bounds in smaller_bounds(found.instance.bounds):
+            try:
+                self.search.add_instance(bounds)
+            except SampledViolationError as smaller:
+                return self.shrink(smaller)
+            except TimeoutError:
+                break
+        return found
+
+    def try_given_lemmas(self) -> Inference | None:
+        """Look for a violation in the user's instances, and try the inherited lemmas as they are,
+        without those that are seen to be false."""
+        if self.start.inherited and (violation := self.check_models()):
+            return self.refuted(violation)
+        dropped = list(self.unused)
+        while True:
+            self.report("searching the instances")
+            source = ProofSource(self.start, dropped=tuple(dropped))
+            found = find_witnesses(conditions_of(source.proof) if dropped else self.conditions)
+            if found.broken is None or not set(found.broken.claims) <= set(self.optional):
+                break
+            dropped += found.broken.claims
+        if found.broken is not None:
+            claims = tuple(x for x in found.broken.claims if x not in self.optional)
+            return self.refuted(replace(found.broken, claims=claims))
+        if found.false:
+            return self.finish(source, self.unproved_result(found))
+        if self.start.inherited and not self.prove(source, self.trial_settings).unproved:
+            return self.give_up("")
+        return None
+
+    def check_models(self) -> InvariantViolation | None:
+        """Model-check the user's own models, which finds a deep violation that walks may miss."""
+        goals, states = self.conditions.goals, CHECKED_STATES
+        for model in sorted(self.start.models, key=lambda m: m.slow) if goals else ():
+            self.report(f"checking the model `{model.name}`")
+            model = replace(model, properties=goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
+            seconds = (self.limits.deadline_s or math.inf) - time.monotonic()
+            verdict = check(model, limits=Limits(states=states, seconds=max(seconds, 0.001)))
+            if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
+                raise KeyboardInterrupt
+            for x in violations_of(verdict):
+                if x.counterexample.behaviour is not None:
+                    return InvariantViolation((x.name,), model, x.counterexample.behaviour)
+            if (states := states - verdict.evidence.states) <= 0:
+                break
+        return None
+
+    @property
+    def trial_settings(self) -> ProverSettings:
+        return replace(self.settings, thorough=False)
+
+    def infer(self) -> Inference:
+        search = self.search = LemmaSearch(self.conditions, self.optional, self.limits, self.report)
+        first, *others = first_bounds(self.conditions)
+        search.add_instance(first)
+        for bounds in others:
+            with suppress(Unsupported):
+                search.add_instance(bounds)
+        if not self.start.proof.instances and search.walks:
+            models = witness_models(*list(search.walks.items())[-1])
+            self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
+        if not (has_lemmas := search.run()):
+            if not self.start.inherited and (violation := self.check_models()):
+                return self.refuted(violation)
+            self.add_instance_with_counterexample(search, None, every=True)  # for a violation
+        reason = "no lemma of the language excludes a counterexample to induction"
+        for _ in range(MAX_ROUNDS if has_lemmas else 0):
+            source = self.write_lemmas(search)
+            result = self.prove(source, self.trial_settings)
+            broken = result.witnesses.broken
+            if broken and not set(broken.claims).isdisjoint(search.goals):
+                return self.refuted(broken)
+            if not result.unproved and not broken:
+                break
+            if not self.add_instance_with_counterexample(search, result):
+                reason = "the lemmas are inductive on all instances that were tried"
+                if any(r.status is ProofStatus.UNSUPPORTED for r in result.unproved):
+                    break
+                if not self.prove(source, self.settings).unproved:
+                    break
+                if not search.restart_with_universal_lemmas():
+                    break
+            if not search.run():
+                break
+        return self.give_up(reason)
+
+    def add_instance_with_counterexample(
+        self, search: LemmaSearch, result: ProofResult | None, *, every: bool = False
+    ) -> bool:
+        """Add further instances until the lemmas fail on one, and return whether they do."""
+        for bounds in self.further_bounds(search, result):
+            if all(bounds != x.bounds for x in search.instances):
+                with suppress(Unsupported):
+                    before = list(search.claims)
+                    search.add_instance(bounds)
+                    if not every and (before != search.claims or search.find_counterexample()):
+                        return True
+        return False
+
+    def further_bounds(self, search: LemmaSearch, result: ProofResult | None) -> Iterator[Bounds]:
+        """Yield the sizes of the models that the prover has found, and then larger ones."""
+        largest = max((x.bounds for x in search.instances), key=lambda x: sum(x.sizes.values()))
+        if result is not None:
+            if (broken := result.witnesses.broken) is not None:
+                pools = broken.model.universe().elements
+                yield with_sizes(largest, {x.__name__: len(pool) for x, pool in pools.items()})
+            for sizes in dict.fromkeys(r.model_sizes for r in result.unproved if r.model_sizes):
+                yield with_sizes(largest, dict(sizes))
+        yield from larger_bounds(largest)
+
+    def write_lemmas(self, search: LemmaSearch) -> ProofSource:
+        protocol = self.start.proof.protocol
+        writer = LemmaWriter({*dir(protocol), *(f.name for f in self.conditions.spec.fields)})
+        written = {x: writer.write(x) for x in sorted(search.lemmas, key=lambda x: x.cost)}
+
+        def name_of(claim: Claim) -> str:
+            return claim if isinstance(claim, str) else written[claim].name
+
+        support = {
+            name_of(claim): tuple(map(name_of, search.support_of(claim)))
+            for claim in (*search.goals, *search.claims)
+            if claim != DEFINED
+        }
+        dropped = [*self.unused, *(x for x in self.optional if x not in search.claims)]
+        return ProofSource(self.start, list(written.values()), support, dropped)
+
+    def prove(self, source: ProofSource, settings: ProverSettings) -> ProofResult:
+        def report(done: int, of: int, name: str) -> None:
+            self.report(f"proving {done} of {of}: {name}")
+
+        result = prove(
+            source.proof,
+            settings,
+            cache=self.cache,
+            least=self.least,
+            report=report,
+            related=self.start.inherited,
+        )
+        self.last = source, result
+        if result.unproved and time.monotonic() >= (settings.deadline_s or 0):
+            raise TimeoutError
+        return result
+
+    # ------------------------------------------------------------------------------------ results
+    def refuted(self, violation: InvariantViolation) -> Inference:
+        source = ProofSource(self.start)
+        found = VacuityWitnesses(instances=(violation.model.name,), broken=violation)
+        return self.finish(source, self.unproved_result(found))
+
+    def give_up(self, reason: str) -> Inference:
+        """Return the prover's last result, or the lemmas so far if the search has gone on since."""
+        search, obstacle = self.search, None
+        if search is not None and search.obstacle is not None:
+            claim, step = str(search.obstacle.claim).strip("/"), search.obstacle.step
+            name = claim if step is None else f"{step.action.name}/{claim}"
+            obstacle = Obstacle(claim, name, *replay_counterexample(search.obstacle))
+        elif self.last is not None and self.last[1].witnesses.broken is None:
+            source, result = self.last
+            return self.finish(source, result, reason if result.unproved else "")
+        source = ProofSource(self.start) if search is None else self.write_lemmas(search)
+        found = VacuityWitnesses(instances=tuple(m.name for m in self.start.proof.instances))
+        return self.finish(source, self.unproved_result(found), reason, obstacle)
+
+    def unproved_result(self, found: VacuityWitnesses) -> ProofResult:
+        return ProofResult(self.conditions, {}, found, None, 0.0, partial=True)
+
+    def finish(
+        self,
+        source: ProofSource,
+        result: ProofResult,
+        reason: str = "",
+        obstacle: Obstacle | None = None,
+    ) -> Inference:
+        spent_s, cpu_s = time.monotonic() - self.start_s, cpu_time_s() - self.start_cpu_s
+        result = replace(result, seconds=spent_s, cpu_s=cpu_s)
+        given = self.conditions.invariants_by_name.keys()
+        made = Inference(
+            source=source, result=result, invariants=given, reason=reason, obstacle=obstacle
+        )
+        if (search := self.search) is None:
+            return made
+        return replace(
+            made,
+            instances=len(search.instances),
+            states=search.sampled_states,
+            counterexamples=search.counterexamples,
+            proposed=search.proposed,
+        )

@@ -1,0 +1,353 @@
+"""``prove --auto`` and ``ballotproof.prove``: each verdict, the written proof, and the limits."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from click.testing import CliRunner, Result
+
+import ballotproof
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.frontend.discover import find_models, shipped_models
+from ballotproof.model_check.induction.inference.search import LemmaSearch
+from ballotproof.model_check.induction.inference.starting_proof import starting_proof
+from ballotproof.model_check.induction.prover import ProverSettings
+from ballotproof.model_check.infer import QUERY_RESOURCES, prove_automatically
+from ballotproof.spec.lang import (
+    Map,
+    Protocol,
+    Set,
+    Sort,
+    SubsetOf,
+    Violated,
+    action,
+    fill,
+    invariant,
+    require,
+    step_invariant,
+)
+from ballotproof.spec.lang.errors import UsageError
+from ballotproof.spec.lang.protocol import methods_of
+from benchmarks.inference import targets
+
+CASES = Path(__file__).parent / "induction" / "inference" / "cases"
+VARIANTS = Path(__file__).parents[2] / "benchmarks" / "inference_variants.py"
+
+
+def prove(*arguments: object) -> Result:
+    return CliRunner().invoke(main, ["prove", "--jobs=1", *map(str, arguments)])
+
+
+def answer_of(run: Result) -> Any:
+    (proof,) = json.loads(run.stdout)["proofs"]
+    return proof
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["permissions.py", "highest.py", "counted_majority.py", "constant_map.py", "Baton.tla"],
+)
+def test_is_proved_validated_and_certified(name: str, tmp_path: Path) -> None:
+    run = prove(CASES / name, "--auto", "--json", "--certify", tmp_path / "certificates")
+    assert run.exit_code == 0, run.output
+    assert answer_of(run)["cross_checked"] > 0
+    assert answer_of(run)["certificate"]["verified"]
+
+
+def test_the_written_proof_is_minimal_and_needs_no_search(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    shutil.copy(CASES / "epochs.py", tmp_path / "leases_by_epoch.py")
+    file = tmp_path / "leases_by_epoch_proof.py"
+    assert prove(tmp_path / "leases_by_epoch.py", "--write", file).exit_code == 0
+    monkeypatch.delattr(LemmaSearch, "run")
+    run = prove(file, "--json", "--minimise")
+    assert run.exit_code == 0, run.output
+    assert answer_of(run)["inference"] is None
+    assert answer_of(run)["not_needed"] == []
+    again = prove(tmp_path / "leases_by_epoch.py", "--write", file)
+    assert again.exit_code == 64
+    assert "exists; delete it" in again.output
+
+
+def test_a_violation_in_a_larger_instance_is_found_and_replays(tmp_path: Path) -> None:
+    run = prove(CASES / "two_suffice.py", "--auto", "--json", "--write", tmp_path / "proof.py")
+    assert run.exit_code == 12
+    assert not (tmp_path / "proof.py").exists()
+    trace = answer_of(run)["broken_trace"]
+    assert len(trace["states"]) == 7
+    (tmp_path / "bug.itf.json").write_text(json.dumps(trace))
+    replayed = CliRunner().invoke(main, ["replay", str(tmp_path / "bug.itf.json")])
+    assert replayed.exit_code == 12
+    assert "Node=4, Value=2" in prove(CASES / "two_suffice.py").output
+
+
+PARITY = """
+from ballotproof import Model, Protocol, action, invariant, require
+
+
+class Parity(Protocol):
+    count: int
+    odd: bool
+
+    def init(self) -> None:
+        self.count = 0
+        self.odd = False
+
+    @action
+    def step(self) -> None:
+        self.count += 1
+        self.odd = not self.odd
+
+    @invariant
+    def odd_at_one_hundred_and_one(self) -> bool:
+        return self.count != 101 or self.odd
+"""
+
+
+def test_what_holds_only_within_the_bounds_is_not_proved(tmp_path: Path) -> None:
+    (tmp_path / "parity.py").write_text(PARITY)
+    run = prove(tmp_path / "parity.py")
+    assert run.exit_code == 14, run.output
+    assert "step/odd_at_one_hundred_and_one" in run.output
+
+
+@pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])
+def test_a_stopped_search_shows_its_lemmas_and_a_counterexample_to_induction(
+    error: type[BaseException], code: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    find = LemmaSearch.find_counterexample
+
+    def stop_early(search: LemmaSearch) -> object:
+        if search.counterexamples == 2:
+            raise error
+        return find(search)
+
+    monkeypatch.setattr(LemmaSearch, "find_counterexample", stop_early)
+    run = prove(CASES / "epochs.py")
+    assert run.exit_code == code
+    assert "2 lemmas inferred" in run.output
+    assert "but not proved" in run.output
+    assert "a counterexample to induction for one_per_epoch" in run.output
+    assert len(answer_of(prove(CASES / "epochs.py", "--json"))["inference"]["cti"]["states"]) == 2
+
+
+def test_the_time_limit_is_respected() -> None:
+    run = prove(CASES / "views.py", "--time", "0.000001")
+    assert run.exit_code == 14
+    assert "the time limit was reached" in run.output
+
+
+@pytest.mark.parametrize(
+    ("arguments", "advice"),
+    [
+        (["--auto"], "needs a target"),
+        (["voting", "--time", "5"], "add --auto"),
+        (["voting", "--auto", "--bounded"], "leave out --bounded"),
+        (["voting", "--auto", "--cell", "join"], "leave out --cell"),
+        (["voting", "--auto", "--write", "proof.txt"], "such as proof.py"),
+        (["voting", "--auto", "--write", "no/such/folder.py"], "there is no folder"),
+    ],
+)
+def test_options_that_do_not_fit_are_refused(arguments: list[str], advice: str) -> None:
+    run = prove(*arguments)
+    assert run.exit_code == 64
+    assert advice in run.output
+
+
+# -------------------------------------------------------------------------------------- variants
+def test_a_variant_keeps_the_lemmas_of_its_base() -> None:
+    run = prove(f"{VARIANTS}::StepsDown", "--json")
+    assert run.exit_code == 0
+    inference = answer_of(run)["inference"]
+    assert (inference["inherited"], inference["lemmas"]) == ("ElectionProof", [])
+    assert inference["counterexamples"] == 0
+
+
+@pytest.mark.slow
+def test_a_broken_lemma_is_dropped_and_the_proof_repaired() -> None:
+    run = prove(f"{VARIANTS}::Volunteers", "--json")
+    assert run.exit_code == 0
+    assert "votes_remembered" in answer_of(run)["inference"]["dropped"]
+    assert answer_of(run)["inference"]["lemmas"]
+
+
+VARIANT_FIRST = """
+from ballotproof import Model, Proof, action, require
+from ballotproof.proofs.raft.election import ElectionProof
+from ballotproof.spec.raft.election import Role, Server, Term
+from ballotproof.spec.raft.history import ElectionWithHistory
+
+
+class Eager(ElectionWithHistory):
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        require(t > self.term[s])
+        self.term[s] = t
+        self.voted_for[s] = s
+        self.role[s] = Role.CANDIDATE
+        self.votes[s] = frozenset({s})
+
+
+class EagerProof(Eager, ElectionProof):
+    pass
+
+
+SMALL = Model(name="small", protocol=EagerProof, sizes={Server: 3, Term: 2})
+PROOFS = [Proof(name="any size", protocol=EagerProof, of=Eager, instances=[SMALL])]
+"""
+
+
+def test_a_variant_that_hides_a_ghost_update_is_put_behind_the_lemmas(tmp_path: Path) -> None:
+    (tmp_path / "eager.py").write_text(VARIANT_FIRST)
+    run = prove(tmp_path / "eager.py", "--quiet")
+    assert run.exit_code == 0, run.output
+
+
+# ---------------------------------------------------------------------------------------- Python
+class Office(Sort):
+    pass
+
+
+class Team(SubsetOf[Office]):
+    pass
+
+
+class Key(Protocol):
+    sold: Set[Office]
+    has_key: Map[Office, bool]
+
+    def init(self, first: Office) -> None:
+        self.sold = Set()
+        self.has_key = fill(Office, False)
+        self.has_key[first] = True
+
+    @action
+    def sell(self, o: Office) -> None:
+        require(self.has_key[o])
+        self.has_key[o] = False
+        self.sold.add(o)
+
+    @invariant
+    def sold_once(self) -> bool:
+        return all(o == p for o in self.sold for p in self.sold)
+
+
+class Refunds(Key):
+    @action
+    def refund(self, o: Office) -> None:
+        require(o in self.sold)
+        self.sold.discard(o)
+
+    @step_invariant
+    def sales_are_final(self, after: Refunds) -> bool:
+        return all(o in after.sold for o in self.sold)
+
+
+class Teams(Protocol):
+    agreed: Set[tuple[Office, bool]]
+
+    def init(self) -> None:
+        self.agreed = Set()
+
+    @action
+    def agree(self, o: Office, answer: bool) -> None:
+        require((o, not answer) not in self.agreed)
+        self.agreed.add((o, answer))
+
+    def decided(self, answer: bool) -> bool:
+        return any(all((o, answer) in self.agreed for o in t) for t in Team)
+
+    @invariant
+    def one_answer(self) -> bool:
+        return not (self.decided(True) and self.decided(False))
+
+
+def test_a_protocol_without_models_is_proved() -> None:
+    outcome = ballotproof.prove(Key)
+    assert outcome
+    assert (outcome.exit_code, outcome.counterexample) == (0, None)
+    assert sorted(outcome.lemmas) == ["has_key_unique", "sold_excludes_has_key"]
+    assert "class KeyProof(Key):" in outcome.source
+    assert "proved for every size" in repr(outcome)
+
+
+@pytest.mark.parametrize(
+    ("protocol", "name"), [(Refunds, "sales_are_final"), (Teams, "one_answer")]
+)
+def test_a_step_invariant_and_an_unassumed_intersection_are_refuted(
+    protocol: type[Protocol], name: str
+) -> None:
+    outcome = ballotproof.prove(protocol)
+    assert not outcome
+    assert outcome.exit_code == 12
+    assert outcome.counterexample is not None
+    assert f"violates {name}" in str(outcome)
+
+
+def test_what_is_no_protocol_is_refused() -> None:
+    with pytest.raises(UsageError, match="write prove"):
+        ballotproof.prove("Key")  # type: ignore[arg-type]  # the mistake under test
+
+
+# ------------------------------------------------------------------------------------- soundness
+def test_false_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The search is not trusted: here it claims that the properties need no lemma."""
+    monkeypatch.setattr(LemmaSearch, "find_counterexample", lambda _: None)
+    assert ballotproof.prove(Key).exit_code == 14
+
+
+def safety_bugs() -> list[str]:
+    found = {}
+    for f in shipped_models():
+        expected, protocol = f.model.expect, f.model.protocol
+        safety = {**methods_of(protocol, "invariant"), **methods_of(protocol, "step_invariant")}
+        if f.module.startswith("broken.") and isinstance(expected, Violated):
+            if expected.property in safety and f.model.assume:
+                found[f"{f.module}::{protocol.__name__}"] = None
+    return list(found)
+
+
+def prove_bug(target: str, *, with_models: bool) -> int:
+    found = [f.model for f in find_models(target)]
+    start = starting_proof(found[0].protocol, found)
+    if not with_models:
+        start = type(start)(start.proof, start.bases, start.inherited)
+    settings = ProverSettings(resources=QUERY_RESOURCES)
+    return prove_automatically(start, settings, seconds=20, cache=False).code
+
+
+def test_a_bug_is_refuted_without_the_model_checker() -> None:
+    (target,) = [x for x in safety_bugs() if "twopc_early_commit" in x]
+    assert prove_bug(target, with_models=False) == 12
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_no_safety_bug_is_proved() -> None:
+    codes = {target: prove_bug(target, with_models=True) for target in safety_bugs()}
+    assert len(codes) > 80
+    assert {target: code for target, code in codes.items() if code not in (10, 12, 14)} == {}
+
+
+@pytest.mark.slow
+def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
+    """Between them these have optional values, records, quorums, constants and restarts."""
+    wanted = ("paxos.single_decree", "raft.election", "flexible_paxos", "ring_leader_election")
+    files = []
+    for _, name, target in targets(tmp_path):
+        if name in wanted:
+            files.append(tmp_path / f"{name.replace('.', '_')}_proof.py")
+            assert prove(target, "--auto", "--write", files[-1]).exit_code == 0
+            assert prove(files[-1]).exit_code == 0
+    command = [sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", *files]
+    run = subprocess.run(
+        command, cwd=VARIANTS.parents[1], capture_output=True, text=True, check=False
+    )
+    assert run.returncode == 0, run.stdout
