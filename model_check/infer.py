@@ -169,8 +169,8 @@ class _Run:
     def try_given_lemmas(self) -> Inference | None:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
-        if self.start.inherited and (violation := self.check_models()):
-            return self.refuted(violation)
+        if self.conditions.has_sequences and (violation := self.check_models()):
+            return self.refuted(violation)  # sooner than the solver gives up on such a protocol
         dropped = list(self.unused)
         while True:
             self.report("searching the instances")
@@ -220,7 +220,7 @@ class _Run:
             models = witness_models(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
         if not (has_lemmas := search.run()):
-            if not self.start.inherited and (violation := self.check_models()):
+            if not self.conditions.has_sequences and (violation := self.check_models()):
                 return self.refuted(violation)
             self.add_instance_with_counterexample(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"

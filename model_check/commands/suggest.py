@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 import msgspec
@@ -16,13 +16,13 @@ from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..frontend.discover import FoundProof, find_proofs
-from ..induction.conditions import conditions_of
+from ..induction.conditions import VerificationConditions, conditions_of
 from ..induction.finite_instance import ObligationStatus, fastest_solver, try_encode_instance
 from ..induction.inference.lemma_source import helper_lines
 from ..induction.inference.proof_source import import_lines
 from ..induction.inference.starting_proof import StartingProof
 from ..induction.inference.subclasses import classes_by_name
-from ..induction.prover import ProverSettings, established_invariants
+from ..induction.prover import ObligationResult, ProverSettings
 from ..infer import QUERY_RESOURCES, Inference, prove_automatically
 from ..prove import prove
 from .common import echo_json, echo_lines
@@ -243,3 +243,25 @@ def _lemma_answers(made: Suggestions, inference: Inference) -> Iterator[LemmaAns
             needed_for=next((x for x in users if not x.endswith(f"/{lemma.name}")), None),
             proved=lemma.name in proved,
         )
+
+
+def established_invariants(
+    conditions: VerificationConditions, results: Mapping[str, ObligationResult]
+) -> set[str]:
+    """Return the largest set of invariants whose obligations are all proved from that set.
+
+    These hold in every reachable state of every instance, provided that no action reads an
+    undefined value.
+    """
+    found = set(conditions.invariants_by_name)
+    while True:
+        lost = set()
+        for cell in conditions.obligations:
+            if cell.property_name not in found:
+                continue
+            r = results[cell.name]
+            if not r.status.holds or not {x.removesuffix("'") for x in r.lemmas} <= found:
+                lost.add(cell.property_name)
+        if not lost:
+            return found
+        found -= lost

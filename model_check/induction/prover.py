@@ -1,5 +1,8 @@
 """Discharge the proof obligations of a proof with Z3, optionally in parallel and confirmed by
-cvc5."""
+cvc5.
+
+The file is long because the order of the strategies is easiest to follow in one place.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ import math
 import re
 import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import field, replace
 from enum import Enum
 from functools import partial
@@ -51,7 +54,6 @@ __all__ = [
     "ProofStatus",
     "Prover",
     "ProverSettings",
-    "established_invariants",
 ]
 
 
@@ -714,28 +716,6 @@ class Prover:
             ]
             file = self.settings.smtlib / f"{name}.smt2"
             file.write_text("\n".join(head) + f"\n{text}(check-sat)\n", encoding="utf-8")
-
-
-def established_invariants(
-    conditions: VerificationConditions, results: Mapping[str, ObligationResult]
-) -> set[str]:
-    """Return the largest set of invariants whose obligations are all proved from that set.
-
-    These hold in every reachable state of every instance, provided that no action reads an
-    undefined value.
-    """
-    found = set(conditions.invariants_by_name)
-    while True:
-        lost = set()
-        for cell in conditions.obligations:
-            if cell.property_name not in found:
-                continue
-            r = results[cell.name]
-            if not r.status.holds or not {x.removesuffix("'") for x in r.lemmas} <= found:
-                lost.add(cell.property_name)
-        if not lost:
-            return found
-        found -= lost
 
 
 def _describe_model(sizes: Iterable[tuple[str, int]]) -> str:

@@ -33,7 +33,9 @@ def first_bounds(conditions: VerificationConditions) -> list[Bounds]:
         return 4 if len(elements) == 1 else 3 if sort in nodes else 2
 
     tiny = {x.name: 3 if s.is_ordered(x) or len(elements) == 1 else 2 for x in sorts}
-    usual = {x.name: usual_size(x) for x in sorts}
+    # A constant such as `none` often names an element that the protocol sets aside.
+    named = {sort for _, sort in conditions.spec.constants if len(elements) > 1}
+    usual = {x.name: max(usual_size(x), 3 * (x in named)) for x in sorts}
     low, high, lengths = _value_bounds(conditions)
     made = [Bounds(tiny, (low, high), lengths), Bounds(usual, (low, high), lengths)]
     return made[: 1 + (tiny != usual)]

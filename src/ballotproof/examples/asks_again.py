@@ -17,7 +17,7 @@ class AsksAgain(ElectionWithHistory):
         self.network.send(RequestVote(source=s, dest=r, term=self.term[s]))
 
 
-class AsksAgainProof(AsksAgain, ElectionProof):
+class AsksAgainProof(ElectionProof, AsksAgain):
     """The variant, with the lemmas about elections."""
 
 
