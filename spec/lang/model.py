@@ -322,7 +322,7 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
             parts = hints_of(annotation)
             opened.append(annotation)
             for name, part in parts.items():
-                if set(_nested_types(part)) & set(opened):
+                if any(x is record for x in _nested_types(part) for record in opened):
                     raise Diagnostic.RECURSIVE_RECORD.error(
                         member_span(annotation, name), record=annotation.__name__
                     )
