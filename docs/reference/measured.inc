@@ -283,3 +283,12 @@ Made by `python -m benchmarks simulator` on Linux, AMD EPYC, Python 3.11.7:
 | what | measured |
 | --- | --- |
 | simulator, all 15 kinds of runs, events per CPU second | 168 k (167-168) |
+
+Made by `python -m benchmarks playground` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| the landing page, before the first edit | 72 kB |
+| all downloads until the first edit is checked | 6.71 MB |
+| from pressing Check to the double-vote counterexample, with nothing loaded | 4.53 s (4.33-5.10) |
+| from pressing Check to the double-vote counterexample, after another edit | 0.25 s (0.19-0.30) |
