@@ -97,6 +97,12 @@ def test_a_model_is_chosen_by_name_and_the_first_replaces_one_that_is_gone():
     assert (answer["model"], answer["models"][1]) == ("two offices", "two offices and a key")
 
 
+def test_a_variant_that_inherits_a_model_does_not_take_its_name():
+    answer = check_source(f"{SEAT}\nclass Mine(Seat): ...", model="two offices")
+    assert answer["model"] == "two offices"
+    assert "two offices (Mine)" in answer["models"]
+
+
 @pytest.mark.parametrize("source", ["", "def (", "\0", "import sys; sys.exit(3)", "x = '\ud800'"])
 def test_a_text_that_is_no_specification_gets_a_diagnostic(source):
     answer = check_source(source)

@@ -9,7 +9,6 @@ import contextlib
 import io
 import sys
 import tempfile
-from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -118,11 +117,11 @@ def warm_up() -> None:
 
 def label_models(models: Sequence[Model]) -> dict[str, Model]:
     """Give each model a distinct label for the page's menu; the slow ones come last."""
-    uses = Counter(model.name for model in models)
-    return {
-        m.name if uses[m.name] == 1 else f"{m.name} ({m.protocol.__name__})": m
-        for m in sorted(models, key=lambda model: model.slow)
-    }
+    labelled: dict[str, Model] = {}
+    for model in models:
+        is_taken = model.name in labelled
+        labelled[f"{model.name} ({model.protocol.__name__})" if is_taken else model.name] = model
+    return dict(sorted(labelled.items(), key=lambda item: item[1].slow))
 
 
 def parse_goal(goal: str) -> tuple[str, list[str]]:
