@@ -37,7 +37,7 @@ from .test_native import CHECKED, agree
 from .two_engines import compare, loaded
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "limits.md"
-ROW = re.compile(r"^\| ([^|]+) \| `(.+)` \| yes \| yes \| yes \| (yes|no) \|$", re.MULTILINE)
+ROW = re.compile(r"^\| ([^|]+) \| `(.+)` \| (yes|no) \|$", re.MULTILINE)
 ROWS = {
     name: (x.replace("\\|", "|"), proved)
     for name, x, proved in ROW.findall(PAGE.read_text("utf-8"))
