@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 help:  ## this list (the first call of any target also installs: half a minute)
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -178,6 +178,9 @@ soak-text: $(READY_DEV)  ## 50,000 source texts from Python's grammar: each is r
 
 bench: $(READY_DEV)  ## measure speed, memory and proofs, beside TLC and Spin where installed (half an hour)
 	$(BIN)/python -m benchmarks $(ROWS) $(if $(MYPYVY),--mypyvy $(MYPYVY))
+
+soak-tlc: $(READY_DEV)  ## 5,000 random TLA+ models, here and in the TLC of JARS=... (ten CPU minutes; needs a JDK)
+	$(BIN)/python -m tests.model_check.tla.differential --class-path $(JARS) $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
 
 agree-tlc: $(READY_DEV)  ## shipped specifications exported to TLA+, checked by TLC, and imported again (ten CPU minutes; needs Java)
 	$(BIN)/python -m tests.model_check.tla.agree

@@ -23,7 +23,28 @@ from .tlc_oracle import Answer, Tlc, agrees, our_answer
 
 MODELS = Path("tlatools/org.lamport.tlatools/test-model")
 
-EXPECTED_DIFFERENCES: dict[str, str] = {}
+REASONS = {
+    "TLC's liveness check is unsound under SYMMETRY": """symmetry/April22MC symmetry/April29dMC
+        symmetry/May09dMC symmetry/NQ/MC symmetry/UnsymmetricMCB""",
+    "TLC gives up on a model that has a meaning": """EmptyOrderOfSolutions Github742
+        suite/etest12 suite/etest13""",
+    "a constant that nothing uses needs no value": "TLCGetNamedUndefined suite/test201a suite/test203a",
+    "values of different kinds are different here, where TLC stops": """EmptySubsetEq Github696b
+        FingerprintExceptionHang PrintTraceRace/MC TSnapShot/MC""",
+    "TLC also evaluates a part of a temporal formula that decides nothing": "Github607",
+    "proofs are not checked": "suite/test214",
+    "a file may have another name than its module": "suite/testfoo",
+    "the answer depends on random values": "Github648 RandomElementXandY",
+    "TLC loads operators from a Java class": "UserModuleOverride",
+    "TLC departs from TLA+ on ENABLED in this instance, which is refused": "suite/test57",
+    'TLCGet("spec") is refused': "TLCSet",
+    "TLCCache evaluates its argument each time": "ConstantContextTLCCache",
+    "these names of subexpressions are refused": "suite/test206 suite/test209 suite/test219",
+    "a recursive function whose value at i reads f[i] is refused": "suite/test45",
+    "liveness is checked after the search, which never ends": "Github710b",
+    "a state holds a set of a million sets, which takes too long": "Bug279/InitStateBug",
+}
+EXPECTED_DIFFERENCES = {name: why for why, names in REASONS.items() for name in names.split()}
 """StopReason a model has another answer here, by its path without the suffix."""
 
 

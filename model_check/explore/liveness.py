@@ -274,12 +274,12 @@ class _LivenessChecker:
         if system.key is None:
             return path_of(system, [first, *rest])
         paths = {first: Path(first)}
-        for wanted in map(system.key, rest):
+        for state, wanted in zip(rest, map(system.key, rest), strict=True):
             paths = {
                 step.target: path.extended_by(step)
                 for path in paths.values()
                 for step in system.successors(path.last)
-                if system.key(step.target) == wanted
+                if step.target == state or system.key(step.target) == wanted
             }
         return next(iter(paths.values()), None)
 

@@ -31,6 +31,7 @@ from ..tla.evaluate.values import Value
 from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
 from ..tla.ordered_search import OrderedSearch
 from ..tla.postconditions import check_postconditions
+from ..tla.side_effects import find_helper_call
 from ..tla.system import TlaSystem, unwrap
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
@@ -404,6 +405,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         )
         _merge_validation(result, found, graph)
         merged = system.formulas.view_may_merge and not watches_queue
+        if system.formulas.view is not None:  # one state may have other steps at another level
+            merged |= bool(find_helper_call(self.machine, ["level"], self.machine.successors()[0]))
         if merged and not result.findings and result.long_run:
             result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
         return result

@@ -79,6 +79,10 @@ ACTIONS = r"A; B; A; B; Next; A \/ B; \E $ \in Proc : C($); A /\ `t`; `b` /\ B"
 STATE = r"""`b`; `b`; `b`; x = 0; x = 1; y # 2; ENABLED (`A`); ~ENABLED <<`A`>>_x"""
 VIEWS = r"""vars; <<x, y, s, f>>; <<x, s, f>>; <<y, f>>; <<x + y, s, f>>; <<x, y, s = {}, f>>;
     <<x, y>>; <<Total, x, y, s, f>>"""
+LEVELS = [
+    'Late == <<TheWhole, TLCGet("level") > 2>>',
+    'Gap == TLCGet("level") # 3 \\/ TheWithin',
+]
 RENAMED = {"x": "u", "y": "v", "s": "t", "f": "g"}
 
 
@@ -144,7 +148,7 @@ class Generator:
             "Within == " + self.pick(r"Total < 4; `b` \/ `b`; x < 2 \/ `b`"),
             "Allowed == " + self.pick(r"`t` \/ `t`; x' >= x \/ `t`"),
             f"View == {self.pick(VIEWS)}",
-            "Whole == " + self.pick("vars; <<x, y + 1, s, f>>; <<Total, x, y, f, s>>"),
+            "Whole == " + self.pick("vars; <<x, y, y + 1, s, f>>; <<Total, x, y, f, s>>"),
         ]
         return "\n".join(lines)
 
@@ -208,6 +212,10 @@ class Generator:
             "VIEW TheWhole": temporal and self.chance(0.15),
         }
         config += [option for option, chosen in options.items() if chosen]
+        if "MODULE Inner" not in root and not options["VIEW TheView"] and self.chance(0.1):
+            lines += LEVELS
+            config = [x for x in config if not x.startswith(("VIEW", "SYMMETRY"))]
+            config.append(self.pick("VIEW Late; CONSTRAINT Gap; VIEW Late CONSTRAINT Gap"))
         return files({"Base": base, "It": "\n".join(lines)}, "\n".join(config))
 
     def refinement(self, *, renamed: bool) -> list[str]:
