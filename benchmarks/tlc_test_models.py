@@ -28,7 +28,11 @@ REASONS = {
         symmetry/May09dMC symmetry/NQ/MC symmetry/UnsymmetricMCB""",
     "TLC gives up on a model that has a meaning": """EmptyOrderOfSolutions Github742
         suite/etest12 suite/etest13""",
-    "a constant that nothing uses needs no value": "TLCGetNamedUndefined suite/test201a suite/test203a",
+    "a constant that nothing uses needs no value": """TLCGetNamedUndefined suite/test201a
+        suite/test203a""",
+    "TLC finds a liveness violation before it reaches the deadlock": "VoteProof/MC",
+    "a temporal formula as NEXT is refused, even without initial states": "StandardModules",
+    "a register that a fair action reads is refused": "Test2",
     "values of different kinds are different here, where TLC stops": """EmptySubsetEq Github696b
         FingerprintExceptionHang PrintTraceRace/MC TSnapShot/MC""",
     "TLC also evaluates a part of a temporal formula that decides nothing": "Github607",

@@ -204,6 +204,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return found
         limits = replace(self.limits, states=_room_beyond(found.states))
         system = self._build_system(symmetry=True)
+        again = self._search_in_order(system, PropertyChecker(system, ()), limits)
+        if again.complete and set(again.expanded) == set(found.expanded):
+            return found  # native code has checked the very same states
         again = self._search_in_order(system, self._select_properties(system), limits)
         if not again.findings and (again.stopped or again.levels == found.levels):
             return found
@@ -220,13 +223,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         limits: Limits,
         *,
         duplicates: bool = False,
-        watches_queue: bool = False,
     ) -> Exploration:
         keep_going = self.plan.keep_going
         self._ordered = OrderedSearch(
             system, claims, limits, keep_going=keep_going, report=self.report, duplicates=duplicates
         )
-        self._ordered.watches_queue = watches_queue
         return self._ordered.run()
 
     def _search_with_evaluator(
@@ -374,18 +375,19 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties, reads_counters  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaProperties  # noqa: PLC0415  # likewise
 
         if self._exited:
             return replace(found, stopped=StopReason.CONSTRAINT)
         queue_sizes: dict[State, set[int]] = {}
-        if watches_queue := reads_counters(self.system):
-            system = self._build_system(symmetry=False)
-            graph = self._search_in_order(
-                system, PropertyChecker(system, ()), self.limits, watches_queue=True
-            )
-            assert self._ordered is not None
-            queue_sizes = self._ordered.queue_sizes
+        if watches_queue := self.system.liveness_reads_counters:
+            search = self._ordered
+            if search is None or search.system.formulas.group or not search.result.complete:
+                system = self._build_system(symmetry=False)
+                self._search_in_order(system, PropertyChecker(system, ()), self.limits)
+                search = self._ordered
+            assert search is not None
+            system, graph, queue_sizes = search.system, search.result, search.queue_sizes
         else:
             system, graph = self._search_without_view(found) or self._search_whole_graph(found)
         self._restore_registers(self._after_assumptions)  # other counters have no value here

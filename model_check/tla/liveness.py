@@ -22,25 +22,12 @@ from ..explore.temporal import (
 )
 from .evaluate.registers import REGISTERS, unsupported_error
 from .evaluate.values import Value, values_equal
-from .side_effects import OBSERVERS, find_helper_call, refuse_tlcget_in_liveness
+from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
-__all__ = ["TlaProperties", "reads_counters"]
+__all__ = ["TlaProperties"]
 
 POLL_EVERY_STATES = 256
-
-
-def reads_counters(system: TlaSystem) -> bool:
-    """Whether a liveness property reads a counter of the search, such as ``TLCGet("queue")``."""
-    machine = system.machine
-    if "TLCGet" not in machine.model.root.facts.used:
-        return False
-    impure = machine.x.impure  # of the search, which these formulas are no part of
-    atoms = [
-        machine.compile_function(formula, steps=of_step) for formula, of_step in system.reader.atoms
-    ]
-    machine.x.impure = impure
-    return find_helper_call(machine, ["get_counter"], *atoms) is not None
 
 
 class TlaProperties:

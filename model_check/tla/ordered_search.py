@@ -27,13 +27,12 @@ __all__ = ["OrderedSearch"]
 class OrderedSearch(Search):
     """With ``duplicates``, or if the model has side effects, steps are repeated as in TLC.
 
-    Afterwards ``exited`` says whether ``TLCSet("exit", TRUE)`` ended the search. If
-    ``watches_queue`` is set, ``queue_sizes`` has for each state the values of ``TLCGet("queue")``
+    Afterwards ``exited`` says whether ``TLCSet("exit", TRUE)`` ended the search. If a liveness
+    property needs it, ``queue_sizes`` has for each state the values of ``TLCGet("queue")``
     with which TLC evaluates temporal formulas there: after expanding it, or a predecessor.
     """
 
     system: TlaSystem
-    watches_queue = False
 
     def __init__(
         self,
@@ -183,7 +182,7 @@ class OrderedSearch(Search):
         return True
 
     def _note_queue_size(self) -> None:
-        if self.watches_queue:
+        if self.system.liveness_reads_counters:
             for number in self._targets:
                 state = self._store.states[number]
                 self.queue_sizes.setdefault(state, set()).add(REGISTERS["queue"])

@@ -20,7 +20,7 @@ from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
 from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
-from .side_effects import needs_reevaluation
+from .side_effects import find_helper_call, needs_reevaluation
 from .temporal import TemporalDecomposer
 
 __all__ = ["TlaState", "TlaSystem", "unwrap"]
@@ -146,6 +146,18 @@ class TlaSystem:
         return self.reevaluates or self.formulas.view is not None
 
     @cached_property
+    def liveness_reads_counters(self) -> bool:
+        """Whether a liveness property reads a counter of the search, as in ``TLCGet("queue")``."""
+        machine = self.machine
+        if "TLCGet" not in machine.model.root.facts.used or not self.liveness:
+            return False
+        impure = machine.x.impure  # of the search, which these formulas are no part of
+        with machine.translating_errors():
+            atoms = [machine.compile_function(f, steps=steps) for f, steps in self.reader.atoms]
+        machine.x.impure = impure
+        return find_helper_call(machine, ["get_counter"], *atoms) is not None
+
+    @cached_property
     def fairness(self) -> tuple[list[Fairness], list[Ltl]]:
         """The specification's WF and SF conditions, and its other temporal conjuncts."""
         model = self.machine.model
@@ -215,6 +227,7 @@ class TlaSystem:
         for the steps out of a state, and calls a visitor before it computes the next."""
         self._starts, ordered, labels = self.machine.in_tlc_order(duplicates=duplicates)
         self._initial = None
+        self._remembers_steps |= self.liveness_reads_counters  # native code cannot build that graph
 
         def for_each_step(source: TlaState, visit: Callable[[Transition], None]) -> None:
             steps: list[Transition] = []

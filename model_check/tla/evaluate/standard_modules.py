@@ -265,6 +265,12 @@ def make_bag(counts: dict[Value, int]) -> Value:
     return function({x: n for x, n in counts.items() if n > 0})
 
 
+def is_bag(b: Value) -> bool:
+    if not isinstance(b, tuple | Function | LazyFunction | UndefinedValue):
+        return False
+    return all(n.__class__ is int and n > 0 for _, n in function_entries(b))
+
+
 def copies_in(b: Value, x: Value) -> int:
     return apply(b, x) if contains(domain(b), x) else 0
 
@@ -297,7 +303,7 @@ def bag_map(op: Operator, b: Value) -> Value:
 
 
 BAGS: dict[str, Operator] = {
-    "IsABag": lambda b: all(n.__class__ is int and n > 0 for _, n in function_entries(b)),
+    "IsABag": is_bag,
     "BagToSet": domain,
     "SetToBag": lambda s: function(dict.fromkeys(expect_set(s), 1)),
     "BagIn": lambda x, b: number(copies_in(b, x)) > 0,
