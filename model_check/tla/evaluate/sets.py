@@ -321,6 +321,13 @@ class Interval(GeneratedSet):
     def __contains__(self, x: object) -> bool:
         return x.__class__ is int and x in self.numbers
 
+    def __eq__(self, other: object) -> bool:
+        if isinstance(other, Interval):
+            return self.numbers == other.numbers
+        return super().__eq__(other)
+
+    __hash__ = LazySet.__hash__
+
     def generate(self) -> Iterator[Value]:
         return iter(self.numbers)
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from ..evaluate.sets import LazySet
-from ..evaluate.values import LazyFunction, Value
+from ..evaluate.values import Function, LazyFunction, Value
 from .heap import NotCompilable
 from .kernel import layout as at
 
@@ -110,12 +110,27 @@ def slots_of(bits: int) -> Iterator[int]:
         bits &= bits - 1
 
 
+def has_large_number(value: Value) -> bool:
+    if isinstance(value, tuple | Function):
+        return any(map(has_large_number, value.values() if isinstance(value, Function) else value))
+    return type(value) is int and abs(value) > at.LARGEST
+
+
+def project_field(records: tuple[Value, ...], field: str) -> tuple[Value, ...] | None:
+    """Return one field of each record; None unless all have it."""
+    if all(isinstance(record, Function) and field in record for record in records):
+        return tuple(record[field] for record in records)
+    return None
+
+
 class TermFactory:
     """Creates and interns terms. ``depth`` is the first slot that no enclosing name uses."""
 
     def __init__(self, depth: int) -> None:
         self.depth = depth
         self.made: dict[object, Term] = {}
+        self.oversized: dict[Term, bool] = {}
+        self.columns: dict[tuple[Term, Term], tuple[Value, ...] | None] = {}
         self.true, self.false = self.constant(True), self.constant(False)
         self.bad = self("bad")
 
@@ -167,12 +182,27 @@ class TermFactory:
             return self.constant(of is self.false)
         return self("not", of)
 
+    def is_log_entry(self, term: Term) -> bool:
+        """Whether this is an element of a constant sequence that the kernel cannot hold, such as a
+        log with timestamps. Its fields are then read from one sequence for each field."""
+        if term.op != "apply" or type(term.args[0].value) is not tuple:
+            return False
+        if (log := term.args[0]) not in self.oversized:
+            self.oversized[log] = has_large_number(log.value)
+        return self.oversized[log]
+
     def application(self, f: Term, key: Term) -> Term:
         if isinstance(f.value, LazyFunction):
             return self.python_call(LazyFunction.apply, f, key)
         if f.op == "tuple" and type(key.value) is int and 0 < key.value <= len(f.args):
             if all(part.op == "slot" for part in f.args):
                 return f.args[key.value - 1]
+        if type(key.value) is str and self.is_log_entry(f):
+            log, index = f.args
+            if (log, key) not in self.columns:
+                self.columns[log, key] = project_field(log.value, key.value)
+            if (column := self.columns[log, key]) is not None:
+                return self.application(self.constant(column), index)
         return self("field" if key.is_constant and not key.is_lazy_set else "apply", f, key)
 
     # ------------------------------------------------------------------------------- names
@@ -189,6 +219,8 @@ class TermFactory:
         if value.op in ("slot", "constant") or value.is_lazy_set or (value.path and not needed):
             return body(value)
         if value.op == "tuple" and all(part.op == "slot" for part in value.args):
+            return body(value)
+        if self.is_log_entry(value):
             return body(value)
         return self("let", value, self.with_next_slot(body), data=(self.depth, int(not needed)))
 

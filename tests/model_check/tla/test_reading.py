@@ -5,6 +5,7 @@ import zlib
 import pytest
 
 from ballotproof.model_check.tla.comments import blank_comments
+from ballotproof.model_check.tla.native.fallback import Fallback
 from ballotproof.model_check.tla.pluscal import describe_stale_translation
 
 from .test_command import run
@@ -95,3 +96,19 @@ def test_options_without_an_effect_on_modules_say_so(tmp_path):
     assert found.exit_code == 0
     assert "--no-cache has no effect" in found.output
     assert "--engine python means the evaluator" in found.output
+
+
+@pytest.mark.parametrize(("last", "code"), [(3, 0), (7, 13)])
+def test_a_log_with_timestamps_is_validated_in_native_code(last, code, tmp_path, monkeypatch):
+    log = tmp_path / "log.ndjson"
+    log.write_text(
+        "".join(f'{{"ts": 1712329729.6, "event": {{"n": {n}}}}}\n' for n in (1, 2, last))
+    )
+    text = rf"""INSTANCE Json
+Log == ndJsonDeserialize("{log.as_posix()}")
+Says(line, value) == line.event.n = value
+Step == n < Len(Log) /\ n' = n + 1 /\ Says(Log[n + 1], n')
+Matched == [](n < Len(Log) => [](TLCGet("queue") = 1 \/ n >= Len(Log)))"""
+    monkeypatch.delattr(Fallback, "append_steps")  # no state is left to the evaluator
+    case = Case("holds", text, "INIT Init NEXT Step PROPERTY Matched CHECK_DEADLOCK FALSE")
+    assert check(case, tmp_path, "--engine", "native").exit_code == code
