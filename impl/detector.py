@@ -66,4 +66,5 @@ class Detector:
 
     def suspects(self, now: float) -> bool:
         """Whether the suspicion level is above the threshold."""
-        return self.phi(now) > self.threshold
+        # Within one interval φ is at most 0.3, and computing it takes longer than a write does.
+        return now - self._last > self.interval and self.phi(now) > self.threshold

@@ -181,8 +181,7 @@ class KeyStore:
             if old.lease:
                 self._detach_lease(old)
             versions.append(kv)
-            overhead = len(key) + VERSION_BYTES
-            self.size += len(value) + overhead
+            self.size += len(value) + (overhead := len(key) + VERSION_BYTES)
             self.history_size += len(old.value) + overhead
             self.changes.append(kv)
         else:

@@ -78,6 +78,8 @@ class Node:
         self.tasks: dict[Waiter, None] = {}
         self.watches: list[Watch] = []
         self.watch_budget = CatchUpBudget()
+        self.store_size = 0
+        """The bytes that count against ``limits.store_bytes``."""
         self.chores: Callable[[], None] = lambda: None
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
@@ -108,14 +110,6 @@ class Node:
     def peers(self) -> dict[NodeId, str]:
         """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
-
-    @property
-    def store_size(self) -> int:
-        """The bytes that count against ``limits.store_bytes``."""
-        size = LEASE_BYTES * len(self.first.machine.state.leases)
-        for replica in self.replicas.values():
-            size += replica.machine.keys.size
-        return size
 
     def seems_alive(self, node: NodeId) -> bool:
         """Guess whether a server is alive. This is only a hint; safety never depends on it."""
@@ -179,7 +173,7 @@ class Node:
         for replica in list(self.replicas.values()):
             replica.fire_timers()
             replica.send_to_leader()
-            if not replica.announce_slow_entries():
+            if (replica.committed or replica.behind) and not replica.announce_slow_entries():
                 replica.apply_committed()
         self._snapshot_if_due()
         output = TurnOutput(self._early, self.records, self._late)
@@ -190,7 +184,8 @@ class Node:
     def on_records_synced(self) -> None:
         for replica, core in self._storing:
             replica.stable = core
-            replica.apply_committed()
+            if replica.committed:
+                replica.apply_committed()
 
     def _snapshot_if_due(self) -> None:
         """Take the snapshots that are due.
@@ -312,5 +307,8 @@ class Node:
         if len(groups) >= len(self.replicas):
             for group in sorted(groups.keys() - self.replicas.keys()):
                 self._open_replica(group, groups[group]).apply_committed()
+        self.store_size = LEASE_BYTES * len(self.first.machine.state.leases)
+        for x in self.replicas.values():
+            self.store_size += x.machine.keys.size
         if self.watches:
             notify(self.watches, replica.machine, before + 1)

@@ -31,7 +31,7 @@ from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .state_machine import MachineFactory
+from .state_machine import MachineFactory, may_touch_many_keys
 from .tasks import Waiter, suspend
 from .trace import Tracer
 
@@ -46,6 +46,8 @@ SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
 
 LEADERLESS_TIMEOUTS = 2
+MANY_KEYS = 20_000
+"""In a smaller store, no entry takes long enough to cause an election."""
 
 NOTICE_MS = 5
 """How long a pure commit notification waits for the next entry, which would carry it anyway."""
@@ -349,9 +351,9 @@ class Replica:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
         and return True: the entry must wait until those messages have left. All servers then stall
         together, and none misses the leader (:meth:`postpone_timeouts`)."""
-        if not (self.committed and self.is_leader):
+        if len(self.machine.keys.versions) <= MANY_KEYS or not self.is_leader:
             return False
-        if not self.machine.may_be_slow(x.entry for x in self.committed if isinstance(x, Applied)):
+        if not any(isinstance(x, Applied) and may_touch_many_keys(x.entry) for x in self.committed):
             return False
         for to, (_, notice) in list(self.notices.items()):
             self._send(to, notice)

@@ -49,6 +49,7 @@ __all__ = [
     "StateMachine",
     "announced_disks",
     "find_commands",
+    "may_touch_many_keys",
 ]
 
 C = TypeVar("C", bound=Command)
@@ -106,7 +107,6 @@ _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
 
-MANY_KEYS = 20_000
 BULK = (b"range_end", *(x.__name__.encode() for x in (Revoke, Expire, Release, Drop)))
 """The names that show in an entry if it has a command on a range or on the keys of a lease."""
 
@@ -122,6 +122,11 @@ def find_commands(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
             operation = _proposal(data).operation
             if isinstance(operation, sessions.Perform):
                 yield from (x for _, x in _commands(operation.command) if isinstance(x, kind))
+
+
+def may_touch_many_keys(entry: Entry) -> bool:
+    """Guess this without decoding the entry. A wrong True costs only a message."""
+    return isinstance(entry.payload, bytes) and any(name in entry.payload for name in BULK)
 
 
 def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
@@ -174,12 +179,6 @@ class StateMachine:
         """Return a function that computes the present :meth:`snapshot`, on any thread."""
         state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
         return lambda: msgpack.encode((state, Raw(encode_keys())))
-
-    def may_be_slow(self, entries: Iterable[Entry]) -> bool:
-        """Guess, without decoding them, whether one of these entries touches many keys."""
-        return len(self.keys.versions) > MANY_KEYS and any(
-            isinstance(x.payload, bytes) and name in x.payload for x in entries for name in BULK
-        )
 
     def earliest_revision(self, span: Span) -> int:
         """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are

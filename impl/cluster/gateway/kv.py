@@ -115,12 +115,13 @@ def try_fast_put(call: RequestContext) -> Put | None:
     request, state = parse_plain_put(call.body), call.node.first.machine.state
     if request is None or not (key := request.key) or not call.service.informed:
         return None
-    try:
-        check_quota(call)
-        if state.access.enabled:
-            state.access.check_permission(call.current_user(), request)
-    except (RequestError, RetryRequest):
+    if call.node.store_size + len(call.body) > call.node.limits.store_bytes:
         return None
+    if state.access.enabled:
+        try:
+            state.access.check_permission(call.current_user(), request)
+        except RequestError:
+            return None
     if state.directory.move is not None or route_span(call, (key, key + b"\0"))[0][1]:
         return None
     return request

@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from ballotproof.impl.cluster import lease_timers, maintenance, node, state_machine, watches
+from ballotproof.impl.cluster import lease_timers, maintenance, node, replica, watches
 from ballotproof.impl.cluster.backup import read_backup, restore_records
 from ballotproof.impl.cluster.durable_state import (
     DurableState,
@@ -257,7 +257,7 @@ def test_servers_that_stall_together_keep_their_leader(late_ms):
 
 
 def test_a_leader_announces_a_large_deletion_before_it_applies_it(monkeypatch):
-    monkeypatch.setattr(state_machine, "MANY_KEYS", 0)
+    monkeypatch.setattr(replica, "MANY_KEYS", 0)
     world, sizes = started(), []
     leader = world.leader()
     world.call(leader, "kv/put", key=b"a")
