@@ -119,10 +119,12 @@ def insert_batch(
     counts: Memory,
     records: Memory,
     total: int,
+    is_hashed: int,
     extra: Memory,
+    tmp: Memory,
 ) -> int:
     """Store the new states among some records as candidates, and replace the hash of each record by
-    the number of its state in memory. Buckets and keys are prefetched some records ahead.
+    the number of its state in memory. Hashes, buckets and keys are prepared some records ahead.
 
     A state is credited to the first action that leads to it from the previous level."""
     size = ld(meta, SIZE)
@@ -134,6 +136,8 @@ def insert_batch(
     ahead = -k
     half = (min(LOOKAHEAD, total) >> 1) * R
     while k < end:
+        if not is_hashed and k + ahead < end:
+            sto(records, k + ahead + HASH, hash_record(records, k + ahead, tmp))
         prefetch(table, 8 * home_bucket(ld(records, min(k + ahead, end - R) + HASH), size))
         prefetch_match(
             keys, actions, table, meta, ld(records, max(min(k + half, end - R), 0) + HASH)
@@ -260,8 +264,7 @@ def expand_thin_levels(
             break
         if takes_new_action(counts, batch_counts, ld(hooks, HOOK_ACTIONS)):
             break
-        hash_records(records, total, tmp)
-        insert_batch(keys, parents, actions, table, meta, counts, records, total, extra)
+        insert_batch(keys, parents, actions, table, meta, counts, records, total, 0, extra, tmp)
         add_step_counts(counts, batch_counts, ld(hooks, HOOK_ACTIONS), 1)
         sto(meta, NEXT, end - first)
         if ld(hooks, HOOK_INSERTED):

@@ -135,7 +135,10 @@ class NativeMemory:
 
     HEADER = 8  # one cache line before the data; its last word holds the word count
 
-    def __init__(self, words: int, *, half: bool = False) -> None:
+    def __init__(self, words: int, *, half: bool = False, sparse: bool = False) -> None:
+        """A ``sparse`` memory is filled from its start, and mostly not far. It begins with small
+        pages."""
+        self._small_bytes = HUGE_PAGE * sparse
         self._kind: Any = ctypes.c_int32 if half else ctypes.c_int64
         size = self._mapping_size(words)
         if hasattr(mmap, "MAP_PRIVATE"):
@@ -160,7 +163,7 @@ class NativeMemory:
         self._size = words
         if len(self._map) >= LARGE_BYTES and hasattr(mmap, "MADV_HUGEPAGE"):
             with suppress(OSError):  # a kernel without huge pages
-                self._map.madvise(mmap.MADV_HUGEPAGE)
+                self._map.madvise(mmap.MADV_HUGEPAGE, self._small_bytes)
 
     def __getitem__(self, at: int) -> int:
         value: int = self._words[at]

@@ -29,13 +29,20 @@ from ..program.batch_store import MOST_VERDICTS, THIN, Hooks, StoreProgram, Verd
 from .store import STATES, Shard
 from .store_interfaces import StateFiles
 
-__all__ = ["Batch", "BatchShard", "BatchStore", "Reference", "SuccessorGenerator"]
+__all__ = [
+    "WORTH_OPTIMISING",
+    "Batch",
+    "BatchShard",
+    "BatchStore",
+    "Reference",
+    "SuccessorGenerator",
+]
 
 ROUND_S = 0.05
 """A round ends after this time, so that limits, progress reports and checkpoints stay timely."""
 ROUND_CANDIDATES = MOST_VERDICTS
 """It also ends after this many new states, which are then still in the processor's cache."""
-BATCH_RECORDS = 1 << 14
+BATCH_RECORDS = 1 << 13
 """A batch should have about this many records."""
 LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 """The states of a batch, unless the generator has just failed on one of them."""
@@ -139,11 +146,9 @@ class BatchStore(Shard):
         number of its state in memory. There must be room for all records."""
         if self.resident_count > WORTH_OPTIMISING:
             self.code.optimise()
-        if not hashed:
-            self.hash_records(batch.records, batch.size, self.scratch)
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
-            batch.size, self.auxiliary_memory,
+            batch.size, hashed, self.auxiliary_memory, self.scratch,
         )  # fmt: skip
 
     def candidate_parents(self) -> list[int]:
@@ -263,13 +268,12 @@ class BatchShard(BatchStore):
     def _expand_with_reference(self) -> None:
         batch = self._reference.expand_state(self.expanded_count)
         if self.has_room_for(batch.size):
-            self.hash_records(batch.records, batch.size, self.scratch)
-            self.commit(batch)
+            self.commit(batch, hashed=False)
             self.blocked, self._round_start = False, batch.end
 
-    def commit(self, batch: Batch) -> None:
-        """Insert the next batch of the frontier, whose records are hashed, and count its steps."""
-        self.insert(batch, hashed=True)
+    def commit(self, batch: Batch, *, hashed: bool) -> None:
+        """Insert the next batch of the frontier, and count its steps."""
+        self.insert(batch, hashed=hashed)
         self._add_step_counts(self.counts, batch.counts, self.generator.action_count, 1)
         self._reference.on_inserted(batch)
         self.meta[Meta.NEXT] = batch.end
@@ -367,7 +371,8 @@ class _Round:
                 first, end = self._assign()
             while first < end:
                 batch = shard.generator.expand(thread, self.rows, self.parents, first, end)
-                shard.hash_records(batch.records, batch.size, shard.scratch)
+                if self.threads > 1:  # one thread hashes while it inserts, in one pass
+                    shard.hash_records(batch.records, batch.size, shard.scratch)
                 with turn:
                     while shard.meta[Meta.NEXT] != first and not self.stopped:
                         turn.wait()
@@ -400,7 +405,7 @@ class _Round:
         if not shard.has_room_for(batch.size):
             return False
         shard.most_new = max(shard.most_new, self.threads * batch.size)
-        shard.commit(batch)
+        shard.commit(batch, hashed=self.threads > 1)
         if batch.end < end:  # narrow down the state at which the generator fails
             shard.blocked = end - batch.end == 1
             shard.batch_states = max(1, min(end - batch.end, LEAST_BATCH) >> 3)

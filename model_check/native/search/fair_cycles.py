@@ -19,7 +19,7 @@ __all__ = ["FairCycleFinder", "compile_cycle_kernel"]
 FIND = "graph_find_fair_component"
 
 
-def compile_cycle_kernel() -> Code:
+def compile_cycle_kernel() -> Compiled:
     """Return the cycle detection alone, for a graph that another program builds."""
     constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
     functions = kernel_functions("cycles")

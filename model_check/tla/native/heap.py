@@ -55,10 +55,10 @@ class Heap:
         """The memory of the values and their hash table."""
         return 4 * self.words[at.HEAP_USED] + (8 << (self.words[at.VALUES] & 63))
 
-    def allocate(self, words: int) -> int:
+    def allocate(self, words: int, *, sparse: bool = True) -> int:
         """Allocate zeroed words, and return their address."""
         try:
-            memory = NativeMemory(words)
+            memory = NativeMemory(words, sparse=sparse)
         except (OSError, ValueError, OverflowError) as error:
             raise MemoryError from error
         self.held[memory.address] = memory
@@ -71,7 +71,7 @@ class Heap:
         """
         if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
             return self.allocate(words)
-        memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8))
+        memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8, sparse=False))
         skipped = -memory.address % HUGE_PAGE
         for word in range(0, words, HUGE_PAGE // 8):
             memory[skipped // 8 + word] = 0

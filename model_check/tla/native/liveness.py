@@ -20,7 +20,8 @@ from ....spec.lang.errors import Span
 from ...explore.search import CycleCandidates
 from ...explore.temporal import Ltl
 from ...native.machine.interface import ROWS, GraphCounter
-from ...native.machine.runtime import Code
+from ...native.machine.runtime import Compiled
+from ...native.search.batch import WORTH_OPTIMISING
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.evaluator import State
 from ..evaluate.values import Value, values_equal
@@ -38,6 +39,8 @@ __all__ = ["NativeLiveness"]
 NODE_BYTES = 64
 """The memory of a node of the product, without its edges."""
 LEAST_LABELS = 1 << 16
+SPARE = 4
+"""The address space for a product is this many times its need, so that the next one fits too."""
 FEW_STATES = 1000
 """Among this many states, the evaluator looks for a short counterexample without help."""
 
@@ -54,6 +57,7 @@ class NativeLiveness:
         self.states = LazyStates(self.stored)
         self._strong = 0  # the bits of the actions with strong fairness
         self._has_fairness: bool | None = None
+        self._finder: FairCycleFinder | None = None
 
     def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
         """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
@@ -72,8 +76,20 @@ class NativeLiveness:
         return CycleCandidates(True, self.states, self.states)
 
     @cached_property
-    def _cycle_kernel(self) -> Code:
+    def _cycle_kernel(self) -> Compiled:
         return compile_cycle_kernel()
+
+    def _reserve_finder(self, nodes: int, arcs: int, poll: Callable[[], None]) -> FairCycleFinder:
+        """Return the memories for a product. Those of the last one are used again if they suffice,
+        because the system takes as long to provide fresh pages as the kernel takes to fill them."""
+        if nodes > WORTH_OPTIMISING:
+            self._cycle_kernel.optimise()
+        finder, self._finder = self._finder, None
+        if finder is None or len(finder.order) < nodes or len(finder.edges) < 2 * arcs + 2:
+            del finder
+            finder = FairCycleFinder(self._cycle_kernel, SPARE * nodes, SPARE * arcs, poll)
+        self._finder = finder
+        return finder
 
     def _reallocate(self, register: int, words: int) -> None:
         self.heap.release(self.words[register])
@@ -129,7 +145,7 @@ class NativeLiveness:
             raise NotCompilable("so little memory")
         self._mark_atoms(automaton.atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
-        finder = FairCycleFinder(self._cycle_kernel, nodes, arcs, poll)
+        finder = self._reserve_finder(nodes, arcs, poll)
         memory, labels = self._cycle_kernel.allocate, max(LEAST_LABELS, 1 << nodes.bit_length())
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))

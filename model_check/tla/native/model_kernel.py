@@ -157,6 +157,7 @@ class ModelKernel:
         words[at.STEPS] = allocate(steps * step_bytes // 8 + at.SLACK)
         words[at.RECORDS] = allocate(steps * record_bytes // 8 + at.SLACK)
         words[at.ORDER] = allocate(steps // 2 + at.SLACK)
+        words[at.SUMMARIES] = allocate(steps // 2 + at.SLACK)
         words[at.PARENTS] = self.program.reserve_words(at.LANES * self.width // 2 + at.SLACK)
         words[at.POSITIONS] = self.program.reserve_words(at.LANES // 2 + at.SLACK)
         for register in (at.TALLY, at.TOTALS):
@@ -290,7 +291,7 @@ class ModelKernel:
         computed them; otherwise the evaluator did."""
         self.set_levels(1, 1)
         init, formulas = self.term(self.machine.compile_initial()), self.formulas
-        self.words[at.INIT] = self.program.compile_action(init)
+        self.words[at.INIT] = self.program.compile_initial(init)
         alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
         if not alone and init.cost >= LONG_INIT and self._divide_initial_states():
             return True

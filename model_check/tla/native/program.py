@@ -26,6 +26,8 @@ MOST_OWNED = 1 << 26
 MOST_PATHS = 3
 """If more parts of a variable are read, the whole variable is the memoisation key."""
 MOST_GUARDS = 30
+MOST_SERIAL = 12
+"""A loop over a constant set of this size takes one element at a time for all lanes."""
 
 Keys = tuple[Term, ...]
 
@@ -36,7 +38,8 @@ MADE_OF = {
     "image": at.IMAGE | SETS, "function": at.MAP | SETS,
 }  # fmt: skip
 WORK = {
-    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 4, "has": 3, "loop": 6, "put": 6,
+    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 4, "has": 3, "loop": 6,
+    "constant_loop": 2, "put": 6,
     "with": 12, "cup": 25, "sifted": 20, "subset": 12, "merge": 50, "ordered": 6, "exchanged": 8,
     "watched": 50, "built": 4, "same": 2, "compared": 2, "python": 10_000,
 }  # fmt: skip
@@ -65,6 +68,7 @@ class NodeProgram:
         self.action_numbers = [0]  # for each label; labels with the same name are one action
         self.chunk, self.used = 0, CHUNK
         self.owned = 0
+        self.has_many_lanes = True  # false for Init, whose loops have to fill the lanes
         heap.words[at.EVERY] = self.store_bytes(array("i", range(at.LANES)).tobytes())
         heap.words[at.LEVELS] = self.reserve_words(2 * at.COLUMN // 8)
         self.constant_slot(at.BAD)
@@ -75,7 +79,7 @@ class NodeProgram:
         """Allocate a thread's working memory, and a share of ``room`` bytes for its results."""
         heap, width, arena = self.heap, self.width, min(room // 128, 1 << 26)
         words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
-        words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS)
+        words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS, sparse=False)
         words[at.OWN] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
         words[at.ARENA] = words[at.OWN] + MOST_OWNED
         words[at.ARENA_END] = words[at.ARENA] + 8 * arena
@@ -233,13 +237,42 @@ class NodeProgram:
             return self.t.constant(next(iter(s.value)))
         return s.args[0] if s.op == "set" and len(s.args) == 1 else None
 
-    def compile_loop(self, term: Term, body: int, what: int) -> int:
+    def compile_loop(self, term: Term, body: int, what: int, *guard: int) -> int:
         (slot,) = term.data
         read = [at.SLOTS + i for i in slots_of(term.args[1].slots) if i != slot]
-        operands = self.operand(term.args[0]), body
+        operands = self.operand(term.args[0]), body, *guard
+        op = "constant_loop" if self.is_serial(term) else "loop"
         return self.emit_node(
-            "loop", operands, at.SLOTS + slot, self.store_words([len(read), *read]), what
+            op, operands, at.SLOTS + slot, self.store_words([len(read), *read]), what
         )
+
+    def is_serial(self, loop: Term) -> bool:
+        """Whether a loop is a quantifier or an action that takes one element at a time."""
+        over = loop.args[0].value
+        if loop.op not in ("any", "all") or not isinstance(over, frozenset):
+            return False
+        if loop.acts and not self.has_many_lanes:
+            return False
+        return 0 < len(over) <= MOST_SERIAL and self.encode_value(over) != at.BAD
+
+    def compile_action_loop(self, term: Term) -> int:
+        """Compile ``\\E`` in an action. Its first guards get a loop of their own if they read far
+        fewer slots than the rest, whose bindings are then copied only where those guards hold."""
+        t, (over, body) = self.t, term.args
+        slots, guards = 0, list[Term]()
+        for part in body.args if body.op == "and" and not self.is_serial(term) else ():
+            slots |= part.slots
+            if part.acts or 2 * slots.bit_count() > body.slots.bit_count():
+                break
+            guards.append(part)
+        if not guards:
+            return self.compile_loop(term, self.compile_action(body), at.EACH | SETS)
+        guard, rest = t.conjunction(*guards), t.conjunction(*body.args[len(guards) :])
+        test = self.compile_loop(
+            t("filter", over, guard, data=term.data), self.boolean_operand(guard), 0
+        )
+        loop = t("any", over, rest, data=term.data)
+        return self.compile_loop(loop, self.compile_action(rest), at.EACH | SETS, test)
 
     def encode_value(self, value: Value) -> int:
         try:
@@ -323,6 +356,14 @@ class NodeProgram:
             self.actions[term] = self.compile_action_uncached(term)
         return self.actions[term]
 
+    def compile_initial(self, term: Term) -> int:
+        """Compile an action that starts from a single lane."""
+        self.has_many_lanes = False
+        try:
+            return self.compile_action(term)
+        finally:
+            self.has_many_lanes = True
+
     def compile_action_uncached(self, term: Term) -> int:
         args, data = term.args, term.data
         match term.op:
@@ -349,7 +390,7 @@ class NodeProgram:
                 operands = self.operand(args[0]), self.compile_action(args[1])
                 return self.emit_node("let", operands, at.SLOTS + data[0], data[1], True)
             case "any":
-                return self.compile_loop(term, self.compile_action(args[1]), at.EACH | SETS)
+                return self.compile_action_loop(term)
             case _:
                 assert term.op == "or"
                 starts = range(0, len(args), MOST_GUARDS)

@@ -17,6 +17,7 @@ from ...explore.resources import Resources
 from ...explore.search import Limits, Path, Report, Stopped, StopReason
 from ...native.lower.fingerprints import Fingerprinter
 from ...native.machine.interface import NEVER, Meta, Status
+from ...native.machine.resident_memory import release_library_pages
 from ...native.machine.runtime import Compiled
 from ...native.program.batch_store import STORE_FUNCTIONS, build_store_program
 from ...native.search import thin_levels
@@ -42,8 +43,6 @@ if TYPE_CHECKING:
 
 __all__ = ["TlaSearch"]
 
-SHED_BYTES = 16 << 20
-"""Under a memory limit, the compiler gives back its memory when states take this much."""
 NEEDS_MEMORY = "liveness checking needs all states in memory"
 REKEYED = 64
 """A resumed search computes the keys of this many stored states again."""
@@ -114,6 +113,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             marks = Fingerprinter(program.key_packing, seed, size)
         code = Compiled(program.text, exported=STORE_FUNCTIONS)
         if resources.memory_bytes is not None:
+            code.optimise()  # later, the compiler's memory would count as that of the search
             code.free_compiler_memory()
         kernel.connect(program.record)
         shard = BatchShard(code, program, marks, kernel, self)
@@ -248,13 +248,12 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.resources.memory_bytes is None:
             return kernel_bytes
         used = self.shard.used_bytes()
-        if used > SHED_BYTES:
-            self.code.free_compiler_memory()
         return max(kernel_bytes, process_bytes() - self.budget.base - used)
 
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
             raise Stopped(StopReason.MEMORY, NEEDS_MEMORY)
+        release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile
         if self.graph is not None:
             self.graph.discard()
             self.graph = None

@@ -229,26 +229,34 @@ class TermFactory:
             return body()
         return self.let(values[0], lambda x: self.let_all(values[1:], lambda *xs: body(x, *xs)))
 
-    def loop(self, op: str, over: Term, body: Callable[[Term], Term]) -> Term:
+    def loop(self, op: str, over: Term, body: Callable[[Term], Term], bag: int = 0) -> Term:
         """Build one of the LOOPS.
 
         Its set is bound to a name, by which results are memoised. If the body first tests the
         element alone, such as the type of a message, the set is filtered first: the result is the
-        same in many states.
+        same in many states. Before that, an action over the domain of a function, whose slots are
+        ``bag``, filters by what it first asks of that function. Many actions share that filter,
+        such as "at least one copy of the message is left".
         """
         if not over.path and not over.is_lazy_set and over.op != "tuple":
-            return self.let(over, lambda named: self.loop(op, named, body))
+            bag = over.slots if over.op == "domain" else 0
+            return self.let(over, lambda named: self.loop(op, named, body, bag))
         made, slot = self.with_next_slot(body), self.depth
-
-        def loop_over(elements: Term, inside: Term) -> Term:
-            listed = self("ordered", elements) if op == "choose" else elements
-            return self(op, listed, inside, data=(slot,))
-
         joined = "or" if op == "all" else "and"
-        parts = made.args if made.op == joined else (made,)
-        own = next((i for i, p in enumerate(parts) if p.acts or p.slots & ~(1 << slot)), 0)
-        if not own or op not in ("any", "all", "choose", "filter"):
-            return loop_over(over, made)
-        sieve, rest = self.junction(joined, parts[:own]), self.junction(joined, parts[own:])
-        left = self("filter", over, self.negation(sieve) if op == "all" else sieve, data=(slot,))
-        return self("let", left, loop_over(self.slot(slot), rest), data=(slot, 1))
+
+        def loop_over(elements: Term, inside: Term, filters: list[int]) -> Term:
+            """``filters`` are, for each filter, the slots that its tests may read."""
+            if not filters:
+                listed = self("ordered", elements) if op == "choose" else elements
+                return self(op, listed, inside, data=(slot,))
+            parts, read = inside.args if inside.op == joined else (inside,), filters[0]
+            own = next((i for i, p in enumerate(parts) if p.acts or p.slots != read), 0)
+            if not own:
+                return loop_over(elements, inside, filters[1:])
+            sieve, rest = self.junction(joined, parts[:own]), self.junction(joined, parts[own:])
+            test = self.negation(sieve) if op == "all" else sieve
+            left = self("filter", elements, test, data=(slot,))
+            return self("let", left, loop_over(self.slot(slot), rest, filters[1:]), data=(slot, 1))
+
+        filters = [bag | 1 << slot] * bool(bag and made.acts) + [1 << slot]
+        return loop_over(over, made, filters if op in ("any", "all", "choose", "filter") else [])

@@ -14,8 +14,8 @@ from .control import evaluate_into, evaluate_node
 from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
 from .threads import main_thread
-from .values import copy, fill, items_equal
-from .words import div, ld, ld32, st8, sto, sto32
+from .values import copy, fill
+from .words import div, ld, ld32, prefetch, st8, sto, sto32
 
 
 def count_batches(count: int) -> int:
@@ -34,9 +34,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     by parent. Return how many are listed, or -1 for a ``deadlock`` if that is checked."""
     tally = ld(m, at.TALLY)
     order = ld(m, at.ORDER)
-    rows = step_at(m, 0)
-    stride = ld(m, STEP_BYTES)
-    width = ld(m, WIDTH)
+    summaries = ld(m, at.SUMMARIES)
     keeps_all = ld(m, at.STUTTERS)
     ends = ld(m, at.STACK)
     fill(tally, 0, 6 * ld(m, at.ACTIONS))
@@ -47,16 +45,15 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
         if ld32(ends, lane) == done and deadlock:
             sto(m, at.STUCK, ld32(ld(m, at.POSITIONS), lane) + 1)
             return -1
-        parent = ld(m, at.PARENTS) + 4 * width * lane
         for i in range(done, ld32(ends, lane)):
             step = ld32(order, i)
-            row = rows + stride * step
-            own = tally + 24 * ld32(row, -1)
+            summary = ld32(summaries, step)
+            own = tally + 24 * (summary >> at.ACTION_SHIFT)
             sto(own, 0, ld(own, 0) + 1)
             sto(own, 1, ld(own, 1) + (ld(own, 2) != lane + 1))
             sto(own, 2, lane + 1)
             sto32(order, changing, step)
-            changing += keeps_all | 1 - items_equal(row, parent, width)
+            changing += keeps_all | summary >> at.CHANGES_BIT & 1
         done = ld32(ends, lane)
     return changing
 
@@ -120,6 +117,7 @@ def append_records(m: int, listed: int, positions: int) -> None:
     size = ld(m, at.RECORD_BYTES)
     record = ld(m, at.RECORDS) + size * ld(m, at.RECORDS_USED)
     for i in range(listed):
+        prefetch(rows + stride * ld32(order, i + 12), 0)
         row = rows + stride * ld32(order, i)
         if offset:
             sto32(copy(record, row + 4 * width, key_width), 0, 0)

@@ -59,9 +59,9 @@ COPIED = range(48, 80)
 (
     OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
-    STEPS, STEPS_USED, STEPS_ROOM, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
+    STEPS, STEPS_USED, STEPS_ROOM, SUMMARIES, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
     TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED,
-) = range(88, 120)  # fmt: skip
+) = range(88, 121)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)
@@ -92,6 +92,9 @@ BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # The half words before the state of a step in the buffer: the lane of its parent, and its action.
 STEP_HEAD = 2
+# SUMMARIES has both again in half a word, with a bit for whether the step changes the state. Steps
+# are sorted and counted by these, without a pass over the whole buffer.
+CHANGES_BIT, ACTION_SHIFT = LANE_BITS, LANE_BITS + 1
 
 # The members of native.program.batch_store.Verdict.
 IS_INSIDE, IS_OUTSIDE, IS_UNDECIDED = range(3)
@@ -117,6 +120,7 @@ SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
 # How a loop combines the results of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
 MOST_ELEMENTS = 4 * LANES
+FEWEST_SERIAL = 24  # lanes for which a quantifier over a constant set takes one element at a time
 
 # The counters and the table of a memoising node.
 ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)

@@ -4,14 +4,16 @@ So a few large sets use the lanes as well as many small ones. The first operand 
 and the second is the body. X is the slot of the element. Y lists the other slots that the body
 reads, after their number. The low byte of Z says how the results are combined, and the bits above
 it which kinds of value may be iterated over.
+
+The loop of an action may have a third operand, a loop whose body is the guard of that action.
 """
 
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_not_equal_to
-from .control import evaluate_into, evaluate_operand
-from .layout import BAD, COLUMN, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
+from .columns import lanes_equal_to, lanes_not_equal_to
+from .control import evaluate_into, evaluate_node, evaluate_operand
+from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
 from .threads import thread_index
 from .values import (
     clear_queue,
@@ -21,6 +23,7 @@ from .values import (
     finish_draft,
     finish_set_draft,
     intern_queue,
+    item,
     items,
     kind,
     next_draft,
@@ -123,6 +126,28 @@ def collect_results(
     intern_queue(m, queue, waiting, out)
 
 
+def keep_guarded_elements(
+    m: int, guard: int, elements: int, owners: int, total: int, found: int
+) -> int:
+    """Drop the elements for which the body of the loop ``guard`` is false, and count the others.
+    That needs fewer bindings than the action that it guards."""
+    evaluate_bodies(m, guard, elements, owners, total, found)
+    kept = 0
+    for part in range(total + LANES - 1 >> at.LANE_BITS):
+        first = LANES * part
+        chosen = found + 4 * total + at.SLACK
+        count = min(total - first, LANES)
+        count = lanes_not_equal_to(found + 4 * first, FALSE, ld(m, at.EVERY), count, chosen)
+        for j in range(count):
+            i = first + ld32(chosen, j)
+            sto32(elements, kept, ld32(elements, i))
+            sto32(owners, kept, ld32(owners, i))
+            kept += 1
+            if ld32(found, i) == BAD:
+                sto(m, at.FAILED, 1)
+    return kept
+
+
 def run_loop_range(
     m: int, n: int, over: int, lanes: int, count: int, low: int, high: int, out: int, free: int
 ) -> None:
@@ -143,6 +168,8 @@ def run_loop_range(
             total += more
             taken += 1
         found = owners + 4 * total + at.SLACK
+        if ld(n, COUNT) > 2:
+            total = keep_guarded_elements(m, ld(n, OPERANDS + 2), free, owners, total, found)
         if what == at.EACH and 0 < ld(m, at.UNDIVIDED) <= total:
             evaluate_thread_share(m, n, free, owners, total, found)
         else:
@@ -187,3 +214,28 @@ def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     for i in range(count if what == at.CHOOSE else 0):
         if ld32(out, ld32(lanes, i)) == usual:
             sto32(out, ld32(lanes, i), BAD)
+
+
+def do_constant_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Run a quantifier or an action over a small constant set that is not empty, one element after
+    the other. The lanes keep their numbers, so no bindings are copied."""
+    what = ld(n, Z) & 255
+    if what != at.EACH and count < at.FEWEST_SERIAL:
+        do_loop(m, n, lanes, count, out, free)
+        return
+    s = ld32(ld(m, ld(n, OPERANDS)), 0)
+    before = ld(m, ld(n, X))
+    sto(m, ld(n, X), free)
+    left = free + COLUMN
+    j = 0
+    while count and j < size(m, s):
+        first = ld32(lanes, 0)
+        fill(free + 4 * first, item(m, s, j), ld32(lanes, count - 1) + 1 - first)
+        if what == at.EACH:
+            evaluate_node(m, ld(n, OPERANDS + 1), lanes, count, out, left)
+        else:
+            evaluate_into(m, ld(n, OPERANDS + 1), lanes, count, out, left + COLUMN)
+            count = lanes_equal_to(out, TRUE if what == at.ALL else FALSE, lanes, count, left)
+            lanes = left
+        j += 1
+    sto(m, ld(n, X), before)

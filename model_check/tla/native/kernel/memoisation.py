@@ -8,6 +8,7 @@ earlier one. A table that saves less work than it costs is suspended for a while
 from __future__ import annotations
 
 from . import layout as at
+from .columns import lanes_equal_to
 from .control import evaluate_into, evaluate_operands
 from .layout import BAD, COUNT, OPERANDS, X
 from .threads import main_thread
@@ -24,10 +25,10 @@ def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, t
         lane = ld32(lanes, i)
         a = ld32(key, lane)
         entry = load_acquire(table, lshr(mix_hash(0, a), 40) & mask) ^ a << 32
+        entry &= -(lshr(entry, 32) == 0)
         sto32(out, lane, entry)
-        sto32(to, missed, lane)
-        missed += 0 if 0 < entry < 1 << 32 else 1
-    return missed
+        missed |= entry == BAD
+    return lanes_equal_to(out, BAD, lanes, count, to) if missed else 0
 
 
 def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, out: int) -> int:
@@ -43,7 +44,10 @@ def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, o
 def look_up_results(
     books: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
 ) -> int:
-    """List and count the lanes whose results are not known. Specialised for widths 3 to 5."""
+    """List and count the lanes whose results are not known. Specialised for widths 3 to 5.
+
+    They are listed in a second pass, so that no address in this loop waits for a table entry.
+    """
     table = ld(books, at.TABLE)
     mask = ld(books, at.MASK)
     first = ld(keys, 1)
@@ -70,11 +74,10 @@ def look_up_results(
         differs |= ld32(entry, 4) ^ d if width > 4 else 0
         for j in range(5, width):
             differs |= ld32(entry, j) ^ ld32(ld(keys, j), lane)
-        v = ld32(entry, 0)
+        v = ld32(entry, 0) & -(differs == 0)
         sto32(out, lane, v)
-        sto32(to, missed, lane)
-        missed += (differs != 0) | (v == BAD)
-    return missed
+        missed |= v == BAD
+    return lanes_equal_to(out, BAD, lanes, count, to) if missed else 0
 
 
 def do_recall(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

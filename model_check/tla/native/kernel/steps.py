@@ -64,17 +64,22 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     parents = ld(m, at.PARENTS)
     stride = ld(m, STEP_BYTES)
     width = ld(m, WIDTH)
+    summaries = ld(m, at.SUMMARIES) + 4 * used
+    action = ld(n, at.X)
     for i in range(count):
         row = rows + stride * i
         origin = ld32(origins, ld32(lanes, i))
         sto32(row, -2, origin)
-        sto32(row, -1, ld(n, at.X))
+        sto32(row, -1, action)
+        sto32(summaries, i, origin | action << at.ACTION_SHIFT)
         copy(row, parents + 4 * width * origin, width)
     for j in range(1, ld(n, at.COUNT)):
         values = evaluate_operand(m, n, j, lanes, count, free)
         to = rows + 4 * ld(ld(n, at.Y), j - 1)
         for i in range(count):
             v = ld32(values, ld32(lanes, i))
+            changes = v != ld32(to + stride * i, 0)
+            sto32(summaries, i, ld32(summaries, i) | changes << at.CHANGES_BIT)
             sto32(to + stride * i, 0, v)
             if v == BAD:
                 sto(m, at.FAILED, 1)
@@ -140,17 +145,16 @@ def evaluate_constant(m: int, x: int) -> int:
 def order_by_parent(m: int, count: int, ends: int) -> None:
     """List the steps in ORDER, sorted by their ``count`` parents (a counting sort). ``ends`` gets
     the end of each parent's steps."""
-    origins = ld(m, at.STEPS)
-    stride = ld(m, STEP_BYTES)
+    summaries = ld(m, at.SUMMARIES)
     order = ld(m, at.ORDER)
     fill(ends, 0, count + 1)
     for i in range(ld(m, at.STEPS_USED)):
-        lane = ld32(origins + i * stride, 0) + 1
+        lane = (ld32(summaries, i) & at.LANES - 1) + 1
         sto32(ends, lane, ld32(ends, lane) + 1)
     for lane in range(count):
         sto32(ends, lane + 1, ld32(ends, lane + 1) + ld32(ends, lane))
     for i in range(ld(m, at.STEPS_USED)):
-        lane = ld32(origins + i * stride, 0)
+        lane = ld32(summaries, i) & at.LANES - 1
         place = ld32(ends, lane)
         sto32(order, place, i)
         sto32(ends, lane, place + 1)
