@@ -63,6 +63,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         help="a checkout of it, to be measured beside; BALLOTPROOF_MYPYVY names one too",
     )
     parser.add_argument("--examples", type=Path, metavar="FOLDER", help="of tlaplus/Examples")
+    parser.add_argument("--checkouts", type=Path, metavar="FOLDER", help="of real models")
+    parser.add_argument("--tlc-class-path", metavar="JARS", help="of a current TLC, for those")
     parser.add_argument("--write", action="store_true", help=f"update {TABLE.name} of the docs")
     given = parser.parse_args(arguments)
     unknown = [x for x in given.row if x not in ROWS]
@@ -70,7 +72,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
         parser.error(f"there is no row {', '.join(unknown)}; there are {', '.join(ROWS)}")
     try:
         mypyvy = mypyvy_folder(given.mypyvy)
-        settings = Settings(given.repeats, given.tlc, given.seeds, mypyvy, given.examples)
+        settings = Settings(
+            given.repeats,
+            given.tlc,
+            given.seeds,
+            mypyvy,
+            given.examples,
+            given.checkouts,
+            given.tlc_class_path,
+        )
         for name in given.row or ROWS:
             start_s = time.monotonic()
             rows = ROWS[name](settings)

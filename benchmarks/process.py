@@ -76,7 +76,13 @@ def run(
     return Took(output, wall_s, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * unit)
 
 
-def ours(*arguments: str, variables: Mapping[str, str] | None = None) -> Took:
+def ours(
+    *arguments: str, variables: Mapping[str, str] | None = None, accepted: tuple[int, ...] = (0,)
+) -> Took:
     """The command line of ballotproof, as a user starts it: with Python's own cache of modules."""
     given = {BYTECODE: "", **(variables or {})}
-    return run([Path(sys.executable).with_name("ballotproof"), *arguments], variables=given)
+    return run(
+        [Path(sys.executable).with_name("ballotproof"), *arguments],
+        variables=given,
+        accepted=accepted,
+    )

@@ -20,6 +20,8 @@ class Settings:
     seeds: int = 10
     mypyvy: Path | None = None
     examples: Path | None = None
+    checkouts: Path | None = None
+    tlc_class_path: str | None = None
 
 
 @dataclass(frozen=True)

@@ -53,9 +53,6 @@ __all__ = [
 M = TypeVar("M", Model, TlaModel)
 Loaded = LoadedModel[Any]
 
-WORTH_WALKING = 500_000
-"""From this many steps on, AUTO walks in native code. The walks of a seed depend on the engine."""
-
 
 def check(
     model: AnyModel,
@@ -192,7 +189,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
     assert walks is not None
     if plan.engine is Engine.NATIVE:
         return loaded.walk_natively()
-    if plan.engine is Engine.AUTO and walks.number * walks.steps >= WORTH_WALKING:
+    if plan.engine is Engine.AUTO and walks.number * walks.steps >= loaded.least_native_walk_steps:
         try:
             return loaded.walk_natively()
         except Unsupported as reason:

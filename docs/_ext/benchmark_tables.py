@@ -23,7 +23,7 @@ MEASURED = Path(__file__).resolve().parents[1] / "reference" / "measured.inc"
 DEFAULT_REPEATS = 3
 
 TABLE = re.compile(r"(?m)^Made by `(python -m benchmarks ([\w-]+).*?)` on (.*):\n\n((?:\|.*\n)+)")
-SPEEDUP = re.compile(r"(?m)^\| (.*) \| ([\d.]+) times(?: \([\d.-]+\))? in wall time")
+SPEEDUP = re.compile(r"(?m)^\| (.*) \| ([\d.]+) times(?: \([\d.-]+\))? in (?:wall|CPU) time")
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ class Table:
         return f"{{.facts}}\n{runs} of `{self.command}` on {self.machine}:\n\n{rows}"
 
     def list_speedups(self) -> dict[str, float]:
-        """Return the ratio of wall times for each model on which the other tool has finished."""
+        """Return the first ratio of times for each model on which the other tool has finished."""
         return {
             model: float(ratio)
             for model, ratio in SPEEDUP.findall(self.markdown)

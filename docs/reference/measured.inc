@@ -8,6 +8,17 @@ Made by `python -m benchmarks tla --repeats 1` on Linux, Intel(R) Xeon(R) Proces
 | Raft, 140,495 states | 65 times in wall time, 73 in CPU time: 0.47 s, TLC 30.7 s |
 | TLA+ modules beside TLC, one worker each, median of 3 | 50 times in wall time, 59 in CPU time |
 
+Made by `python -m benchmarks real-simulation --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| pingcap+tla-plus/CollapseRollbacks/Test2 | 205 times in CPU time: 1,194,662 steps a second, TLC 5,839 |
+| pingcap+tla-plus/Percolator/Test2 | 119 times in CPU time: 1,720,004 steps a second, TLC 14,435 |
+| Cjen1+consensus-tlaplus/Paxos/MC | 55 times in CPU time: 1,598,801 steps a second, TLC 29,132 |
+| Vanlightly+table-formats-tlaplus/hudi/v5_spec/basic_cow/hudi | 271 times in CPU time: 511,223 steps a second, TLC 1,886 |
+| pingcap+tla-plus/DistributedTransaction/Test5 | 547 times in CPU time: 286,800 steps a second, TLC 525 |
+| simulation of real models beside TLC, median of 5 | 205 times in CPU time; worst 55 |
+
 Made by `python -m benchmarks ten-short` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |

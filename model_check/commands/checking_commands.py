@@ -291,7 +291,7 @@ def simulate(**given: Any) -> int:
 
     Use this for models that are too large to explore. Walks prove nothing, so the best exit code is
     14. A counterexample is shortened before it is shown. The printed seed reproduces the walks on
-    the same engine. From half a million steps on, --engine auto uses native code.
+    the same engine. From half a million steps on (TLA+: 20,000), --engine auto uses native code.
 
     \b
     Examples:

@@ -64,6 +64,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     """
 
     walks_check_all_initial_states = True
+    least_native_walk_steps = 20_000  # nothing is compiled for the model
 
     def __init__(self, settings: TlaModel, plan: Plan) -> None:
         super().__init__(plan, EVALUATOR)
