@@ -46,7 +46,7 @@ TIMED = {
     "check": SEARCH
     | {
         "native.search.probe.ActionWitnesses.update": 1,
-        "native.search.long_run._Graph.validate": 1,
+        "native.search.liveness._StateGraph.validate": 1,
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "languages.python.LoadedProtocol.measure_coverage": -1,
     },

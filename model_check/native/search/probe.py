@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import Any
 
 from ...backends.interpret import Interpreter
@@ -135,18 +133,20 @@ class ActionWitnesses:
         meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch)
         counts, recount = code.allocate(5 * stored.source.actions), code.function("recount_steps")
 
-        def enables(action: int, keys: Any, parents: Any, start: int, last: int) -> bool:
-            meta[Meta.NEXT], counts[action] = start, 0
-            recount(keys, parents, meta, counts, scratch, last + 1)
-            return bool(counts[action])
+        def first_enabling(action: int, keys: Any, parents: Any, low: int, high: int) -> int:
+            while high - low > 1:
+                middle = (low + high) // 2
+                meta[Meta.NEXT], counts[action] = low, 0
+                recount(keys, parents, meta, counts, scratch, middle)
+                low, high = (low, middle) if counts[action] else (middle, high)
+            return low
 
         for number, keys, parents, start, end in _chunks(shard, first):
             before = [counts[action] for action in wanted]
             meta[Meta.NEXT] = start
             recount(keys, parents, meta, counts, scratch, end)
             for action in [a for a, old in zip(wanted, before, strict=True) if counts[a] > old]:
-                has_one = partial(enables, action, keys, parents, start)
-                offset = bisect_left(range(start, end), True, key=has_one)
+                offset = first_enabling(action, keys, parents, start, end) - start
                 self.found[action] = stored.state(shard, number + offset)
                 wanted.remove(action)
             if not wanted:
