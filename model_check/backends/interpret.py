@@ -32,6 +32,7 @@ from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.memoise import memoise_per_spec
 from ..passes.premise import premise_of
+from ..passes.strict_quantifiers import order_dependent_places
 from .bounds import BoundsChecker
 from .codec import Codec, all_records
 from .prelude import NonePassed
@@ -472,10 +473,19 @@ class Interpreter:
                 raise
         if isinstance(error, NonePassed):
             raise none_used(Span(*error.args)) from None
+        self.blame_order_of_sets()
         raise InternalError(
             f"engines disagree: the interpreter fails with {type(error).__name__}: {error}, "
             "and plain Python does not"
         ) from error
+
+    def blame_order_of_sets(self) -> None:
+        """Explain an error that only one of two engines raises, if they may differ in the order
+        in which they take the elements of a set. **Errors** BP519 in that case."""
+        if places := order_dependent_places(self.inlined):
+            lines = ", ".join(str(at) for at in places[1:])
+            others = f"; or else {lines}" if lines else ""
+            raise Diagnostic.ERROR_IN_SOME_ORDER.error(places[0], others=others) from None
 
     def _plain_python_execution(self) -> Execution:
         from .plain_python import make_execution  # noqa: PLC0415  # only after an error

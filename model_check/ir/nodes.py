@@ -491,6 +491,8 @@ class All(Expr):
 
     of: Sort
     sort: Sort
+    as_set: bool = field(default=False, compare=False, repr=False)
+    """Whether Python has put them into a frozenset, which loses their order."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -508,6 +510,8 @@ class Members(Expr):
 
     of: Expr
     sort: Sort
+    as_set: bool = field(default=False, compare=False, repr=False)
+    """As for :class:`All`."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,105 +1,129 @@
-"""Make ``all`` and ``any`` evaluate every element where symmetry reduction could hide an error.
+"""Make ``all`` and ``any`` evaluate every element where their order could hide an error.
 
-Python iterates over a sort in index order, and stops at the first element that decides the result.
-So one state of an orbit can raise an error that another does not. A strict quantifier evaluates all
-elements, and therefore raises in every state of an orbit if Python raises in one of them. A loop
+Python stops at the first element that decides the result. It iterates over a set in any order, and
+over a sort in index order, so one state of an orbit can raise an error that another does not. A
+strict quantifier evaluates all elements, and therefore raises if Python does in some order. A loop
 with a guard in its body is a quantifier too: it stops at the first element that fails the guard.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 from itertools import count
 
+from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as s
 from ..ir import walk
 from .memoise import memoise_per_spec
 
-__all__ = ["has_order_dependent_loop", "strict_quantifiers"]
+__all__ = ["has_order_dependent_loop", "order_dependent_places", "strict_quantifiers"]
 
 ZERO, ONE = n.Literal(0, s.INT), n.Literal(1, s.INT)
 FALSE, TRUE = n.Literal(False, s.BOOL), n.Literal(True, s.BOOL)
 
 Block = tuple[n.Stmt, ...]
 
+Unordered = Callable[[n.Generator | n.Loop], bool]
+"""Whether the elements of a generator or loop may come in another order."""
+
 Fact = tuple[n.Expr, bool]
 """A test for None or for a record class, and its known value."""
 
 
 @memoise_per_spec
-def strict_quantifiers(spec: n.Spec) -> n.Spec | None:
-    """Replace each quantifier over interchangeable elements that can raise an error by a count,
-    and postpone the guards of each such loop to its end.
+def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
+    """Replace each quantifier over a set that can raise an error by a count, and postpone the
+    guards of each such loop to its end. If ``symmetric``, also those over interchangeable elements.
 
     **In** a specification after ``inline``. **Out** None if there is no such quantifier. **Keeps**
     every value and every error; it adds the errors of the elements that Python would skip.
     """
+    unordered = _is_over_set_or_permutable if symmetric else _is_over_set
+    rewrite = partial(_rewrite, unordered)
 
     def rewrite_property(p: n.Property) -> n.Property:
         if p.kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
-            return replace(p, body=(n.Return(_rewrite(p.value, required=True), span=p.span),))
+            return replace(p, body=(n.Return(rewrite(p.value, required=True), span=p.span),))
         if p.kind in (n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL):
-            return replace(p, body=tuple(walk.map_statement(_rewrite, x) for x in p.body))
+            return replace(p, body=tuple(walk.map_statement(rewrite, x) for x in p.body))
         return p
 
     flags = (n.Var(f"enabled!{i}", s.BOOL) for i in count())
-    actions = tuple(replace(a, body=_make_loops_strict(a.body, flags)) for a in spec.actions)
-    made = walk.map_spec(_rewrite, replace(spec, actions=actions, properties=()))
+    actions = tuple(
+        replace(a, body=_make_loops_strict(a.body, flags, unordered)) for a in spec.actions
+    )
+    made = walk.map_spec(rewrite, replace(spec, actions=actions, properties=()))
     made = replace(made, init=spec.init, properties=tuple(map(rewrite_property, spec.properties)))
     if made == spec:
         return None
     # Actions that both sides of a refinement share must stay equal, so that they can be skipped.
     refinements = (
-        replace(r, abstract=strict_quantifiers(r.abstract) or r.abstract) for r in made.refinements
+        replace(r, abstract=strict_quantifiers(r.abstract, symmetric=symmetric) or r.abstract)
+        for r in made.refinements
     )
     return replace(made, refinements=tuple(refinements))
 
 
 def has_order_dependent_loop(action: n.Action) -> bool:
     """Return whether a permutation of elements can change which errors a loop of it raises."""
-    return any(map(_is_order_dependent_loop, walk.statements_in(action.body)))
+    statements = walk.statements_in(action.body)
+    return any(_is_order_dependent_loop(x, _is_over_set_or_permutable) for x in statements)
 
 
-def _is_order_dependent_loop(x: n.Stmt) -> bool:
-    return isinstance(x, n.Loop) and _is_permutable(x) and _has_guard(x) and _loop_may_raise(x)
+def order_dependent_places(spec: n.Spec) -> list[Span]:
+    """Return the quantifiers and loops over sets that may raise an error in only some orders."""
+    parts = (spec.init, *spec.actions, *spec.functions, *spec.properties)
+    loops = (x for part in parts for x in walk.statements_in(part.body))
+    folds = (e for part in parts for e in walk.subexpressions(part.body) if isinstance(e, n.Fold))
+    quantifiers = (e for e in folds if e.op in (n.Op.ALL, n.Op.ANY))
+    found = [x.span for x in loops if _is_order_dependent_loop(x, _is_over_set)]
+    found += [e.span for e in quantifiers if _count_witnesses(e, _is_over_set) is not e]
+    found += [at for r in spec.refinements for at in order_dependent_places(r.abstract)]
+    return list(dict.fromkeys(found))
 
 
-def _rewrite(e: n.Expr, required: bool | None = None) -> n.Expr:
+def _is_order_dependent_loop(x: n.Stmt, unordered: Unordered) -> bool:
+    return isinstance(x, n.Loop) and unordered(x) and _has_guard(x) and _loop_may_raise(x)
+
+
+def _rewrite(unordered: Unordered, e: n.Expr, required: bool | None = None) -> n.Expr:
     """Rewrite an expression. If it is ``required`` to have some value for an invariant to hold, a
     quantifier that stops early has found a violation, and may stay as it is."""
+    rewrite = partial(_rewrite, unordered)
     match e:
         case n.Fold(op=n.Op.ALL | n.Op.ANY):
             exhaustive = required is (e.op is n.Op.ALL)
-            rewritten = walk.map_children(lambda x: x if x is e.body else _rewrite(x), e)
+            rewritten = walk.map_children(lambda x: x if x is e.body else rewrite(x), e)
             assert isinstance(rewritten, n.Fold)
-            rewritten = replace(rewritten, body=_rewrite(e.body, required if exhaustive else None))
-            return rewritten if exhaustive else _count_witnesses(rewritten)
+            rewritten = replace(rewritten, body=rewrite(e.body, required if exhaustive else None))
+            return rewritten if exhaustive else _count_witnesses(rewritten, unordered)
         case n.Not() if required is not None:
-            return replace(e, of=_rewrite(e.of, not required))
+            return replace(e, of=rewrite(e.of, not required))
         case n.And() | n.Or() if required is not None:
             each = required if required is isinstance(e, n.And) else None
-            first = (_rewrite(part, each) for part in e.parts[:-1])
-            return replace(e, parts=(*first, *(_rewrite(x, required) for x in e.parts[-1:])))
+            first = (rewrite(part, each) for part in e.parts[:-1])
+            return replace(e, parts=(*first, *(rewrite(x, required) for x in e.parts[-1:])))
         case n.Implies() if required is not None:
-            return replace(e, left=_rewrite(e.left), right=_rewrite(e.right, required))
+            return replace(e, left=rewrite(e.left), right=rewrite(e.right, required))
         case n.If() if required is not None:
-            then, orelse = _rewrite(e.then, required), _rewrite(e.orelse, required)
-            return replace(e, test=_rewrite(e.test), then=then, orelse=orelse)
+            then, orelse = rewrite(e.then, required), rewrite(e.orelse, required)
+            return replace(e, test=rewrite(e.test), then=then, orelse=orelse)
         case n.Bind() if required is not None:
-            return replace(e, value=_rewrite(e.value), body=_rewrite(e.body, required))
+            return replace(e, value=rewrite(e.value), body=rewrite(e.body, required))
         case _:
-            return walk.map_children(_rewrite, e)
+            return walk.map_children(rewrite, e)
 
 
-def _count_witnesses(e: n.Fold) -> n.Expr:
-    """Make a quantifier strict in those of its generators that have interchangeable elements."""
-    if not any(map(_is_permutable, e.generators)) or not _may_raise(e, frozenset()):
+def _count_witnesses(e: n.Fold, unordered: Unordered) -> n.Expr:
+    """Make a quantifier strict in those of its generators whose order may change."""
+    if not any(map(unordered, e.generators)) or not _may_raise_for_some(e):
         return e
     first, *rest = e.generators
-    body = _count_witnesses(replace(e, generators=tuple(rest))) if rest else e.body
-    if not _is_permutable(first):
+    body = _count_witnesses(replace(e, generators=tuple(rest)), unordered) if rest else e.body
+    if not unordered(first):
         return replace(e, generators=(first,), body=body)
     exists = e.op is n.Op.ANY
     witness = n.If(body, ONE, ZERO, s.INT) if exists else n.If(body, ZERO, ONE, s.INT)
@@ -107,38 +131,43 @@ def _count_witnesses(e: n.Fold) -> n.Expr:
     return some if exists else n.Not(some, span=e.span)
 
 
-def _make_loops_strict(body: Block, flags: Iterator[n.Var]) -> Block:
-    """Let each loop over interchangeable elements that can raise an error run all iterations."""
+def _make_loops_strict(body: Block, flags: Iterator[n.Var], unordered: Unordered) -> Block:
+    """Let each unordered loop that can raise an error run all iterations."""
     result: list[n.Stmt] = []
     for x in body:
-        if isinstance(x, n.Loop) and _is_order_dependent_loop(x):
-            result += _postpone_guards(x, flags)
+        if isinstance(x, n.Loop) and _is_order_dependent_loop(x, unordered):
+            result += _postpone_guards(x, flags, unordered)
         elif isinstance(x, n.Loop):
-            result.append(replace(x, body=_make_loops_strict(x.body, flags)))
+            result.append(replace(x, body=_make_loops_strict(x.body, flags, unordered)))
         elif isinstance(x, n.Branch):
-            then, orelse = _make_loops_strict(x.then, flags), _make_loops_strict(x.orelse, flags)
+            then, orelse = (
+                _make_loops_strict(x.then, flags, unordered),
+                _make_loops_strict(x.orelse, flags, unordered),
+            )
             result.append(replace(x, then=then, orelse=orelse))
         else:
             result.append(x)
     return tuple(result)
 
 
-def _postpone_guards(x: n.Loop | n.Branch, flags: Iterator[n.Var]) -> Block:
+def _postpone_guards(x: n.Loop | n.Branch, flags: Iterator[n.Var], unordered: Unordered) -> Block:
     """Replace the guards inside a statement by one after it, on a flag that they clear.
 
-    A false guard ends its iteration, and a loop whose order no permutation changes.
+    A false guard ends its iteration, and a loop whose order is fixed.
     """
     flag = next(flags)
     if isinstance(x, n.Branch):
-        then, orelse = (_guards_to_branches(b, flag, flags) for b in (x.then, x.orelse))
+        then, orelse = (_guards_to_branches(b, flag, flags, unordered) for b in (x.then, x.orelse))
         x = replace(x, then=then, orelse=orelse)
     else:
-        body = _guards_to_branches(x.body, flag, flags)
-        x = replace(x, body=body if _is_permutable(x) else (n.Branch(flag, body, (), span=x.span),))
+        body = _guards_to_branches(x.body, flag, flags, unordered)
+        x = replace(x, body=body if unordered(x) else (n.Branch(flag, body, (), span=x.span),))
     return n.Let(flag.name, TRUE, span=x.span), x, n.Require(flag, span=x.span)
 
 
-def _guards_to_branches(body: Block, flag: n.Var, flags: Iterator[n.Var]) -> Block:
+def _guards_to_branches(
+    body: Block, flag: n.Var, flags: Iterator[n.Var], unordered: Unordered
+) -> Block:
     """Make each false guard of a block clear the flag and skip the rest of the block."""
     at = next((i for i, x in enumerate(body) if _has_guard(x)), None)
     if at is None:
@@ -149,15 +178,19 @@ def _guards_to_branches(body: Block, flag: n.Var, flags: Iterator[n.Var]) -> Blo
         cleared = (n.Let(flag.name, FALSE),)
         if rest and _is_bounded_send(x, rest[0]):
             send = n.Branch(x.condition, rest[:1], cleared, span=x.span)
-            return *before, send, *_guards_to_branches(rest[1:], flag, flags)
-        then = _guards_to_branches(rest, flag, flags)
+            return *before, send, *_guards_to_branches(rest[1:], flag, flags, unordered)
+        then = _guards_to_branches(rest, flag, flags, unordered)
         return *before, n.Branch(x.condition, then, cleared, span=x.span)
     if isinstance(x, n.Branch) and any(isinstance(y, n.Let) for y in walk.statements_in((x,))):
         # The rest may read a local that is assigned after a guard, so it moves into both branches.
-        taken, other = (_guards_to_branches((*b, *rest), flag, flags) for b in (x.then, x.orelse))
+        taken, other = (
+            _guards_to_branches((*b, *rest), flag, flags, unordered) for b in (x.then, x.orelse)
+        )
         return *before, replace(x, then=taken, orelse=other)
     assert isinstance(x, n.Loop | n.Branch), "a Choose is at the top level"
-    return *before, *_guards_to_branches((*_postpone_guards(x, flags), *rest), flag, flags)
+    return *before, *_guards_to_branches(
+        (*_postpone_guards(x, flags, unordered), *rest), flag, flags, unordered
+    )
 
 
 def _is_bounded_send(guard: n.Require, following: n.Stmt) -> bool:
@@ -178,11 +211,31 @@ def _loop_may_raise(loop: n.Loop) -> bool:
     return any(_may_raise(e, frozenset()) for e in parts)
 
 
+def _is_over_set(g: n.Generator | n.Loop) -> bool:
+    """Return whether Python defines no order for a generator."""
+    if isinstance(g.domain, n.All | n.Members):
+        return g.domain.as_set
+    return isinstance(g.domain.sort, s.SetSort | s.BagSort)
+
+
+def _is_over_set_or_permutable(g: n.Generator | n.Loop) -> bool:
+    return _is_over_set(g) or _is_permutable(g)
+
+
 def _is_permutable(g: n.Generator | n.Loop) -> bool:
     """Return whether a generator has a fixed order, which a permutation of elements changes."""
     in_order = isinstance(g.domain, n.All | n.Members) or isinstance(g.domain.sort, s.SubsetSort)
     element = g.sort.of if isinstance(g.sort, s.SubsetSort) else g.sort
     return in_order and isinstance(element, s.ElementSort) and not element.ordered
+
+
+def _may_raise_for_some(e: n.Fold) -> bool:
+    """Return whether a quantifier may raise an error for some elements and not for others."""
+    (first, *rest), compared = e.generators, e.body
+    if not rest and first.where is None and isinstance(compared, n.Eq | n.Lt | n.Le):
+        varying = (x for x in walk.children(compared) if first.name in walk.variable_names(x))
+        return any(_may_raise(x, frozenset()) for x in varying)
+    return _may_raise(e, frozenset())
 
 
 def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:

@@ -13,8 +13,9 @@ from ..explore.system import State
 from .crossover import compare_native_on_crossovers, compare_on_crossovers
 from .interpreter import InterpreterValidator
 from .native import compare_native
+from .orders import find_errors_in_other_orders
 from .reference import PythonReference
-from .symmetry import compare_permuted_state, find_errors_in_orbits
+from .symmetry import compare_permuted_state
 
 __all__ = ["validate_search"]
 
@@ -52,8 +53,8 @@ def validate_search(
 
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
     """
-    if symmetry is not None and found.complete:
-        find_errors_in_orbits(system, claims, found, symmetry)
+    if found.complete:
+        find_errors_in_other_orders(system, claims, found, symmetry)
     holding = _properties_reported_holding(claims, found)
     validator = InterpreterValidator(
         system, claims, holding, symmetric=symmetry is not None, reference=reference

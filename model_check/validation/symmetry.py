@@ -5,17 +5,12 @@ from __future__ import annotations
 import random
 from collections.abc import Callable
 
-from ...spec.lang.errors import InternalError, SpecError
-from ..backends.interpret import Interpreter
 from ..backends.symmetry import Permutation, SymmetryGroup
-from ..explore.property_checks import PropertyChecker
-from ..explore.search import Exploration
 from ..explore.system import State
 from ..ir.nodes import PropertyKind
-from ..passes.strict_quantifiers import strict_quantifiers
 from .interpreter import InterpreterValidator
 
-__all__ = ["compare_permuted_state", "find_errors_in_orbits"]
+__all__ = ["compare_permuted_state"]
 
 
 def compare_permuted_state(
@@ -42,39 +37,6 @@ def compare_permuted_state(
         raise reference.disagreement_error(
             what, reference.member_span(name), validator.field_values(state)
         )
-
-
-def find_errors_in_orbits(
-    system: Interpreter, claims: PropertyChecker, found: Exploration, symmetry: SymmetryGroup
-) -> None:
-    """Raise an error that only a state which a complete search has skipped by symmetry raises.
-
-    Each representative is evaluated with strict quantifiers, and where that fails, its whole orbit
-    as it is written. Native code has strict quantifiers itself, but does not check initial states.
-    **Errors** SpecError.
-    """
-    spec = strict_quantifiers(system.inlined)
-    if spec is None:
-        return
-    selected = (*claims.invariants, *claims.step_invariants, *claims.refinements)
-    exact = PropertyChecker(system, selected, deadlock=claims.deadlock)
-    for state in system.initial():
-        system.within(state)
-        exact.check_initial_state(state)
-    if found.probe is not None:
-        return
-    changed = {p.name for p in spec.properties if p not in system.inlined.properties}
-    strict = PropertyChecker(
-        Interpreter(spec, system.model, protocol=system.protocol),
-        changed.union(claims.refinements).intersection(selected),
-        deadlock=claims.deadlock,
-    )
-    for state in found.expanded:
-        try:
-            strict.evaluate_around(state)
-        except (SpecError, InternalError):  # the latter if plain Python does not raise it here
-            for image in symmetry.orbit(state):
-                exact.evaluate_around(image)
 
 
 def _random_permutation(symmetry: SymmetryGroup, chance: random.Random) -> Permutation:

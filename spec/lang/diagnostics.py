@@ -738,6 +738,11 @@ class Diagnostic(Enum):
         "raise the depth in `@recursive(depth={depth})`, or make sure that the recursion "
         "terminates",
     )
+    ERROR_IN_SOME_ORDER = (
+        "BP519",
+        "this raises an error for some elements of a set, which Python may take first{others}",
+        "guard the condition, as in `len(log) > 0 and log[0]`, so that no element raises one",
+    )
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (
         "BP601",

@@ -151,6 +151,8 @@ def _confirm_finding(
             raise RuntimeErrorFound(error, path) from error
     if not met:
         raise InternalError("engines disagree: a behaviour of the formula cannot be replayed")
+    if not false:
+        system.blame_order_of_sets()
     what = f"breaks {false[0].name}" if false else "finds an error"
     raise InternalError(f"engines disagree: the formula {what}, and running it does not")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
@@ -156,6 +157,8 @@ def translate_as_set(
     if isinstance(node, ast.Tuple | ast.List) and node.elts:
         return translate_set_elements(m, node, node.elts, scope, expect)
     e = translate_iterable(m, node, scope)
+    if isinstance(e, n.All | n.Members):
+        return replace(e, as_set=True)
     if isinstance(e.sort, ir.SetSort) and m.mutable_field_kind(e) is None:
         return e
     return fold_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)

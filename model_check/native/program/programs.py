@@ -252,7 +252,7 @@ def build_program(
     Unsupported."""
     from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
-    strict = None if symmetry is None else strict_quantifiers(system.inlined)
+    strict = strict_quantifiers(system.inlined, symmetric=symmetry is not None)
     return generate_program(
         lift_fields(insert_bounds_checks(strict or system.inlined, system.model)),
         system.codec,

@@ -20,6 +20,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, Transition
 from ...passes.strict_quantifiers import strict_quantifiers
+from ...validation.orders import find_errors_in_sets
 from ..lower.bounds import OutOfBounds
 from ..machine import interface
 from ..machine.interface import Meta, Status
@@ -195,15 +196,21 @@ class InterpreterChecks:
         )
 
     def _find_error_in_orbit(self, state: State) -> None:
-        """Explain the error of a strict quantifier, if the program has any, by a permuted state.
+        """Explain the error of a strict quantifier, if the program has any, by a permuted state or
+        by the order of a set.
 
-        **Errors** SpecError; Unsupported if no such state is found.
+        **Errors** SpecError; Unsupported if neither explains it.
         """
         symmetry = self.stored.symmetry
-        if symmetry is None or strict_quantifiers(self.system.inlined) is None:
+        if strict_quantifiers(self.system.inlined, symmetric=symmetry is not None) is None:
             return
-        for image in symmetry.orbit(state) if symmetry.order <= LARGEST_ORBIT else ():
+        small = symmetry is not None and symmetry.order <= LARGEST_ORBIT
+        images = [state, *(symmetry.orbit(state) if symmetry is not None and small else ())]
+        for image in images:
             self.claims.evaluate_around(image)
+        find_errors_in_sets(self.system, self.claims, images)
+        if symmetry is None:
+            return
         raise Unsupported(
             "with symmetry, `all`, `any` and `for` must not raise an error for an element after "
             "the one that ends them; guard their condition, or add --no-symmetry"

@@ -5,6 +5,7 @@ from unittest.mock import MagicMock
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
@@ -18,6 +19,7 @@ from ballotproof.spec.lang import (
     Network,
     Proof,
     Protocol,
+    Set,
     Sort,
     action,
     fill,
@@ -358,3 +360,72 @@ def test_bounded_induction_tries_every_argument_of_an_action_with_such_a_loop():
     finite = FiniteInstance(conditions, model)
     failed = [c for c in conditions.obligations if finite.check_obligation(c).value == "fails"]
     assert [c.name for c in failed] == ["read/defined"]
+
+
+class LateSet(LateLog):
+    """Python raises unless it takes the node with the log first."""
+
+    nodes: Set[Node]
+
+    def init(self) -> None:
+        super().init()
+        self.nodes = Set(Node)
+
+
+class AnyOfASet(LateSet):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        require(any(self.log[n][0] for n in self.nodes))
+
+
+class LoopOverASet(LateSet):
+    @action
+    def read(self) -> None:
+        require(any(self.log[n] for n in Node))
+        for n in self.nodes:
+            require(not self.log[n][0])
+
+
+class SortAsASet(LateSet):
+    @invariant
+    def begun(self) -> bool:
+        return all(not self.log[n] for n in Node) or any(self.log[n][0] for n in frozenset(Node))
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("symmetry", [False, True])
+@pytest.mark.parametrize("protocol", [AnyOfASet, LoopOverASet, SortAsASet])
+def test_an_error_in_some_orders_of_a_set_is_found(protocol, symmetry, engine):
+    with pytest.raises(SpecError, match=r"BP504|BP519"):
+        check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=symmetry), engine=engine)
+
+
+class FirstOfASetDecides(Protocol):
+    """Every engine takes 0 first, and so does CPython, but the language promises no order."""
+
+    log: tuple[bool, ...]
+    asked: frozenset[int]
+
+    def init(self) -> None:
+        self.log = (True,)
+        self.asked = frozenset()
+
+    @action
+    def ask(self) -> None:
+        self.asked = frozenset({0, 1})
+
+    @action
+    def answer(self) -> None:
+        require(any(self.log[i] for i in self.asked))
+
+    @invariant
+    def short(self) -> bool:
+        return len(self.log) == 1
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE, None])
+def test_an_error_that_the_order_of_this_run_hides_is_found(engine):
+    model = Model(name="m", protocol=FirstOfASetDecides, lengths=1, integers=(0, 1))
+    with pytest.raises(SpecError, match="BP519"):
+        check(model, engine=engine) if engine else check_bounded(model, 3)

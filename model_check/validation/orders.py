@@ -1,0 +1,74 @@
+"""Find the run-time errors that a search misses because it takes elements in one order only."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ...spec.lang.errors import InternalError, SpecError
+from ..backends.interpret import Interpreter
+from ..backends.symmetry import SymmetryGroup
+from ..explore.property_checks import PropertyChecker
+from ..explore.search import Exploration
+from ..explore.system import State
+from ..passes.strict_quantifiers import strict_quantifiers
+
+__all__ = ["find_errors_in_other_orders", "find_errors_in_sets"]
+
+
+def find_errors_in_other_orders(
+    system: Interpreter, claims: PropertyChecker, found: Exploration, symmetry: SymmetryGroup | None
+) -> None:
+    """Raise an error that Python raises in a state of a complete search if it iterates over a set
+    in another order, or in a state that the search has skipped by symmetry.
+
+    Each state is evaluated with strict quantifiers, and where that fails, its whole orbit as it is
+    written. Native code has strict quantifiers itself, but does not check initial states.
+    **Errors** SpecError.
+    """
+    if strict_quantifiers(system.inlined, symmetric=symmetry is not None) is None:
+        return
+    exact = PropertyChecker(system, _selected(claims), deadlock=claims.deadlock)
+    for state in system.initial():
+        system.within(state)
+        exact.check_initial_state(state)
+    find_errors_in_sets(system, claims, filter(system.within, system.initial()))
+    if found.probe is not None:
+        return
+    for state in _failing_states(system, claims, found.expanded, symmetric=symmetry is not None):
+        images = [state, *(() if symmetry is None else symmetry.orbit(state))]
+        for image in images:
+            exact.evaluate_around(image)
+        find_errors_in_sets(system, claims, images)
+
+
+def find_errors_in_sets(
+    system: Interpreter, claims: PropertyChecker, states: Iterable[State]
+) -> None:
+    """Raise an error that some order of a set leads to in one of these states, or in a step from
+    it. **Errors** SpecError."""
+    for _ in _failing_states(system, claims, states, symmetric=False):
+        system.blame_order_of_sets()
+
+
+def _failing_states(
+    system: Interpreter, claims: PropertyChecker, states: Iterable[State], *, symmetric: bool
+) -> Iterator[State]:
+    """Yield the states around which strict quantifiers raise an error."""
+    spec = strict_quantifiers(system.inlined, symmetric=symmetric)
+    if spec is None:
+        return
+    changed = {p.name for p in spec.properties if p not in system.inlined.properties}
+    strict = PropertyChecker(
+        Interpreter(spec, system.model, protocol=system.protocol),
+        changed.union(claims.refinements).intersection(_selected(claims)),
+        deadlock=claims.deadlock,
+    )
+    for state in states:
+        try:
+            strict.evaluate_around(state)
+        except (SpecError, InternalError):  # the latter if plain Python does not raise it here
+            yield state
+
+
+def _selected(claims: PropertyChecker) -> tuple[str, ...]:
+    return (*claims.invariants, *claims.step_invariants, *claims.refinements)
