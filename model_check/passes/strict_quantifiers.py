@@ -75,9 +75,10 @@ def has_order_dependent_loop(action: n.Action) -> bool:
 
 def order_dependent_places(spec: n.Spec) -> list[Span]:
     """Return the quantifiers and loops over sets that may raise an error in only some orders."""
-    parts = (spec.init, *spec.actions, *spec.functions, *spec.properties)
-    loops = (x for part in parts for x in walk.statements_in(part.body))
-    folds = (e for part in parts for e in walk.subexpressions(part.body) if isinstance(e, n.Fold))
+    bodies = [a.body for a in (spec.init, *spec.actions)]
+    bodies += [f.body for f in spec.functions] + [p.body for p in spec.properties]
+    loops = (x for body in bodies for x in walk.statements_in(body))
+    folds = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
     quantifiers = (e for e in folds if e.op in (n.Op.ALL, n.Op.ANY))
     found = [x.span for x in loops if _is_order_dependent_loop(x, _is_over_set)]
     found += [e.span for e in quantifiers if _count_witnesses(e, _is_over_set) is not e]
