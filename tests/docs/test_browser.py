@@ -121,7 +121,7 @@ LESSON = "tutorial/1_consensus"
 def site(browser, tmp_path_factory):
     """A few pages in both languages, built without Pyodide."""
     folder = tmp_path_factory.mktemp("site")
-    pages = f"index.md,glossary.md,{LESSON}.md,themes/consistency.md"
+    pages = f"index.md,playground.md,glossary.md,{LESSON}.md,themes/consistency.md"
     build_site(folder, pages, chinese=True, playground=False)
     with static(folder) as address:
         yield address
@@ -184,6 +184,15 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
         (tmp_path / "run.itf.json").write_bytes(trace.body())
     code, text = run_here(["replay", "run.itf.json"], tmp_path)
     assert (code, "election_safety" in text) == (12, True)
+
+
+def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
+    tab.goto(site)
+    expect(tab.locator(".highlight-python")).to_contain_text("def grants")
+    expect(tab.locator("#run .bar")).to_be_visible()
+    assert "_static/playground" not in tab.content()
+    tab.goto(f"{site}/playground.html")
+    expect(tab.locator("article")).to_contain_text("built without the editor")
 
 
 def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch):
