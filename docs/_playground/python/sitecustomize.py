@@ -1,5 +1,0 @@
-"""Collect garbage less often, from the start: imports and searches make objects that stay alive."""
-
-import gc
-
-gc.set_threshold(100_000)
