@@ -24,7 +24,7 @@ pytestmark = with_playground
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, "index.md,playground.md")
+    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md")
     with static(folder) as address:
         yield address
 
@@ -118,6 +118,20 @@ def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site,
     press(tab, "Check")
     says(tab, "sold_once violated in 7 steps")
     assert not too_wide(tab)
+
+
+@pytest.mark.slow
+def test_an_exercise_is_marked_in_the_page(tab, site):
+    tab.goto(f"{site}/tutorial/8_your_own.html")
+    press(tab, "Check")
+    expect(tab.locator(".result > .mark")).to_contain_text("Not solved yet.")
+    press(tab, "Edit")
+    tab.locator(".cm-line", has_text="receive(m)").click()
+    tab.keyboard.press("End")
+    tab.keyboard.press("Enter")  # the editor indents
+    tab.keyboard.type("require(m.number > self.number[m.dest])")
+    press(tab, "Check")
+    expect(tab.locator(".result > .mark")).to_have_text("✓ Solved.")
 
 
 def test_a_damaged_link_is_refused(tab, site):
