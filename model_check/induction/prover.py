@@ -319,7 +319,7 @@ class Prover:
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
                     result = self.finish_proved_obligation(cell, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
-                if reply.answer is SolverAnswer.SATISFIABLE:
+                if reply.answer is SolverAnswer.SATISFIABLE and not strategy.style.named:
                     if among is None and set(strategy.lemmas) >= set(
                         self.usable_hypotheses(cell, None)
                     ):
@@ -391,12 +391,15 @@ class Prover:
     def model_based_strategies(
         self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
     ) -> Iterator[Strategy]:
-        """Yield MBQI from the first hint, and from all hypotheses, which may refute the obligation.
-        It seldom ends on quantifiers over the indices of a sequence."""
+        """Yield MBQI from the first hint and from all invariants, and then from all hypotheses in
+        the form that may refute the obligation. It seldom ends on the indices of a sequence."""
         if not self.conditions.has_sequences:
+            main = main_style(self.conditions)
+            for hint in (*hints[:1], self.heuristic_hints(cell)[-1]):
+                style = replace(main, by_premises=True)
+                yield Strategy(f"{hint.name}, by premises", hint.lemmas, style, limit, models=True)
             every = LemmaHint("all lemmas", tuple(self.usable_hypotheses(cell, None)))
-            for hint in (*hints[:1], every):
-                yield model_based_strategy(main_style(self.conditions), hint, limit)
+            yield model_based_strategy(main, every, limit)
 
     def likely_strategies(
         self, cell: ProofObligation, named: Sequence[LemmaHint]

@@ -26,6 +26,7 @@ from .terms import Function, Term
 from .triggers import (
     Lookups,
     add_lookup_triggers,
+    add_premise_triggers,
     forall_with_triggers,
     mark_goal_lookups,
     split_quantifier_prefix,
@@ -45,6 +46,7 @@ class NamedFormulas:
     axioms: dict[Function, list[Term]]
     numbered: Callable[[str], str]
     lookups: Lookups = field(default_factory=dict)
+    by_premises: bool = False
     meanings: dict[Function, tuple[tuple[Term, ...], Term]] = field(default_factory=dict)
     _known: dict[object, Function] = field(default_factory=dict)
 
@@ -134,6 +136,8 @@ class NamedFormulas:
 
     def _add_mention_trigger(self, f: Term) -> Term:
         if not self._has_named_formula(f):
+            if self.by_premises:
+                return add_premise_triggers(f, self.lookups)
             return add_lookup_triggers(f, self.lookups) if self._has_sequence_lookup(f) else f
         binders, guards, body = split_quantifier_prefix(f, self._has_named_formula)
         whole = t.conjunction((*guards, t.negate(body)))
@@ -146,7 +150,7 @@ class NamedFormulas:
         ]
         for chosen in sorted(names, key=lambda x: -len(x.args)):
             pattern = (_mention_atom(chosen),)
-            result = forall_with_triggers(binders, guards, body, self.lookups, pattern)
+            result = forall_with_triggers(binders, guards, body, self.lookups, pattern, by_premises=self.by_premises)
             if result is not None:
                 return result
         return self.unfold(f)

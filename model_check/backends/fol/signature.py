@@ -95,6 +95,7 @@ class EncodingOptions:
     intersection and the protocol's assumptions. A step that does not need them is proved much
     faster without, because every pair of quorum terms gives the solver another node. ``sealed``
     abstracts records whose fields are never read to elements (:mod:`...passes.abstract_records`).
+    With ``by_premises`` and ``named``, the relations that a hypothesis assumes are its triggers.
     """
 
     order: str = "axioms"
@@ -104,6 +105,7 @@ class EncodingOptions:
     closed: str = ""
     laws: bool = True
     sealed: bool = False
+    by_premises: bool = False
 
     @property
     def instantiates_indices_only(self) -> bool:

@@ -21,6 +21,7 @@ Lookups = Mapping[Function, Function]
 __all__ = [
     "Lookups",
     "add_lookup_triggers",
+    "add_premise_triggers",
     "forall_with_triggers",
     "is_tag",
     "mark_goal_lookups",
@@ -65,9 +66,12 @@ def forall_with_triggers(
     body: Term,
     lookups: Lookups,
     chosen: Pattern = (),
+    *,
+    by_premises: bool = False,
 ) -> Term | None:
     """Build a universal formula whose pattern is ``chosen``, plus lookups for the indices that it
-    does not mention and tags for other variables. Return None if that gives no valid pattern."""
+    does not mention and tags for other variables. Return None if that gives no valid pattern.
+    With ``by_premises``, the relations that it assumes come before the tags."""
     premise = t.conjunction(guards)
     whole = t.conjunction((premise, t.negate(body)))
     patterns = [list(chosen)]
@@ -82,12 +86,32 @@ def forall_with_triggers(
     result: list[Pattern] = []
     for p in patterns[:MAX_PATTERNS]:
         known = frozenset().union(*(y.free for y in p)) if p else frozenset()
+        for atom in _premise_atoms(whole) if by_premises else ():
+            if not atom.free <= known:
+                p.append(atom)
+                known |= atom.free
         left = [x for x in binders if x not in known]
         if any(x not in tags for x in left):
             return None
         result.append((*dict.fromkeys(p), *(tags[x] for x in left)))
     whole = t.forall(binders, premise, body, result)
     return None if whole.op == "forall" and not whole.patterns else whole
+
+
+def add_premise_triggers(f: Term, lookups: Lookups) -> Term:
+    """Let a hypothesis be instantiated for the rows of the relations that it assumes, and not for
+    all tagged terms. With four variables, that is dozens of instances instead of thousands."""
+    binders, guards, body = split_quantifier_prefix(f, _has_universal_quantifier)
+    return (binders and forall_with_triggers(binders, guards, body, lookups, by_premises=True)) or f
+
+
+def _premise_atoms(negated: Term) -> list[Term]:
+    """Return the relations of variables among the conjuncts of a negated formula, widest first."""
+    parts = t.conjuncts(negated)
+    if parts != (negated,):
+        return sorted((y for x in parts for y in _premise_atoms(x)), key=lambda x: -len(x.free))
+    is_stored = negated.op == "app" and "$" in negated.name
+    return [negated] if is_stored and all(x.op == "var" for x in negated.args) else []
 
 
 MAX_PATTERNS = 4

@@ -23,7 +23,7 @@ from ..finite_instance import proof_instance
 from ..witnesses import InvariantViolation
 from .instance import DEFINED, Counterexample, Instance, Step, members_field
 from .search import SampledViolationError
-from .simulation import Walks
+from .simulation import Walks, positions
 
 __all__ = ["model_of", "replay_counterexample", "replay_violation", "witness_models"]
 
@@ -97,16 +97,10 @@ def witness_models(instance: Instance, walks: Walks) -> list[Model]:
         chosen = left[0]
         for who in left:
             chosen = chosen & who or chosen
-        walk = next(_positions(chosen))
+        walk = next(positions(chosen))
         made.append(model_of(instance, walks.samples.state_at(walk)))
         left = [who for who in left if not who >> walk & 1]
     return made
-
-
-def _positions(column: int) -> Iterator[int]:
-    while column:
-        yield (column & -column).bit_length() - 1
-        column &= column - 1
 
 
 def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
@@ -114,7 +108,7 @@ def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
 
     **Errors** SpecError if the walk ends in a run-time error.
     """
-    for position, _ in zip(_positions(found.states), range(MAX_REPLAYS), strict=False):
+    for position, _ in zip(positions(found.states), range(MAX_REPLAYS), strict=False):
         steps = found.walks.steps_to(position)
         model = model_of(found.instance, found.walks.samples.state_at(position))
         if model.restarts:

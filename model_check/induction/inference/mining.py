@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from ...ir import nodes as n
 from ...ir import sorts as s
@@ -24,6 +24,9 @@ __all__ = ["mine_predicates"]
 MAX_ARITY = 4
 SIMPLE_LENGTH = 110
 """A formula of more characters is complex, and is used only if the simple ones do not suffice."""
+
+SIMPLE_NODES = 20
+"""So is a helper with more nodes."""
 
 SIMPLE, COMPLEX = 4, 7
 """The costs of mined predicates."""
@@ -51,7 +54,17 @@ def mine_predicates(
     roots = [a.body for a in spec.actions]
     statements = [p.body for p in spec.properties if p.name in wanted]
     helpers = _called_helpers(spec, [*roots, *statements])
-    made = [p for f in helpers for p in _helper_predicate(spec, f, variables)]
+    long_helpers = {f.name for f in helpers if _size_of(spec, f) > SIMPLE_NODES}
+    made = [
+        Predicate(
+            tuple(sort for _, sort in f.parameters),
+            f"self.{f.name}({', '.join(f'${i}' for i in range(len(f.parameters)))})",
+            f.name,
+            COMPLEX if f.name in long_helpers else SIMPLE - 1,
+        )
+        for f in helpers
+        if f.result == s.BOOL and not f.writes
+    ]
     for body in (*roots, *statements, *(f.body for f in helpers)):
         assigned = [x for x in walk.statements_in(body) if isinstance(x, n.Let)]
         times = Counter(x.name for x in assigned)
@@ -59,7 +72,7 @@ def mine_predicates(
         whole = walk.expressions_of(body[-1]) if body in statements else ()
         for e in walk.subexpressions(body):
             if e.sort == s.BOOL and e not in whole and _is_quantified(e):
-                made += _formula_predicates(e, definitions, progress, variables)
+                made += _formula_predicates(e, definitions, progress, variables, long_helpers)
     return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
 
 
@@ -76,15 +89,9 @@ def _called_helpers(spec: n.Spec, bodies: Iterable[tuple[n.Stmt, ...]]) -> list[
     return list(found.values())
 
 
-def _helper_predicate(
-    spec: n.Spec, f: n.Function, variables: Sequence[s.Sort]
-) -> Iterator[Predicate]:
-    sorts = tuple(sort for _, sort in f.parameters)
-    if f.result == s.BOOL and not f.writes and all(sort in variables for sort in sorts):
-        bodies = [f.body, *(g.body for g in _called_helpers(spec, [f.body]))]
-        size = sum(1 for body in bodies for _ in walk.subexpressions(body))
-        text = f"self.{f.name}({', '.join(f'${i}' for i in range(len(sorts)))})"
-        yield Predicate(sorts, text, f.name, SIMPLE - 1 if size <= 20 else COMPLEX)
+def _size_of(spec: n.Spec, f: n.Function) -> int:
+    bodies = [f.body, *(g.body for g in _called_helpers(spec, [f.body]))]
+    return sum(1 for body in bodies for _ in walk.subexpressions(body))
 
 
 def _is_quantified(e: n.Expr) -> bool:
@@ -106,6 +113,7 @@ def _formula_predicates(
     definitions: Mapping[str, n.Expr],
     progress: Sequence[Predicate],
     variables: Sequence[s.Sort],
+    long_helpers: Collection[str],
 ) -> Iterator[Predicate]:
     printer = _Printer(definitions)
     try:
@@ -116,7 +124,9 @@ def _formula_predicates(
     sorts = tuple(x.sort for x in printer.arguments)
     names = re.findall(r"\b([A-Z]\w*)\(|\.of\((\w+)\)", text) or re.findall(r"self\.(\w+)()", text)
     word = snake_case("".join(names[0])) if names else "state"
-    cost = SIMPLE if len(text) <= SIMPLE_LENGTH and len(sorts) <= 3 else COMPLEX
+    arity = sum(not isinstance(sort, s.SubsetSort) for sort in sorts)
+    is_short = len(text) <= SIMPLE_LENGTH and not any(f"self.{x}(" in text for x in long_helpers)
+    cost = SIMPLE if is_short and arity <= 3 else COMPLEX
     if test is None:
         amount = "all" if text.startswith("all") else "some"
         if all(sort in variables for sort in sorts):

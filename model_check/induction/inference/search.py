@@ -37,6 +37,8 @@ from .vocabulary import Vocabulary
 __all__ = ["LemmaSearch", "SampledViolationError", "SearchLimits"]
 
 WALK_LENGTH = 48
+FEW_LEMMAS = 40
+"""A search that has proposed more lemmas than this takes more care to refute them."""
 
 
 class Language(NamedTuple):
@@ -208,7 +210,16 @@ class LemmaSearch:
         language is too weak."""
         if self._separator is None:
             self._separator = self._make_separator()
-        instance = cti.instance
+        instance, simulator = cti.instance, self._simulators[cti.instance]
+        if instance.spec.constants and cti.claim not in self.goals and self.proposed > FEW_LEMMAS:
+            # The claim may be false just for these constants, which the samples lack.
+            constants = [x for x in instance.inputs_of(instance.parameters) if x in cti.before]
+            samples = simulator.walk_with([constants], 128, WALK_LENGTH).samples
+            before = len(self.claims)
+            self._drop_claims_violated_in(instance, samples)
+            if len(self.claims) < before:
+                self._separator.add_samples(instance, samples, assumed=True)
+                return True
         if not cti.is_initial:
             lemma = self._separator.separate(instance, cti.before, self._language.levels)
             if lemma is not None:
@@ -217,7 +228,6 @@ class LemmaSearch:
                 return True
         if cti.claim in self.goals:
             return False
-        simulator = self._simulators[instance]
         walks = simulator.walk_from(cti.after, 64, WALK_LENGTH // 4)
         if not cti.is_initial and not simulator.violations(walks).keys().isdisjoint(self.goals):
             return False

@@ -9,7 +9,8 @@ most of what can happen.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, reduce
 from operator import or_
 from random import Random
@@ -21,7 +22,7 @@ from ...ir import sorts as s
 from .bit_parallel import Columns, Cone
 from .instance import DEFINED, Instance, Step
 
-__all__ = ["Samples", "Simulator", "Walks"]
+__all__ = ["Samples", "Simulator", "Walks", "positions"]
 
 Option = TypeVar("Option")
 
@@ -91,7 +92,29 @@ class Simulator:
 
     def walk_from_start(self, width: int, length: int) -> Walks:
         """Take ``width`` walks of at most ``length`` steps from initial states."""
-        choices = self._choose_parameters()
+        if not self.instance.spec.constants:
+            return self.walk_with(self._choose_parameters(PARAMETER_CHOICES), width, length)
+        # Most random constants let little happen, so short walks select those that do.
+        choices = self._choose_parameters(4 * PARAMETER_CHOICES)
+        scores = self._score_choices(self.walk_with(choices, 8 * PARAMETER_CHOICES, length // 2))
+        best = sorted(range(len(choices)), key=lambda i: -sum(scores[i :: len(choices)]))
+        chosen = [choices[i] for i in best[: PARAMETER_CHOICES // 2]]
+        return self.walk_with([*chosen, *choices[: PARAMETER_CHOICES // 2]], width, length)
+
+    def _score_choices(self, walks: Walks) -> list[float]:
+        """Score each walk by its steps; those of an action that is seldom taken count more."""
+        moves = [(step.action.name, who) for taken in walks.taken for step, who in taken]
+        totals: Counter[str] = Counter()
+        for name, who in moves:
+            totals[name] += who.bit_count()
+        scores = [0.0] * walks.width
+        for name, who in moves:
+            for walk in positions(who):
+                scores[walk] += 1 / totals[name]
+        return scores
+
+    def walk_with(self, choices: Sequence[Iterable[int]], width: int, length: int) -> Walks:
+        """Take walks from initial states with these constants and quorums, given as true inputs."""
         columns: dict[int, int] = {}
         every = sum(1 << i for i in range(0, width, len(choices) or 1))
         for i, inputs in enumerate(choices):
@@ -108,7 +131,7 @@ class Simulator:
         full = (1 << width) - 1
         return self._walk({x: full for x, bit in state.items() if bit}, full, width, length)
 
-    def _choose_parameters(self) -> list[list[int]]:
+    def _choose_parameters(self, many: int) -> list[list[int]]:
         """Choose random constants and quorums that satisfy the assumptions, as true inputs."""
         instance, solver = self.instance, self.instance.state_solver()
         inputs = instance.inputs_of(instance.parameters)
@@ -118,7 +141,7 @@ class Simulator:
             if solver.solve() is not SatAnswer.SATISFIABLE:
                 return []
         made = []
-        for _ in range(PARAMETER_CHOICES if inputs else 1):
+        for _ in range(many if inputs else 1):
             density = self.random.choice((0.25, 0.5, 0.5, 0.75))
             wanted = [2 * x + (self.random.random() > density) for x in inputs]
             self.random.shuffle(wanted)
@@ -222,6 +245,13 @@ class Simulator:
             steps = zip(instance.conditions.steps, held, strict=True)
             found |= {p.name: arrived & ~column for p, column in steps}
         return {name: column for name, column in found.items() if column}
+
+
+def positions(column: int) -> Iterator[int]:
+    """Yield the positions of the bits that are set, the lowest first."""
+    while column:
+        yield (column & -column).bit_length() - 1
+        column &= column - 1
 
 
 def _join(parts: Sequence[int], width: int) -> int:
