@@ -464,7 +464,7 @@ def format_open_obligations(p: ProofResult, paint: Paint) -> Iterator[str]:
     for r in p.unproved:
         yield f"  {paint('open', r.name)}: {r.reason}"
     if all(r.reason.startswith(NOT_INDUCTIVE) for r in p.unproved):
-        yield "  A lemma may be missing; `suggest` looks for one."
+        yield "  A lemma may be missing; `--auto` looks for one."
         return
     yield "  An open proof obligation is neither proved nor refuted."
     yield "  `prove --bounded` looks for a counterexample to induction, and `--auto` for lemmas."

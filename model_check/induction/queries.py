@@ -70,7 +70,9 @@ class QueryEncoder:
         self.definitions: NamedFormulas | None = None
         if style.named and style.tags:
             known = self.signature
-            self.definitions = NamedFormulas(known.axioms, known.fresh_name, known.lookups, style.by_premises)
+            self.definitions = NamedFormulas(
+                known.axioms, known.fresh_name, known.lookups, style.by_premises
+            )
             self.evaluator.definitions = self.definitions
             self.evaluator.before = self.before
         self._hypotheses: dict[str, Term] = {}

@@ -150,7 +150,9 @@ class NamedFormulas:
         ]
         for chosen in sorted(names, key=lambda x: -len(x.args)):
             pattern = (_mention_atom(chosen),)
-            result = forall_with_triggers(binders, guards, body, self.lookups, pattern, by_premises=self.by_premises)
+            result = forall_with_triggers(
+                binders, guards, body, self.lookups, pattern, by_premises=self.by_premises
+            )
             if result is not None:
                 return result
         return self.unfold(f)

@@ -282,21 +282,11 @@ class _SymbolicExecutor:
                 written.add(x.field)
 
     def check_updates_commute(self, s: n.Loop, field: str) -> None:
-        """Refuse a loop in which one iteration may add to a set what another removes. They cannot
-        if all updates name the same element, and each variable of a loop is a part of that."""
-        inside = list(walk.statements_in((s,)))
+        """Refuse a loop in which one iteration may add to a set what another removes."""
+        inside = walk.statements_in((s,))
         updates = [x.value for x in inside if isinstance(x, n.Assign) and x.field == field]
-        if len({isinstance(x, n.Without | n.Minus) for x in updates}) == 1:
-            return
-        first, *others = (x.element if isinstance(x, n.With | n.Without) else None for x in updates)
-        parts = walk.children(first) if isinstance(first, n.Tuple | n.Record) else [first]
-        names = {x.name for x in parts if isinstance(x, n.Var)}
-        loops = [x for x in inside if isinstance(x, n.Loop)]
-        is_own = all(x.name in names and _has_distinct_iterations(x) for x in loops)
-        is_nested = len({x.name for x in loops}) == len(loops)
-        is_fixed = names.isdisjoint(x.name for x in inside if isinstance(x, n.Let))
-        if not (is_own and is_nested and is_fixed) or any(x != first for x in others):
-            self.ev.raise_unsupported(s, "a loop in which one iteration may undo another")
+        if len({isinstance(x, n.Without | n.Minus) for x in updates}) > 1:
+            self.ev.raise_unsupported(s, "a loop that both adds to a set and removes from it")
 
     def check_reads(
         self, e: n.Expr, changed: set[str], written: set[str], own: tuple[str, n.Expr] | None
