@@ -63,7 +63,7 @@ def mine_predicates(
             COMPLEX if f.name in long_helpers else SIMPLE - 1,
         )
         for f in helpers
-        if f.result == s.BOOL and not f.writes
+        if f.result == s.BOOL and not f.writes and f.name.isidentifier()
     ]
     for body in (*roots, *statements, *(f.body for f in helpers)):
         assigned = [x for x in walk.statements_in(body) if isinstance(x, n.Let)]
@@ -231,7 +231,7 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return listed
         case n.Record():
             return f"{e.sort.name}({listed})"
-        case n.Call():
+        case n.Call() if e.function.isidentifier():
             return f"self.{e.function}({listed})"
         case n.Tuple() | n.Seq():
             return f"({listed}{',' * (len(parts) == 1)})"

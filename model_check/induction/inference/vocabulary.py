@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from ....spec.lang import invariant
@@ -84,7 +85,8 @@ class Vocabulary:
         distinct: dict[str, Predicate] = {}
         for p in sorted(predicates, key=lambda p: p.cost):
             if all(sort in self.sorts for sort in p.sorts):
-                distinct.setdefault(_normal_form(p), p)
+                with suppress(SyntaxError):  # a name that the front end has made up
+                    distinct.setdefault(_normal_form(p), p)
         new = {key: p for key, p in distinct.items() if key not in self._translated}
         self._translate_together(list(new.values()))
         self._translated |= {key: p if p in self.formulas else None for key, p in new.items()}
