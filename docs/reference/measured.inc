@@ -1,12 +1,10 @@
-Made by `python -m benchmarks tla --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+Made by `python -m benchmarks real-search --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Paxos.tla, 3,921 states, from the command to the verdict | 0.17 s |
-| TwoPhase, 296,448 states | 41 times in wall time, 52 in CPU time: 0.21 s, TLC 8.6 s |
-| Paxos, 185,369 states | 50 times in wall time, 59 in CPU time: 0.55 s, TLC 27.4 s |
-| Raft, 140,495 states | 65 times in wall time, 73 in CPU time: 0.47 s, TLC 30.7 s |
-| TLA+ modules beside TLC, one worker each, median of 3 | 50 times in wall time, 59 in CPU time |
+| pingcap+tla-plus/ResolvedTS/MC | 33 times in CPU time: 1.95 s, TLC 64 s; 481,533 states, 314 MiB |
+| Vanlightly+bookkeeper-tlaplus/LedgerChaining | 36 times in CPU time: 1.01 s, TLC 37 s; 375,963 states, 152 MiB |
+| searches of real models beside TLC, median of 2 | 35 times in CPU time; worst 33 |
 
 Made by `python -m benchmarks real-simulation --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
@@ -18,128 +16,6 @@ Made by `python -m benchmarks real-simulation --repeats 1` on Linux, AMD EPYC, P
 | Vanlightly+table-formats-tlaplus/hudi/v5_spec/basic_cow/hudi | 271 times in CPU time: 511,223 steps a second, TLC 1,886 |
 | pingcap+tla-plus/DistributedTransaction/Test5 | 547 times in CPU time: 286,800 steps a second, TLC 525 |
 | simulation of real models beside TLC, median of 5 | 205 times in CPU time; worst 55 |
-
-Made by `python -m benchmarks ten-short` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| paxos.single_decree/3-acceptors-2-ballots --size=Ballot=3, 185,369 states | 34 times in wall time, 48 in CPU time: 0.59 s, TLC 20.0 s |
-| paxos.single_decree/3-acceptors-2-ballots --size=Ballot=3 --size=Value=3, 362,361 states | 66 times in wall time, 92 in CPU time: 0.81 s, TLC 53.6 s |
-| commit.two_phase/8-resource-managers, 1,745,408 states | 34 times in wall time, 46 in CPU time: 1.03 s, TLC 35.1 s |
-| raft.replication/2-servers-2-terms-log-2, 140,495 states | 35 times in wall time, 49 in CPU time: 0.78 s, TLC 27.1 s |
-| commit.two_phase/8-resource-managers --size=ResourceManager=7, 296,448 states | 16 times in wall time, 20 in CPU time: 0.60 s, TLC 9.6 s |
-| SimpleRegular, 277,726 states | 29 times in wall time, 39 in CPU time: 0.25 s, TLC 7.2 s |
-| MCLamportMutex, 724,274 states | 26 times in wall time, 32 in CPU time: 0.82 s, TLC 21.5 s |
-| Disruptor_MPMC, 112,929 states | 27 times in wall time, 44 in CPU time: 0.24 s, TLC 6.3 s |
-| SlushSmall, 274,678 states | 31 times in wall time, 47 in CPU time: 0.39 s, TLC 12.1 s |
-| MCBakery, 655,200 states | 37 times in wall time, 43 in CPU time: 0.40 s, TLC 14.8 s |
-| short searches beside TLC, two workers each, median of 10 | 32 times in wall time, 45 in CPU time |
-
-Made by `python -m benchmarks ten-long` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC, 33,288,512 states (TLC estimated: stopped after 66 s at 356,276 generated/s; both find 90,882 states of a smaller instance) | 137 times in wall time, 137 in CPU time: 2.73 s, TLC 372.9 s |
-| MultiCarElevator/ElevatorSafetyMedium, 17,997,111 states (TLC estimated: stopped after 66 s at 131,009 generated/s; both find 50,653 states of a smaller instance) | 245 times in wall time, 258 in CPU time: 3.41 s, TLC 837.2 s |
-| bosco/bosco, 1,072,452 states (TLC estimated: stopped after 66 s at 88,285 generated/s; both find 7,568 states of a smaller instance) | 621 times in wall time, 874 in CPU time: 0.48 s, TLC 300.9 s |
-| KeyValueStore/MCKVSSafetyMedium, 17,220,672 states (TLC estimated: stopped after 66 s at 472,340 generated/s; both find 14,229 states of a smaller instance) | 149 times in wall time, 150 in CPU time: 4.71 s, TLC 703.7 s |
-| ewd998/EWD998Small, 1,520,618 states (TLC finished, with the same states) | 90 times in wall time, 112 in CPU time: 0.53 s, TLC 47.4 s |
-| paxos.single_decree/3-acceptors-2-ballots --size=Ballot=4, 8,220,065 states (TLC estimated: stopped after 66 s at 65,487 generated/s; both find 3,921 states of a smaller instance) | 454 times in wall time, 533 in CPU time: 2.08 s, TLC 942.6 s |
-| paxos.single_decree/3-acceptors-2-ballots --size=Ballot=4 --size=Value=4, 31,993,249 states (TLC estimated: stopped after 66 s at 22,367 generated/s; both find 3,921 states of a smaller instance) | 1588 times in wall time, 1711 in CPU time: 6.95 s, TLC 11042.0 s |
-| commit.two_phase/8-resource-managers, 1,745,408 states (TLC finished, with the same states) | 41 times in wall time, 48 in CPU time: 0.82 s, TLC 33.2 s |
-| commit.two_phase/8-resource-managers --size=ResourceManager=9, 10,340,352 states (TLC estimated: stopped after 66 s at 592,996 generated/s; both find 8,832 states of a smaller instance) | 66 times in wall time, 73 in CPU time: 2.85 s, TLC 189.4 s |
-| raft.replication/3-servers-1-term-log-1, 749,785 states (TLC estimated: stopped after 66 s at 92,837 generated/s; both find 8,407 states of a smaller instance) | 99 times in wall time, 122 in CPU time: 1.19 s, TLC 117.9 s |
-| long searches beside TLC, two workers each, median of 10 | 143 times in wall time, 143 in CPU time |
-
-Made by `python -m benchmarks ten-middle --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC, 33,288,512 states (TLC finished, with the same states) | 152 times in wall time, 149 in CPU time: 2.39 s, TLC 363.5 s |
-| KeyValueStore/MCKVSSafetyMedium, 17,220,672 states (TLC finished, with the same states) | 142 times in wall time, 145 in CPU time: 4.83 s, TLC 685.8 s |
-| the middle two of the long searches beside TLC, two workers each, median of 2 | 147 times in wall time, 147 in CPU time |
-
-Made by `python -m benchmarks spin-reduced --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| filter of size 4, 351,944 states, text to verdict, beside Spin with its reduction (it visits 237,134) | 3.4 times (2.3-3.5) in wall time, 2.6 in CPU time |
-| paxos of size 4, 8,220,065 states, text to verdict, beside Spin with its reduction | 8.3 times (6.5-8.8) in wall time, 4.7 in CPU time |
-
-Made by `python -m benchmarks rumur --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| philosophers of size 8, 2,534,430 states, text to verdict, beside Rumur | 11.0 times in wall time, 13.7 in CPU time |
-| filter of size 4, 351,944 states, text to verdict, beside Rumur | 4.8 times in wall time, 5.3 in CPU time |
-| two_phase of size 8, 1,745,408 states, text to verdict, beside Rumur | 10.6 times in wall time, 13.2 in CPU time |
-
-Made by `python -m benchmarks stateright --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| two_phase of size 9, 10,340,352 states, text to verdict, beside Stateright's own example | 10.7 times in wall time, 11.6 in CPU time |
-
-Made by `python -m benchmarks one-thread --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Paxos (paxos-4), generated per CPU second, one thread | 40.5 M (35.8-43.6) |
-| Raft (raft-3x2: 3 servers, 1 term after the first), the same | 32.9 M (29.6-34.2) |
-| Raft (raft-3x3: 3 servers, 2 terms after the first), the same | 15.2 M (13.8-15.6) |
-| raft-3x3 with --forget-outside, the same | 18.6 M (16.5-19.0) |
-
-Made by `python -m benchmarks two-threads --repeats 5` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| paxos-4, two threads over one, wall time | 1.63 times (1.51-1.73) |
-| paxos-4x4, two threads over one, wall time | 1.76 times (1.59-1.85) |
-| two-phase-9, two threads over one, wall time | 1.79 times (1.77-1.80) |
-| raft-3x3, two threads over one, wall time | 1.58 times (1.32-1.67) |
-| raft-3x4, two threads over one, wall time | 2.04 times (2.02-2.21) |
-| two searches of paxos-4 in processes of their own over one: what the machine allows | 1.82 times (1.68-1.95) |
-
-Made by `python -m benchmarks memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| paxos-4, 8,220,065 states, bytes each, the whole process at its peak | 17.1 |
-| paxos-4x4, 31,993,249 states, bytes each, the whole process at its peak | 15.0 |
-| two-phase-9, 10,340,352 states, bytes each, the whole process at its peak | 17.3 |
-| raft-3x3, 1,911,246 states, bytes each, the whole process at its peak (39.4 with the 1,766,907 beyond the constraint) | 75.9 |
-| raft-3x4, 32,375,759 states, bytes each, the whole process at its peak (18.2 with the 27,004,956 beyond the constraint) | 33.3 |
-| raft-3x4 with --forget-outside, the same | 17.5 |
-
-Made by `python -m benchmarks widening --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| a search in memory whose int is widened near the end, over one that has room, CPU | 1.39 times |
-| a search on disk whose int is widened near the end, over one that has room, CPU | 1.29 times |
-
-Made by `python -m benchmarks symmetry --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Paxos (paxos-4), symmetry: 710,709 orbits, CPU time against all states | 7.7 times faster |
-
-Made by `python -m benchmarks first-verdict` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| first verdict from the shell, nothing cached: two-phase commit, 288 states | 0.15 s (0.14-0.20); CPU 0.15 s (0.14-0.20) |
-| first verdict from the shell, nothing cached: Paxos, 3,921 states | 0.29 s (0.25-0.30); CPU 0.29 s (0.25-0.30) |
-| first verdict from the shell, nothing cached: Paxos, 3,921 states, --engine native | 0.45 s (0.41-0.48); CPU 0.54 s (0.48-0.56) |
-| first verdict from the shell, nothing cached: Paxos, 185,369 states, taken over by native | 0.57 s (0.57-0.61); CPU 0.76 s (0.76-0.81) |
-| first verdict from the shell, nothing cached: Paxos, 185,369 states, --engine native | 0.62 s (0.58-0.77); CPU 0.78 s (0.76-0.94) |
-| Paxos, 3,921 states, --engine native, cached | 0.24 s (0.23-0.37); CPU 0.24 s (0.23-0.37) |
-
-Made by `python -m benchmarks compile --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Raft (raft-2x3), generated source to native code, CPU (and 0.16 s from the specification to generated source) | 0.67 s |
 
 Made by `python -m benchmarks validation` on Linux, AMD EPYC, Python 3.11.2:
 
