@@ -51,7 +51,7 @@ def compare_native_on_crossovers(
     for first, second in islice(_random_pairs(validator, states), NATIVE_CROSSOVERS):
         cell = validator.random.choice([c for c in cells if first[c.number] != second[c.number]])
         mixed = (*first[: cell.number], second[cell.number], *first[cell.number + 1 :])
-        broken: Sequence[str] = ()
+        broken: Sequence[str] = []
         with suppress(SpecError, InternalError):  # an unreachable state may raise errors
             broken = system.broken_invariants(mixed, validator.holding)
         actions = [i for i, written in enumerate(writes) if cell.component in written]
