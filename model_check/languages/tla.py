@@ -41,8 +41,8 @@ __all__ = ["LoadedModule"]
 SMALL_STATES, SMALL_CPU_S = 64, 0.02
 """AUTO starts again in native code after this many states, or this much processor time."""
 
-REPEATED_STEPS = 20_000
-"""A native search under a VIEW is repeated in TLC's order if it has taken at most so many steps."""
+REPEATED_STEPS, REPEATED_DEPTH = 20_000, 1_000
+"""A native search under a VIEW is repeated in TLC's order, up to so many steps and levels."""
 VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
 """A search that confirms one under a VIEW may find this many times the states, and so many more."""
 
@@ -201,7 +201,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         own order. Repeat a small search in TLC's, and return that result if it differs."""
         if not found.complete or found.findings or found.transitions > REPEATED_STEPS:
             return found
-        if not self.system.formulas.view_may_merge:
+        if found.depth > REPEATED_DEPTH or not self.system.formulas.view_may_merge:
             return found
         limits = replace(self.limits, states=_room_beyond(found.states))
         system = self._build_system(symmetry=True)
@@ -376,13 +376,17 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaProperties, holds_on_chain  # noqa: PLC0415  # likewise
 
         if self._exited:
             return replace(found, stopped=StopReason.CONSTRAINT)
         queue_sizes: dict[State, set[int]] = {}
         if watches_queue := self.system.liveness_reads_counters:
             search = self._ordered
+            if search is None and not (found.outside or found.cut):
+                self._restore_registers(self._after_assumptions)
+                if holds_on_chain(self.system, found, self.claims.liveness):
+                    return replace(found, long_run=True)
             if search is None or search.system.formulas.group or not search.result.complete:
                 system = self._build_system(symmetry=False)
                 self._search_in_order(system, PropertyChecker(system, ()), self.limits)

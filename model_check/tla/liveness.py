@@ -25,7 +25,7 @@ from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
-__all__ = ["TlaProperties"]
+__all__ = ["TlaProperties", "holds_on_chain"]
 
 POLL_EVERY_STATES = 256
 
@@ -122,6 +122,44 @@ class TlaProperties:
                         taken[w].add(i)
             graph.enabled.append(graph.intern(frozenset(enabled)))
             graph.taken.extend(graph.intern(frozenset(each)) for each in taken.values())
+
+
+def holds_on_chain(system: TlaSystem, search: Exploration, names: Sequence[str]) -> bool:
+    """Whether properties that read ``TLCGet("queue")`` certainly hold, without a search in order.
+
+    If each level has one state, as when a log is validated, TLC's queue has one state until the
+    last is expanded. A violation is impossible if it needs an atom that is true in no state.
+    """
+    states = search.expanded
+    if set(search.levels) != {1} or len(states) != search.states or system.formulas.group:
+        return False
+    last = states[len(states) - 1]
+    if system.successors(last):
+        return False
+    properties = TlaProperties(system, search, {last: (0, 1)})
+
+    def may_be_true(obligation: Obligation, formula: Ltl) -> bool:
+        match formula:
+            case Atom(number, False, wanted):
+                for i in reversed(range(len(states))):
+                    state, REGISTERS["queue"] = states[i], 1
+                    if properties.evaluate(obligation, [number], state, state)[0] == wanted:
+                        return True
+                return False
+            case Always(inner) | Eventually(inner):
+                return may_be_true(obligation, inner)
+            case Conjunction(parts):
+                return all(may_be_true(obligation, part) for part in parts)
+            case Disjunction(parts):
+                return any(may_be_true(obligation, part) for part in parts)
+            case _:
+                return True
+
+    return not any(
+        all(may_be_true(obligation, formula) for formula in obligation.violation)
+        for name in names
+        for obligation in properties.obligations(name)
+    )
 
 
 def _polarity(formulas: Collection[Ltl], number: int) -> bool:

@@ -7,6 +7,7 @@ from typing import Protocol
 
 from .. import syntax as s
 from ..errors import TlaError
+from ..modules import RootModule
 from ..names import (
     Scope,
 )
@@ -25,6 +26,9 @@ class Compiler(Protocol):
 
     code: AstBuilder
     levels: LevelAnalysis
+    root: RootModule
+    asks_level: bool
+    impure: str
 
     @property
     def choices(self) -> object: ...
@@ -34,6 +38,8 @@ class Compiler(Protocol):
     def compile_as_function(
         self, e: s.Expr, scope: Scope, arity: int, frame: Frame
     ) -> ast.expr: ...
+    def compile_argument(self, given: tuple[s.Expr, Scope], frame: Frame) -> ast.expr: ...
+    def store_global(self, value: Value, name: str) -> str: ...
     def fold_constant(self, e: s.Expr, scope: Scope) -> ast.expr | None: ...
     def known_value(self, e: s.Expr, scope: Scope) -> tuple[Value] | None: ...
     def sorted_set_name(self, values: frozenset[Value]) -> str: ...

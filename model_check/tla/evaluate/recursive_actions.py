@@ -10,21 +10,42 @@ from __future__ import annotations
 import ast
 from collections.abc import Hashable
 from dataclasses import field, replace
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ....spec.lang.classes import dataclass
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct
-from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution
-from .action_context import ActionContext, Continuation
-from .frames import Frame
-
-if TYPE_CHECKING:
-    from .actions import ActionCompiler
+from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution, Variable
+from .action_context import ActionContext, CompileMode, Continuation
+from .expressions import ExpressionCompiler
+from .frames import Frame, PartialState
 
 __all__ = ["RecursiveActions", "simplify_forall"]
 
 MOST_NESTED = 16
+
+
+class _Actions(Protocol):
+    """What this module uses of :class:`.actions.ActionCompiler`."""
+
+    x: ExpressionCompiler
+    mode: CompileMode
+    variables: list[Variable]
+
+    @property
+    def assigning_level(self) -> int: ...
+    def compile_action(
+        self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
+    ) -> list[ast.stmt]: ...
+    def compile_guard(
+        self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
+    ) -> list[ast.stmt]: ...
+    def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None: ...
+    def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
+    def call_statement(self, called: ast.expr) -> ast.stmt: ...
+    def is_complete(self, frame: Frame) -> bool: ...
+    def target_state(self, frame: Frame) -> PartialState: ...
+    def with_target_state(self, frame: Frame, parts: PartialState) -> Frame: ...
 
 
 @dataclass(slots=True)
@@ -39,8 +60,8 @@ class _Function:
 class RecursiveActions:
     """The recursive actions whose bodies are being compiled."""
 
-    def __init__(self, actions: ActionCompiler) -> None:
-        self.actions, self.x, self.code = actions, actions.x, actions.code
+    def __init__(self, actions: _Actions) -> None:
+        self.actions, self.x, self.code = actions, actions.x, actions.x.code
         self.open: dict[Hashable, _Function] = {}
 
     def is_open(self, defined: DefinedOperator) -> bool:

@@ -7,22 +7,19 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from .. import syntax as s
 from ..errors import TlaError
 from ..names import Scope
+from .compiler_interface import Compiler
 from .frames import Frame, PartialState
 from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_error
-
-if TYPE_CHECKING:
-    from .expressions import ExpressionCompiler
 
 __all__ = ["compile_tlc_operator"]
 
 
 def compile_tlc_operator(
-    x: ExpressionCompiler, name: str, args: Sequence[tuple[s.Expr, Scope]], e: s.Expr, frame: Frame
+    x: Compiler, name: str, args: Sequence[tuple[s.Expr, Scope]], e: s.Expr, frame: Frame
 ) -> ast.expr | None:
     """Compile a call; None if the operator is an ordinary function of its arguments."""
     code = x.code
@@ -68,7 +65,7 @@ def compile_tlc_operator(
     return code.call(helper, *[x.compile_argument(a, frame) for a in args])
 
 
-def compile_level(x: ExpressionCompiler, e: s.Expr, frame: Frame) -> ast.expr:
+def compile_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:
     """Compile ``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
     code, state = x.code, frame.now
     if state is None or (isinstance(state, PartialState) and not state.prime):
