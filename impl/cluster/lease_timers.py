@@ -1,7 +1,8 @@
 """One server's timers for the leases, in a heap, so that a lease at rest costs nothing.
 
 A timer starts when this server first sees a grant or a renewal. A new term restarts all timers,
-because no lease can be renewed without a leader.
+because no lease can be renewed without a leader. For the same reason, the timers stand still while
+the server stalls for so long that there would otherwise have been an election.
 """
 
 from __future__ import annotations
@@ -30,11 +31,13 @@ class LeaseTimers:
 
     def remaining_ms(self, name: int, now: int) -> int:
         """Return the time that an existing lease has left, which is negative if it is overdue."""
+        now -= self._first.stalled_ms
         self._update(now)
         return self._timers[name][1] - now
 
     def find_overdue(self, now: int, most: int) -> list[int]:
         """Return up to ``most`` leases whose time has run out, the earliest first."""
+        now -= self._first.stalled_ms
         self._update(now)
         leases, heap, overdue = self._machine.state.leases, self._heap, self._overdue
         while heap and heap[0][0] <= now:

@@ -31,7 +31,7 @@ from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .state_machine import MachineFactory, may_touch_many_keys
+from .state_machine import MachineFactory
 from .tasks import Waiter, suspend
 from .trace import Tracer
 
@@ -46,8 +46,6 @@ SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
 
 LEADERLESS_TIMEOUTS = 2
-MANY_KEYS = 20_000
-"""In a smaller store, no entry takes long enough to cause an election."""
 
 NOTICE_MS = 5
 """How long a pure commit notification waits for the next entry, which would carry it anyway."""
@@ -97,6 +95,8 @@ class Replica:
         self._replayed = LogPosition()
         self.led_at = home.now
         """When this replica last had a leader, or was started."""
+        self.stalled_ms = 0
+        """The total length of the stalls that lasted an election timeout or longer."""
         self.log_bytes = 0
         self.notices: dict[NodeId, tuple[int, AppendEntries]] = {}
         self.eager: dict[NodeId, int] = {}
@@ -259,6 +259,8 @@ class Replica:
         """
         self.led_at = min(self.led_at + stalled_ms, self.home.now)
         timeout = self.home.tuning.election_ms
+        if stalled_ms >= timeout:
+            self.stalled_ms += stalled_ms
         latest = self.home.now + min(max(timeout, stalled_ms // 2), 3 * timeout)
         for timer in (Timer.ELECTION, Timer.QUORUM):
             if (at := self.timers.get(timer, latest)) < latest:
@@ -351,9 +353,11 @@ class Replica:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
         and return True: the entry must wait until those messages have left. All servers then stall
         together, and none misses the leader (:meth:`postpone_timeouts`)."""
-        if len(self.machine.keys.versions) <= MANY_KEYS or not self.is_leader:
-            return False
-        if not any(isinstance(x, Applied) and may_touch_many_keys(x.entry) for x in self.committed):
+        for x in self.committed if self.is_leader else ():
+            data = x.entry.payload if isinstance(x, Applied) else None
+            if isinstance(data, bytes) and self.machine.may_be_slow(data):
+                break
+        else:
             return False
         for to, (_, notice) in list(self.notices.items()):
             self._send(to, notice)

@@ -11,7 +11,7 @@ with the highest revision.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -21,7 +21,7 @@ from .commands import Command, Drop
 from .spans import END, Span, format_key, intersect, is_covered
 from .state_machine import HeldRange, StateMachine
 
-__all__ = ["salvage_machines"]
+__all__ = ["choose_latest_logs", "salvage_machines"]
 
 
 class RangeCopy(NamedTuple):
@@ -32,6 +32,18 @@ class RangeCopy(NamedTuple):
     revision: int
     holder: StateMachine
     dropped: list[KeyValue] | None = None
+
+
+def choose_latest_logs(servers: Sequence[Mapping[int, Durable]]) -> dict[int, Durable]:
+    """Choose the most up-to-date log of each group, as an election would (Raft, 5.4.1). A deposed
+    leader's log may be longer, and yet lack acknowledged writes."""
+    return {
+        group: max(
+            (logs[group] for logs in servers if group in logs),
+            key=lambda x: (x.log.last_term, x.log.last_index),
+        )
+        for group in {group for logs in servers for group in logs}
+    }
 
 
 def salvage_machines(logs: Mapping[int, Durable]) -> list[StateMachine]:

@@ -49,7 +49,6 @@ __all__ = [
     "StateMachine",
     "announced_disks",
     "find_commands",
-    "may_touch_many_keys",
 ]
 
 C = TypeVar("C", bound=Command)
@@ -109,6 +108,8 @@ _snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
 
 BULK = (b"range_end", *(x.__name__.encode() for x in (Revoke, Expire, Release, Drop)))
 """The names that show in an entry if it has a command on a range or on the keys of a lease."""
+MANY_KEYS = 20_000
+"""In a smaller store, no entry takes long enough to cause an election."""
 
 EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
@@ -122,11 +123,6 @@ def find_commands(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
             operation = _proposal(data).operation
             if isinstance(operation, sessions.Perform):
                 yield from (x for _, x in _commands(operation.command) if isinstance(x, kind))
-
-
-def may_touch_many_keys(entry: Entry) -> bool:
-    """Guess this without decoding the entry. A wrong True costs only a message."""
-    return isinstance(entry.payload, bytes) and any(name in entry.payload for name in BULK)
 
 
 def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
@@ -167,6 +163,10 @@ class StateMachine:
     def snapshot_index(self) -> int:
         """The index of the state that :meth:`snapshot` returns. A subclass may lag behind."""
         return self.index
+
+    def may_be_slow(self, data: bytes) -> bool:
+        """Guess whether an entry takes long to apply. A wrong True costs only a message."""
+        return len(self.keys.versions) > MANY_KEYS and any(name in data for name in BULK)
 
     def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
         """Return the results of a batch that was applied earlier, if the session has kept them."""

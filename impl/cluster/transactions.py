@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import chain
 
 from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
@@ -18,10 +19,12 @@ from .spans import Span, intersect, span_of
 
 __all__ = [
     "Request",
+    "build_response",
     "check_revision",
     "execute_request",
     "key_span",
     "leaf_operations",
+    "plan_request",
     "validate",
 ]
 
@@ -131,6 +134,17 @@ def execute_request(
             raise EtcdError.NO_LEASE()
         _check_put(keys, request, granted)
         return _put(keys, request, keys.revision + 1)
+    path, _ = plan_request(keys, request, floor, granted)
+    answer = build_response(request, iter(path), partial(_execute_leaf, keys, keys.revision + 1))
+    answer["header"] = {"revision": keys.revision}
+    return answer
+
+
+def plan_request(
+    keys: KeyStore, request: Request, floor: int, granted: Callable[[int], bool]
+) -> tuple[list[bool], list[Request]]:
+    """Evaluate the comparisons. Return the outcome of each transaction, and the operations to
+    execute, which are known to succeed. **Errors** RequestError."""
     path: list[bool] = []
     chosen = list(_choose_branches(keys, request, path))
     for x in chosen:
@@ -140,9 +154,7 @@ def execute_request(
         if isinstance(x, Range):
             check_revision(keys, x.revision, floor)
     _limit_rereading(keys, chosen)
-    answer = _execute_checked(keys, request, iter(path), keys.revision + 1)
-    answer["header"] = {"revision": keys.revision}
-    return answer
+    return path, chosen
 
 
 def check_revision(keys: KeyStore, revision: int, floor: int) -> None:
@@ -205,9 +217,19 @@ def _limit_rereading(keys: KeyStore, chosen: list[Request]) -> None:
                 )
 
 
-def _execute_checked(
-    keys: KeyStore, request: Request, path: Iterator[bool], revision: int
+def build_response(
+    request: Request, path: Iterator[bool], execute: Callable[[Range | Put | Delete], Answer]
 ) -> Answer:
+    """Follow the path from :func:`plan_request`, and execute its operations in order."""
+    if not isinstance(request, Txn):
+        return execute(request)
+    succeeded = next(path)
+    branch = map(unwrap_operation, request.success if succeeded else request.failure)
+    responses = [{NAMES[type(x)]: build_response(x, path, execute)} for x in branch]
+    return {"header": {}, "succeeded": succeeded, "responses": responses}
+
+
+def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) -> Answer:
     match request:
         case Put():
             return _put(keys, request, revision)
@@ -222,13 +244,6 @@ def _execute_checked(
                 "deleted": len(found),
                 "prev_kvs": found if request.prev_kv else [],
             }
-        case Txn():
-            succeeded = next(path)
-            branch = map(unwrap_operation, request.success if succeeded else request.failure)
-            responses = [
-                {NAMES[type(x)]: _execute_checked(keys, x, path, revision)} for x in branch
-            ]
-            return {"header": {}, "succeeded": succeeded, "responses": responses}
 
 
 def _put(keys: KeyStore, put: Put, revision: int) -> Answer:

@@ -75,7 +75,10 @@ _ATOMS: dict[type, tuple[Callable[[Any], list[Any]], Callable[..., object]]] = {
     int: (lambda x: [hex(x)], lambda text: int(text, 16)),  # beyond MessagePack's 64 bits
     bytearray: (lambda x: [bytes(x)], bytearray),
     Decimal: (lambda x: [str(x)], Decimal),
-    Fraction: (lambda x: [str(x)], Fraction),
+    Fraction: (
+        lambda x: [hex(x.numerator), hex(x.denominator)],
+        lambda a, b: Fraction(int(a, 16), int(b, 16)),
+    ),
     UUID: (lambda x: [str(x)], UUID),
     date: (lambda x: [x.toordinal()], date.fromordinal),
     timedelta: (lambda x: [x.days, x.seconds, x.microseconds], timedelta),
@@ -190,6 +193,10 @@ class Codec:
                 return _pack(_Writer(self, fast=False).write(value, 0))
         except UnicodeEncodeError:
             raise EncodingError("a string with a lone surrogate cannot be encoded") from None
+        except EncodingError:
+            raise
+        except Exception as error:  # a field of a record may run the user's code
+            raise EncodingError(f"encoding raised {type(error).__name__}: {error}") from None
 
     def decode(self, data: bytes) -> Any:
         """Decode a value. **Errors** IncompatibleClass if a record class has changed."""
@@ -233,7 +240,9 @@ class _Writer:
             self.attribute, self.count, self.records = name, 0, set()
             try:
                 data = _pack(self.write(attributes[name], 0))
-            except (EncodingError, UnicodeEncodeError) as error:
+            except Exception as error:  # a field of a record may run the user's code
+                if self.fast and isinstance(error, OverflowError):
+                    raise
                 raise EncodingError(f"attribute {name}: {error}") from None
             layout = sorted(f"{k.__name__}({','.join(_list_fields(k))})" for k in self.records)
             found[name] = EncodedAttribute(data, "".join(layout))

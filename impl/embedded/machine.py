@@ -28,6 +28,8 @@ __all__ = ["ObjectMachine", "Observer", "check_logged_calls", "encode_operation"
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
+LARGE_BYTES = 256 << 10
+"""A larger state takes too long to encode between two heartbeats, and no query does so."""
 RECALL_BYTES = 64 << 10
 """A session remembers a batch's results up to this size."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that has it"
@@ -54,6 +56,7 @@ class Confirmed:
 _decode_operation = msgpack.Decoder(Call | Check | Report).decode
 _decode_snapshot = msgpack.Decoder(ObjectSnapshot).decode
 _encode = msgpack.Encoder().encode
+_CHECK_PREFIX = _encode(Check(()))[:-1]
 
 
 def encode_operation(operation: Call | Check | Report) -> Invoke:
@@ -67,7 +70,12 @@ def _describe_exception(error: BaseException) -> str:
         return type(error).__name__
 
 
-_encode_results = msgpack.Encoder(enc_hook=_describe_exception).encode
+def _describe_result(result: Result) -> Answer | str:
+    """Replace an exception by its text. MessagePack would encode one that is a dataclass by its
+    fields, and fail on some."""
+    if isinstance(result, BaseException):
+        return _describe_exception(result)
+    return {"error": _describe_exception(result["error"])} if "error" in result else result
 
 
 def check_logged_calls(definition: Definition[Any], disk: Durable, *, changed: bool) -> None:
@@ -122,6 +130,8 @@ class ObjectMachine(StateMachine):
         self._since_base: list[Call] = []
         """The commands that lead from ``_base`` to the current state."""
         self.size_bytes = self._base.size_bytes
+        self._logged_bytes = 0
+        """The arguments since ``size_bytes`` was measured, as an estimate of the state's growth."""
         self._check: Check | None = None
         self._queries: Counter[str] = Counter()
 
@@ -135,6 +145,10 @@ class ObjectMachine(StateMachine):
             self._start_audit(check)
         return done
 
+    def may_be_slow(self, data: bytes) -> bool:
+        """An audit encodes the whole state, which may have grown since it was last measured."""
+        return _CHECK_PREFIX in data
+
     def execute_command(self, command: Command) -> Answer:
         """Execute a command. The answer to a call has its encoded ``value``, or its ``error``."""
         if type(command) is not Invoke:
@@ -144,6 +158,7 @@ class ObjectMachine(StateMachine):
             answer = self.execute_call(self.instance, operation)
             self.commands += 1
             self._since_base.append(operation)
+            self._logged_bytes += len(operation.arguments) + len(operation.keywords)
             if self.observer is not None:
                 self.observer(self, operation)
             return answer
@@ -188,7 +203,7 @@ class ObjectMachine(StateMachine):
         """Also keep the results in the session, for a caller whose replica skips this entry by
         installing a snapshot."""
         results, _ = super()._apply_batch(run, results, data)
-        response = _encode_results(results)
+        response = _encode(list(map(_describe_result, results)))
         return results, response if len(response) <= RECALL_BYTES else b""
 
     def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
@@ -210,12 +225,13 @@ class ObjectMachine(StateMachine):
     ) -> Answer:
         """Run a query. If it changes the object, undo that and answer with an error.
 
-        A full comparison costs as much as a snapshot. So a large state gets one only at the 1st,
-        2nd, 4th, ... call of a query, and otherwise a comparison of the attributes' identities and
-        lengths. An audit finds what that misses.
+        A full comparison costs as much as a snapshot. So a medium state gets one only at the
+        1st, 2nd, 4th, ... call of a query, and a large state never. Otherwise the attributes'
+        identities and lengths are compared. An audit finds what that misses.
         """
         calls = self._queries[method.name] = self._queries[method.name] + 1
-        thorough = self.observer or self.size_bytes <= SMALL_BYTES or calls.bit_count() == 1
+        limit = LARGE_BYTES if calls.bit_count() == 1 else SMALL_BYTES
+        thorough = self.observer or self.size_bytes + self._logged_bytes <= limit
         before = self._try_encoding() if thorough else None
         outline = self._outline_state()
         answer = self._run_method(method, self.instance, arguments, keywords)
@@ -250,7 +266,7 @@ class ObjectMachine(StateMachine):
         except EncodingError:
             return None
         if keep:
-            self.size_bytes = state.size_bytes
+            self.size_bytes, self._logged_bytes = state.size_bytes, 0
         return state
 
     # ---------------------------------------------------------------------------- snapshots
@@ -267,7 +283,7 @@ class ObjectMachine(StateMachine):
             )
             return
         self._base, self._since_base, self.encoding_error = state, [], None
-        self.size_bytes = state.size_bytes
+        self.size_bytes, self._logged_bytes = state.size_bytes, 0
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
         self.audit = Audit(self.index, self.commands, check.voters, compute_digests(state), data)
 

@@ -201,7 +201,7 @@ def pass_client(command: Command) -> Command:
         from .impl.host.cluster.client import Client
 
         ca, cert, key = (x and make_path(x) for x in map(rest.pop, ("ca", "cert", "key")))
-        if rest.get("data") is not None:
+        if rest.get("data"):
             if url or user or ca or cert or key or folder != FOLDER:
                 raise click.UsageError("--data reads a folder, and goes with no other option")
             return command(None, **rest)
@@ -383,22 +383,27 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
 
 @cluster.command()
 @click.argument("file", type=FILE)
-@click.option("--data", metavar="FOLDER", help="Read a stopped server's data folder instead.")
+@click.option(
+    "--data",
+    multiple=True,
+    metavar="FOLDER",
+    help="Read a stopped server's data folder instead; may be repeated.",
+)
 @pass_client
-def backup(client: Client | None, file: str, data: str | None) -> None:
+def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
     """Write keys, leases, users and ranges to a new file."""
     from .impl.host.cluster import admin, disk
 
     admin.validate_new_file(make_path(file))
     if client is None:
-        content, local = disk.salvage_backup(make_path(data or ".")), True
+        content, local = disk.salvage_backup([make_path(x or ".") for x in data]), True
     else:
         content, local = admin.fetch_backup(client)
     admin.write_backup(content, make_path(file))
     click.echo(f"{file}: {len(content):,} bytes")
     if local:
         click.echo(
-            "Warning: no leader confirmed this backup. It holds what one server has, and lacks "
+            "Warning: no leader confirmed this backup. It lacks "
             "any write that only other servers received.",
             err=True,
         )

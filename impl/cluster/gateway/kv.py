@@ -23,7 +23,16 @@ from ..api import (
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..range_scan import Source, scan_range
 from ..spans import END, Span, span_of
-from ..transactions import Request, check_revision, key_span, leaf_operations, validate
+from ..state_machine import StateMachine
+from ..transactions import (
+    Request,
+    build_response,
+    check_revision,
+    key_span,
+    leaf_operations,
+    plan_request,
+    validate,
+)
 from ..watches import Cursor, Watch, WatchCreateRequest
 from .call import RequestContext, Route, send_error
 
@@ -140,6 +149,14 @@ async def handle_range(call: RequestContext) -> Answer:
         Source(m.keys, span, request.revision if request.revision > 0 else m.keys.revision)
         for m, (span, _) in zip(machines, parts, strict=True)
     ]
+    return await scan_in_slices(call, request, machines, sources)
+
+
+async def scan_in_slices(
+    call: RequestContext, request: Range, machines: list[StateMachine], sources: list[Source]
+) -> Answer:
+    """Answer a read from these sources, in as many turns as it needs. **Errors** RequestError;
+    RetryRequest if a compaction or a move overtakes it."""
     scan, queue = scan_range(request, sources), call.service.scanners
     try:
         while True:
@@ -205,7 +222,24 @@ async def handle_txn(call: RequestContext) -> Answer:
         raise RetryRequest
     if writes:
         return await write_to_group(call, request, parts[0][1])
-    return call.node.replicas[parts[0][1]].machine.execute_request(request)
+    return await execute_read_only_txn(call, request, call.node.replicas[parts[0][1]].machine)
+
+
+async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMachine) -> Answer:
+    """Execute all reads at the present revision, in slices. Only this server executes them, so the
+    others would not pause with it, but elect another leader."""
+    keys, revision = machine.keys, machine.keys.revision
+    path, reads = plan_request(keys, txn, machine.earliest_revision(key_span(txn)), bool)
+    answers: list[Answer] = []
+    for read in reads:
+        assert isinstance(read, Range)
+        if read.range_end and not call.service.has_read_budget():
+            await call.wait_for_read_budget()
+        source = Source(keys, key_span(read), read.revision if read.revision > 0 else revision)
+        answer = await scan_in_slices(call, read, [machine], [source])
+        answers.append(answer | {"header": {"revision": revision}})
+    answer = build_response(txn, iter(path), lambda _: answers.pop(0))
+    return answer | {"header": {"revision": revision}}
 
 
 async def merge_ranges_for_txn(call: RequestContext, request: Txn, starts: list[bytes]) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import os
 import secrets
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO
@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from ...cluster.backup import Backup, encode_backup, read_backup, restore_records
 from ...cluster.durable_state import DurableState, TurnRecord, apply_record
-from ...cluster.salvage import salvage_machines
+from ...cluster.salvage import choose_latest_logs, salvage_machines
 from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
@@ -30,6 +30,7 @@ from .config import Config, Misconfigured
 
 __all__ = [
     "FORM",
+    "OBJECT_IDENTITY",
     "Disk",
     "LegacyStoreFound",
     "convert_legacy_store",
@@ -45,6 +46,8 @@ __all__ = [
 
 FORM = Format(DurableState(), TurnRecord, apply_record)
 IDENTITY = b"cluster 1"
+OBJECT_IDENTITY = b"replicated object 1"
+"""A store of ``ballotproof.raft`` has the same format, but a server would drop its commands."""
 SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
 
 Disk = Kept[DurableState, TurnRecord]
@@ -72,10 +75,10 @@ def _generate_disk_id() -> int:
     return 1 + secrets.randbits(62)
 
 
-def create_store(config: Config, records: list[tuple[int, Record]]) -> None:
+def create_store(config: Config, records: list[tuple[int, Record]], kind: bytes = IDENTITY) -> None:
     """Create a store with these records. **Errors** StorageFailure, also if one exists."""
     with _open_directory(config) as files:
-        disk = Kept.create(FORM, files, IDENTITY, owner=Owner(config.name, config.cluster))
+        disk = Kept.create(FORM, files, kind, owner=Owner(config.name, config.cluster))
         disk.persist(TurnRecord(records, config.founders, _generate_disk_id()))
         disk.sync()
     disk.close()
@@ -89,9 +92,24 @@ def load_backup(file: Path) -> Backup:
         raise Misconfigured(f"{file}: {error}") from None
 
 
-def salvage_backup(folder: Path) -> bytes:
-    """Return a backup of all that a stopped server has. Its directory is only read: recovery runs
-    on a copy in memory. **Errors** Misconfigured, StorageFailure, Damaged, OSError."""
+def salvage_backup(folders: Sequence[Path]) -> bytes:
+    """Return a backup of all that these stopped servers of one cluster have.
+
+    **Errors** Misconfigured, StorageFailure, Damaged, OSError.
+    """
+    clusters, servers = zip(*map(_read_logs, folders), strict=True)
+    names = ", ".join(map(str, folders))
+    if len(set(clusters)) > 1:
+        raise Misconfigured(f"{names} belong to different clusters: {', '.join(clusters)}")
+    try:
+        return encode_backup(clusters[0], salvage_machines(choose_latest_logs(servers)))
+    except ValueError as error:
+        raise StorageFailure(f"{names}: {error}") from None
+
+
+def _read_logs(folder: Path) -> tuple[str, dict[int, Durable]]:
+    """Return a stopped server's cluster and logs. Its directory is only read: recovery runs on a
+    copy in memory."""
     if not (folder / "identity").is_file():
         raise Misconfigured(f"there is no store in {folder}; name a server's `data` folder")
     with share_lock(folder / "lock"):
@@ -101,15 +119,13 @@ def salvage_backup(folder: Path) -> bytes:
     found = Store.open(files, identity)
     if owner is None or owner.cluster is None or not _is_cluster_store(identity, found[1]):
         raise Misconfigured(f"{folder} is not the store of a server of `ballotproof serve`")
-    try:
-        return encode_backup(owner.cluster, salvage_machines(Kept(FORM, *found).state.groups))
-    except ValueError as error:
-        raise StorageFailure(f"{folder}: {error}") from None
+    return owner.cluster, Kept(FORM, *found).state.groups
 
 
 def _is_cluster_store(identity: bytes, found: Recovered) -> bool:
     """Whether a store was created by a cluster's server, or was converted by one."""
-    return identity == IDENTITY or (found.snapshot or b"")[:1] == FORM.packed(DurableState())[:1]
+    converted = (found.snapshot or b"")[:1] == FORM.packed(DurableState())[:1]
+    return identity == IDENTITY or (identity != OBJECT_IDENTITY and converted)
 
 
 def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
@@ -127,17 +143,17 @@ def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
     create_store(config, restore_records(backup, config.founders, bump_revision))
 
 
-def open_store(config: Config) -> Disk:
+def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
     """Open an existing store. **Errors** LegacyStoreFound; StorageFailure, Damaged."""
     if config.outdated_marker.is_file():
         why = config.outdated_marker.read_text(encoding="utf-8", errors="replace").strip()
         raise StorageFailure(f"{config.outdated_marker}: {why or 'this store is an older copy'}")
     with _open_directory(config) as files:
         identity = read_identity(files)[0]
-        if not identity.startswith(f"raft, {config.name} of ".encode()):
-            identity = IDENTITY
+        if kind != IDENTITY or not identity.startswith(f"raft, {config.name} of ".encode()):
+            identity = kind
         store, found = Store.open(files, identity, owner=Owner(config.name, config.cluster))
-        if _is_cluster_store(identity, found):
+        if identity == kind or _is_cluster_store(identity, found):
             disk, store.reserving = Kept(FORM, store, found, SNAPSHOT_BYTES), True
             if not disk.state.disk:
                 raise StorageFailure(

@@ -17,7 +17,7 @@ from ...embedded.errors import InvalidSettings
 from ...raft.configuration import Configuration
 from ...raft.records import Durable
 from ..cluster.config import EVERYWHERE, Config, parse_address
-from ..cluster.disk import Disk, LegacyStoreFound, create_store, open_store
+from ..cluster.disk import OBJECT_IDENTITY, Disk, create_store, open_store
 from ..transport.address import Address, format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
@@ -113,12 +113,8 @@ def open_or_create_store(config: Config, *, create: bool) -> Disk:
             raise InvalidSettings(
                 "the first replicas are s1, s2 and so on, without gaps; a later one has join=True"
             )
-        create_store(config, [])
-    try:
-        disk = open_store(config)
-    except LegacyStoreFound as found:
-        found.disk.close()
-        raise InvalidSettings(f"{config.data} belongs to a server of `ballotproof live`") from None
+        create_store(config, [], OBJECT_IDENTITY)
+    disk = open_store(config, OBJECT_IDENTITY)
     known = [*disk.state.founders, *_list_logged_members(disk.state.groups.get(0, Durable()))]
     if unknown := [n for n in config.founders if n > max(known, default=config.me)]:
         disk.close()

@@ -161,14 +161,25 @@ class Simulation(Generic[T]):
                 self.restart(name)
         cluster.run_until(lambda: all(x.finished is not None for x in self._calls), self._limit_ms)
         self._calls.clear()
-        nodes = [self._find_node(name) for name in self.names]
+
+        def list_removed() -> list[str]:
+            """A removal may have taken effect although its call has failed."""
+            known = [x.node.directory for x in cluster.up.values()]
+            return [x for x in self.names if any(d.is_removed(self._find_node(x)) for d in known)]
 
         def has_converged() -> bool:
-            replicas = [cluster.up[n].node.first for n in nodes]
+            members = set(self.names).difference(list_removed())
+            nodes = [cluster.up[self._find_node(name)].node for name in sorted(members)]
+            if any(x.leaving for node in nodes for x in node.directory.members.values()):
+                return False
+            replicas = [node.first for node in nodes]
             ends = {x for r in replicas for x in (r.machine.index, r.core.log.last_index)}
             return len(ends) == 1 and any(r.is_leader for r in replicas)
 
         cluster.run_until(has_converged)
+        for name in list_removed():
+            self.crash(name)
+            self.names.remove(name)
 
     @property
     def _limit_ms(self) -> int:

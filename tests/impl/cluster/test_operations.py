@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from ballotproof.impl.cluster import lease_timers, maintenance, node, replica, watches
+from ballotproof.impl.cluster import lease_timers, maintenance, node, state_machine, watches
 from ballotproof.impl.cluster.backup import read_backup, restore_records
 from ballotproof.impl.cluster.durable_state import (
     DurableState,
@@ -17,7 +17,7 @@ from ballotproof.impl.cluster.durable_state import (
     apply_record,
 )
 from ballotproof.impl.cluster.health import ProblemKind
-from ballotproof.impl.cluster.salvage import salvage_machines
+from ballotproof.impl.cluster.salvage import choose_latest_logs, salvage_machines
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
 from ballotproof.impl.host.simulator.cluster import Reply, SimulatedCluster
@@ -100,6 +100,23 @@ def test_a_survivor_does_not_forget_its_users(keeps_hints):
     if keeps_hints:
         token = world.call(0, "auth/authenticate", name="root", password="a")["token"]
         assert back_up(world, 0, token)[1]
+
+
+def test_of_two_survivors_the_later_term_wins_over_the_higher_revision():
+    world = started(5)
+    deposed = world.leader()
+    world.call(deposed, "kv/range", key=b"a")
+    isolate(world, deposed)
+    for _ in range(5):
+        world.ask(deposed, "kv/put", {"key": b"in doubt"})
+        world.run(20)
+    world.run(5000)
+    leader = world.leader()
+    world.call(leader, "kv/put", key=b"acknowledged")
+    logs = [world.disks[n].groups for n in (deposed, leader)]
+    revisions = [salvage_machines(x)[0].keys.revision for x in logs]
+    assert revisions[0] > revisions[1]
+    assert list(salvage_machines(choose_latest_logs(logs))[0].keys.versions) == [b"acknowledged"]
 
 
 def test_a_hint_for_another_entry_is_ignored():
@@ -256,8 +273,22 @@ def test_servers_that_stall_together_keep_their_leader(late_ms):
     assert {x.node.first.core.term for x in world.up.values()} == {1}
 
 
+def test_a_lease_does_not_expire_while_no_server_could_renew_it():
+    world = started()
+    follower = (world.leader() + 1) % 3
+    world.call(follower, "lease/grant", ID=7, TTL=3)
+    world.run(500)
+    for server in world.up.values():
+        server.resumes = world.now + 4000
+    assert world.call(follower, "lease/keepalive", ID=7)["result"].get("TTL") == "3"
+    world.run(2500)
+    assert world.up[follower].node.state.leases
+    world.run(1000)
+    assert not world.up[follower].node.state.leases
+
+
 def test_a_leader_announces_a_large_deletion_before_it_applies_it(monkeypatch):
-    monkeypatch.setattr(replica, "MANY_KEYS", 0)
+    monkeypatch.setattr(state_machine, "MANY_KEYS", 0)
     world, sizes = started(), []
     leader = world.leader()
     world.call(leader, "kv/put", key=b"a")

@@ -128,8 +128,11 @@ def test_a_page_looks_only_at_its_own_keys(revision):
     assert machine.keys.scanned == 22
 
 
+@pytest.mark.parametrize("in_txn", [False, True])
 @pytest.mark.parametrize(("compacts", "value"), [(False, b"old"), (True, b"new")])
-def test_a_long_read_gives_way_to_writes_and_sees_one_revision(monkeypatch, compacts, value):
+def test_a_long_read_gives_way_to_writes_and_sees_one_revision(
+    monkeypatch, compacts, value, in_txn
+):
     monkeypatch.setattr(range_scan, "SLICE_KEYS", 2)
     monkeypatch.setattr(call, "TURN_BYTES", 1)
     world = started(1)
@@ -139,11 +142,15 @@ def test_a_long_read_gives_way_to_writes_and_sees_one_revision(monkeypatch, comp
         return world.call(0, "kv/txn", success=puts)["header"]["revision"]
 
     put_all(b"old")
-    read = world.ask(0, "kv/range", ALL)
+    txn = {"success": [{"request_range": ALL}, {"request_range": {"key": KEYS[0]}}]}
+    read = world.ask(0, "kv/txn", txn) if in_txn else world.ask(0, "kv/range", ALL)
     world.run(30)
     revision = put_all(b"new")
     if compacts:
         world.call(0, "kv/compaction", revision=revision)
     assert not read.closed
     world.run_until(lambda: read.closed)
-    assert [b64decode(kv["value"]) for kv in read.parts[0]["kvs"]] == [value] * 40
+    said = read.parts[0]
+    answers = [x["response_range"] for x in said["responses"]] if in_txn else [said]
+    assert [b64decode(kv["value"]) for x in answers for kv in x["kvs"]] == [value] * (40 + in_txn)
+    assert {int(x["header"]["revision"]) for x in (said, *answers)} == {2 + compacts}

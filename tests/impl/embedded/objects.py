@@ -7,6 +7,7 @@ import sys
 import threading
 from collections import defaultdict
 from dataclasses import dataclass
+from fractions import Fraction
 from typing import Any
 
 from ballotproof.raft import command, query
@@ -18,6 +19,19 @@ _TICKETS = itertools.count()
 class Item:
     number: int
     tags: frozenset[str] = frozenset()
+
+
+@dataclass
+class Overdrawn(Exception):
+    amount: int
+
+
+@dataclass
+class Unreadable:
+    number: int
+
+    def __getattribute__(self, name: str) -> Any:
+        return 1 // 0 if name == "number" else super().__getattribute__(name)
 
 
 class Ledger:
@@ -38,6 +52,19 @@ class Ledger:
     def append_and_fail(self, item: Item) -> None:
         self.items.append(item)
         raise KeyError(item.number)
+
+    @command
+    def withdraw(self, amount: int) -> None:
+        raise Overdrawn(amount)
+
+    @command
+    def return_unreadable(self, keep: bool) -> Unreadable:
+        self.notes["unreadable"] = [Unreadable(1)] * keep
+        return Unreadable(1)
+
+    @command
+    def divide(self, power: int) -> Fraction:
+        return Fraction(1, 3**power)
 
     @command
     def leave(self) -> None:

@@ -79,7 +79,7 @@ class DisasterRun(Run):
             self.pause(n, mend)
             eventually(partial(is_stopped, self.processes[n].pid), PATIENCE_S)
             shutil.copytree(self.data(n), copy)
-        last = read_backup(disk.salvage_backup(copy)).groups[0][0]
+        last = read_backup(disk.salvage_backup([copy])).groups[0][0]
         eventually(lambda: self.has_seen_beyond(lagging, n, last), PATIENCE_S)
         with ExitStack() as mend:
             self.pause(lagging, mend)
@@ -143,7 +143,7 @@ class DisasterRun(Run):
         else:
             self.kill(survivor)
             offline = outcome == "is restored offline"
-            self.restore(disk.salvage_backup(self.data(survivor)) if offline else backup)
+            self.restore(disk.salvage_backup([self.data(survivor)]) if offline else backup)
         self.wait_until_ready(range(3))
 
     def restore(self, backup):

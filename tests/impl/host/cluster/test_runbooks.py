@@ -111,6 +111,9 @@ def test_a_lost_majority_is_restored(cluster, source):
         files = {x: x.read_bytes() for x in cluster.config(0).data.iterdir()}
         printed = follow(cluster, f"Back up {source}")
         assert {x: x.read_bytes() for x in cluster.config(0).data.iterdir()} == files
+        both = "cluster backup b --data ballotproof-cluster/s2 --data ballotproof-cluster/s1"
+        assert CliRunner().invoke(main, both).exit_code == 0
+        assert re.search(r" 0 +\d+ +2 +1 +0 ", CliRunner().invoke(main, "cluster inspect b").output)
     assert "no leader confirmed this backup" in printed
     assert re.search(r" 0 +\d+ +2 +1 +0 ", follow(cluster, "Restore a backup"))
     assert read_colour(cluster, 2) == "cmVk"

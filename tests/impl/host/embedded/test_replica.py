@@ -18,6 +18,9 @@ from typing import Any
 
 import pytest
 
+from ballotproof.impl.host.cluster import disk
+from ballotproof.impl.host.cluster.config import Misconfigured
+from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.raft import (
     AsyncReplica,
@@ -128,6 +131,22 @@ def test_a_replica_that_lost_its_directory_is_refused(tmp_path: Path) -> None:
 class Corrected(Ledger):
     def draw_ticket(self) -> None:
         self.items.append(Item(7))
+
+
+def test_a_replica_and_a_server_refuse_each_others_directories(tmp_path: Path) -> None:
+    """Otherwise a backup of a replica would succeed, and hold nothing of its object."""
+    cluster = Cluster(tmp_path, 1)
+    with cluster.replica("s1") as replica:
+        replica.call(Ledger.append, Item(0))
+    config = replica._replica.config
+    with pytest.raises(Misconfigured, match="is not the store of a server"):
+        disk.salvage_backup([config.data])
+    with pytest.raises(StorageFailure, match=r"belongs to .replicated object"):
+        disk.open_store(config)
+    shutil.rmtree(config.data)
+    disk.create_store(config, [])
+    with pytest.raises(InvalidSettings, match=r"belongs to .cluster"):
+        replica.start()
 
 
 def test_a_command_that_is_not_deterministic_stops_replicas_and_loses_nothing(tmp_path) -> None:

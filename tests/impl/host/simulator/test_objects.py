@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import threading
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
 import pytest
 
+from ballotproof.impl.embedded import machine
 from ballotproof.impl.embedded.definition import Definition
 from ballotproof.impl.embedded.machine import ObjectMachine
 from ballotproof.impl.embedded.service import prepare_request
@@ -24,7 +26,7 @@ from ballotproof.raft import (
     Stopped,
     Unavailable,
 )
-from tests.impl.embedded.objects import Item, Ledger
+from tests.impl.embedded.objects import Item, Ledger, Overdrawn
 
 
 def run_with_faults(seed: int) -> tuple[list[Any], list[str]]:
@@ -154,6 +156,37 @@ def test_all_members_are_replaced() -> None:
             cluster.remove_member("s5")
 
 
+def test_a_run_settles_after_a_removal_whose_outcome_was_unknown() -> None:
+    with Simulation(Ledger, seed=1, replicas=5, timeout=1) as cluster:
+        cluster.call("s1", Ledger.append, Item(0))
+        cluster.run(2)
+        cluster._cluster.schedule_after(60, partial(cluster.crash, "s1"))
+        with pytest.raises(OutcomeUnknown):
+            cluster.remove_member("s5")
+    assert cluster.names == ["s1", "s2", "s3", "s4"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(20))
+def test_members_change_under_faults(seed: int) -> None:
+    with Simulation(Ledger, seed=seed, timeout=3) as cluster:
+        cluster.inject_faults()
+        calls = list[SimulatedCall[int]]()
+        for n in range(60):
+            name = cluster.random.choice(cluster.names)
+            calls.append(cluster.submit(name, Ledger.append, Item(n)))
+            cluster.run(cluster.random.choice((0.002, 0.03, 0.25)))
+            with suppress(Unavailable, OutcomeUnknown, Stopped, InvalidSettings):
+                if n % 10 == 9 and len(cluster.names) > 3:
+                    cluster.remove_member(name)
+                elif n % 10 == 9:
+                    cluster.add_member()
+        cluster.settle()
+        final = cluster.call(cluster.names[0], Ledger.read)
+        for n, call in enumerate(calls):
+            assert final.count(Item(n)) in ((0, 1) if call.is_in_doubt else (call.succeeded,))
+
+
 # ---------------------------------------------- what a real replica does, without the reference
 def start_unobserved() -> ObjectCluster:
     return ObjectCluster(3, 1, partial(ObjectMachine, Definition(Ledger), None))
@@ -213,3 +246,43 @@ def test_a_change_by_a_query_is_undone(size: int) -> None:
         assert isinstance(call_on(cluster, 0, Ledger.look_up, "x"), InvalidClass)
     cluster.run(3000)
     assert [x.describe_status().snapshot_commands for x in cluster.services.values()] == [5] * 3
+
+
+def test_no_result_or_exception_stops_a_replica() -> None:
+    cluster = start_unobserved()
+    assert call_on(cluster, 0, Ledger.withdraw, 10**20) == Overdrawn(10**20)
+    assert call_on(cluster, 0, Ledger.divide, 10_000).denominator == 3**10_000
+    for keep in (True, False):
+        assert "took effect" in str(call_on(cluster, 0, Ledger.return_unreadable, keep))
+        assert call_on(cluster, 0, Ledger.read) == []
+
+
+def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = start_unobserved()
+    leader, told, announced = cluster.leader(), dict[int, int](), list[bool]()
+    start_audit = ObjectMachine._start_audit
+
+    def record_commits(sender: int, to: int, letters: Any) -> None:
+        for _, message in letters if sender == leader else ():
+            told[to] = max(told.get(to, 0), getattr(message, "commit", 0))
+
+    def record_audit(self: ObjectMachine, check: Any) -> None:
+        if self is cluster.services[leader].machine:
+            announced.append(min(told.values()) >= self.index)
+        start_audit(self, check)
+
+    cluster.tap, cluster.delay, cluster.sync = record_commits, (1, 1), (1, 1)
+    monkeypatch.setattr(ObjectMachine, "_start_audit", record_audit)
+    for n in range(3):
+        call_on(cluster, leader, Ledger.append, Item(n))
+        cluster.run(2000)
+    assert announced == [True] * 3
+
+
+def test_a_query_does_not_encode_a_large_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = start_unobserved()
+    call_on(cluster, 0, Ledger.append, Item(0, frozenset({"x" * machine.LARGE_BYTES})))
+    monkeypatch.delattr(ObjectMachine, "_try_encoding")
+    assert len(call_on(cluster, 0, Ledger.read)) == 1
+    cluster.run(2000)
+    assert len(call_on(cluster, 0, Ledger.read)) == 1
