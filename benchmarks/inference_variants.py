@@ -153,11 +153,11 @@ class AsksItself(Election):
 
 
 class WinsAtOnce(Election):
-    """The vote that completes a quorum makes the candidate a leader in the same step."""
+    """The vote that completes a quorum may make the candidate a leader in the same step."""
 
     @action
-    def handle_vote(self, m: Vote) -> None:
-        super().handle_vote(m)
+    def win_with_vote(self, m: Vote) -> None:
+        self.handle_vote(m)
         has_won = any(all(r in self.votes[m.dest] for r in q) for q in Quorum)
         if has_won and self.role[m.dest] == Role.CANDIDATE:
             self.role[m.dest] = Role.LEADER
