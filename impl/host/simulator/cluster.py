@@ -111,8 +111,9 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self.disks = {n: DurableState(founders, {}, n + 1) for n in founders}
         self.syncs: dict[NodeId, int] = {}
         self.hints: dict[NodeId, dict[int, LogPosition]] = {}
-        self.keeps_hints = True
-        """Whether a server's latest commit indices survive a crash. They are never synced."""
+        self.keeps_hints = False
+        """Whether a server's latest commit indices survive a crash. They are never synced, so a
+        power failure may lose them. Keeping them changes the run that a seed gives."""
         self.pages: dict[NodeId, list[TracePage]] = {}
         self.up: dict[NodeId, SimulatedServer] = {}
         for n in founders:

@@ -77,7 +77,7 @@ class ObjectCluster(SimulatedCluster):
     def __init__(self, size: int, seed: int, create: Callable[..., ObjectMachine]) -> None:
         self.services = {}
         super().__init__(size, seed, TUNING, create_machine=create)
-        self.delay, self.sync = (1, 10), (1, 10)
+        self.delay, self.sync, self.keeps_hints = (1, 10), (1, 10), True
 
     def start(self, n: NodeId, rate: float = 1.0) -> None:
         super().start(n, rate)

@@ -22,6 +22,7 @@ ALL = {"key": b"\0", "range_end": b"\0"}
 
 def started(servers=3, seed=0, **options):
     world = SimulatedCluster(servers, seed, **options)
+    world.keeps_hints = True
     world.run_until(
         lambda: all(len(p.node.directory.voters()) == servers for p in world.up.values())
     )

@@ -322,6 +322,8 @@ def guide(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Callable[
     monkeypatch.syspath_prepend(GUIDE)
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     monkeypatch.chdir(tmp_path)
+    for file in GUIDE.glob("*.py"):  # another test may have loaded a module of the same name
+        monkeypatch.delitem(sys.modules, file.stem, raising=False)
     yield importlib.import_module
     for file in GUIDE.glob("*.py"):
         sys.modules.pop(file.stem, None)
