@@ -31,7 +31,7 @@ from ..backends.fol.solver import (
 from ..backends.fol.terms import Term, conjuncts, negate
 from .cache import CachedProof, CachedProofs, query_digest
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
-from .cores import NotInductive, OnDemand
+from .cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from .file_names import unique_file_names
 from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
@@ -723,9 +723,7 @@ class Prover:
 
 def _describe_model(sizes: Iterable[tuple[str, int]]) -> str:
     where = ", ".join(f"{sort}={size}" for sort, size in sizes)
-    return (
-        f"a lemma is missing: the solver has found a counterexample{f' with {where}' * bool(where)}"
-    )
+    return f"{NOT_INDUCTIVE}: the solver has found a counterexample{f' with {where}' * bool(where)}"
 
 
 CVC5_RESOURCES = 60_000

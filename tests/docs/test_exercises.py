@@ -66,5 +66,5 @@ def test_the_missing_lemma(tmp_path_factory, tmp_path):
 
 def test_the_proof_without_that_lemma_is_called_not_inductive(tmp_path):
     said = run_here(["prove", "examples.seat_proof::Lemmas"], tmp_path)[1]
-    assert "sell/no_key_after_sale: not inductive in the instance `two offices`" in said
+    assert "sell/no_key_after_sale: not inductive" in said
     assert "neither proved nor refuted" not in said
