@@ -8,13 +8,14 @@ leaves an obligation open, the search learns from a larger instance and tries ag
 from __future__ import annotations
 
 import math
+import sys
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
 from ..spec.lang.classes import dataclass
-from ..spec.lang.errors import Unsupported
+from ..spec.lang.errors import SOURCE_MAPS, BallotproofError, Unsupported
 from ..spec.lang.model import Model
 from .answers.counterexample import Behaviour
 from .answers.verdict import ExitCode, Unknown, violations_of
@@ -148,11 +149,36 @@ class _Run:
                 violation := replay_violation(self.shrink(found)) or replay_violation(found)
             ) is None:
                 return self.give_up(f"{found.claim} fails if two quorums have the same members")
+            if self.has_fixed_quorums and found.instance.subsets:
+                return self.retry_with_own_quorums(violation)
             return self.refuted(violation)
         except Unsupported as error:
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.give_up(f"no lemmas were inferred: {error}")
+
+    @property
+    def has_fixed_quorums(self) -> bool:
+        """Whether the protocol is an import of a TLA+ module, which defines its quorums itself."""
+        return getattr(sys.modules[self.start.proof.of.__module__], "__file__", "") in SOURCE_MAPS
+
+    def retry_with_own_quorums(self, violation: InvariantViolation) -> Inference:
+        """Report a violation under other quorums only if the module's own have one too."""
+        own = self.start.proof.instances[:1]
+        sizes = violation.model.sizes
+        name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items())
+        resized = [replace(m, name=name, sizes=sizes) for m in own]
+        self.start = replace(self.start, models=own)
+        with suppress(BallotproofError):
+            for model in resized:
+                model.universe()  # its constants may not fit these sizes
+            self.start = replace(self.start, models=[*own, *resized])
+        if real := self.check_models():
+            return self.refuted(real)
+        return self.give_up(
+            f"{', '.join(violation.claims)} needs more of the module's quorums than the import "
+            f"keeps: it fails in `{violation.model.name}`"
+        )
 
     def shrink(self, found: SampledViolationError) -> SampledViolationError:
         """Return a violation in an instance that is as small as the walks can find."""

@@ -215,7 +215,8 @@ def format_proof_report(
         if p.minimal is not None:
             yield summarise_minimisation(p.minimal)
         return
-    yield from format_vacuity_check(p, paint)
+    if p.results or p.witnesses.broken or p.witnesses.false or inference is None:
+        yield from format_vacuity_check(p, paint)
     if inference is not None:
         yield from format_inference(inference, paint)
     if not p.results:

@@ -351,3 +351,17 @@ def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
         command, cwd=VARIANTS.parents[1], capture_output=True, text=True, check=False
     )
     assert run.returncode == 0, run.stdout
+
+
+@pytest.mark.parametrize(
+    ("steps", "code"), [("Win(v)", 0), ("Win2(v)", 0), ("Win(v) \\/ Win2(v)", 14)]
+)
+def test_a_module_is_never_refuted_by_quorums_that_it_does_not_define(
+    steps: str, code: int, tmp_path: Path
+) -> None:
+    """The import counts for membership in Quorum, and abstracts it under a quantifier."""
+    text = (CASES / "Votes.tla").read_text().replace("Win(v) \\/ Win2(v)", steps)
+    (tmp_path / "Votes.tla").write_text(text)
+    shutil.copy(CASES / "Votes.cfg", tmp_path)
+    run = prove(tmp_path / "Votes.tla", "--auto")
+    assert run.exit_code == code, run.output
