@@ -43,6 +43,10 @@ SLOW = 5
 
 def run_prove(options: ProveOptions) -> int:
     """Prove everything that the targets name, and return the exit code."""
+    if options.certify is not None and not options.cells:
+        from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
+
+        invalidate_certificates(Path(options.certify), options.targets)
     starts = StartingProofs(lookup_with_import(options), auto=options.auto)
     found, slow = selected_proofs(options.targets, slow=options.every_model, lookup=starts)
     inferrer = Inferrer(starts, options, found)

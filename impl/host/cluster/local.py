@@ -123,10 +123,12 @@ def supervise(
         while running and not signals:
             for file in [x for x, process in running.items() if process.poll() is not None]:
                 name, code = configs[file].name, running.pop(file).returncode
+                if configs[file].outdated_marker.exists():
+                    say(f"{name} has an older copy of its data, and has ended; see {logs[file]}")
+                    continue
                 if code > 0 and starting:
-                    raise RequestFailed(
-                        logs[file].read_text(errors="replace").strip().rpartition("\n")[2]
-                    )
+                    last = logs[file].read_text(errors="replace").strip().rpartition("\n")[2]
+                    raise RequestFailed(last.removeprefix("Error: "))
                 if configs[file].removal_marker.exists():
                     say(f"{name} was removed from the cluster, and has ended.")
                 else:

@@ -195,6 +195,7 @@ class Simulation(Generic[T]):
         **kwargs: P.kwargs,
     ) -> SimulatedCall[R]:
         """Start a call on a replica, without waiting for it."""
+        self._find_node(name)
         request = prepare_request(self._definition, method, args, kwargs)
         return self._start(name, lambda service, done, until: service.submit(request, done, until))
 
@@ -255,7 +256,8 @@ class Simulation(Generic[T]):
     def _find_node(self, name: str) -> NodeId:
         if name not in self.names:
             raise InvalidSettings(
-                f"there is no replica {name!r}; there are {', '.join(self.names)}"
+                f"there is no replica {name!r}; there are {', '.join(self.names)}. Give each name "
+                'as an argument of its own, as in call("s1", ...) or partition("s1", "s2")'
             )
         return int(name[1:]) - 1
 

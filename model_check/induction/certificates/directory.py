@@ -17,7 +17,7 @@ from ....spec.lang.errors import InternalError, UsageError
 from . import checker
 from .produce import Certificate
 
-__all__ = ["CertificateDirectory"]
+__all__ = ["CertificateDirectory", "invalidate_certificates"]
 
 MANIFEST, CHECKER = "manifest.json", "check.py"
 
@@ -98,6 +98,15 @@ class CertificateDirectory:
             yield
         except OSError as error:
             raise UsageError(f"cannot write to {self.path}: {error.strerror}") from error
+
+
+def invalidate_certificates(path: Path, targets: Sequence[str]) -> None:
+    """Make the checker of an earlier run in this directory fail, before the targets are loaded.
+
+    Otherwise an error in a target would leave the earlier proof there as verified.
+    """
+    if (path / MANIFEST).is_file():
+        CertificateDirectory(path, {" ".join(targets) or "all proofs": ""})
 
 
 def _compact_json(value: Any) -> str:

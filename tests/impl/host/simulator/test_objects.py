@@ -286,3 +286,8 @@ def test_a_query_does_not_encode_a_large_state(monkeypatch: pytest.MonkeyPatch) 
     assert len(call_on(cluster, 0, Ledger.read)) == 1
     cluster.run(2000)
     assert len(call_on(cluster, 0, Ledger.read)) == 1
+
+
+def test_a_call_without_a_replica_name_shows_the_right_form() -> None:
+    with Simulation(Ledger, seed=1) as cluster, pytest.raises(InvalidSettings, match="as in call"):
+        cluster.call(Ledger.append, Item(0))

@@ -159,3 +159,12 @@ def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_pat
     for proof in json.loads(text)["proofs"]:
         assert proof["certificate"]["obligations"] >= len(proof["conditions"])
     assert check(tmp_path)[0] == 0
+
+
+def test_a_file_with_an_error_leaves_no_earlier_certificate_verified(tmp_path: Path) -> None:
+    directory, broken = tmp_path / "certificates", tmp_path / "mine.py"
+    assert certify(directory, "commit.transaction_commit")[0] == 0
+    assert check(directory)[0] == 0
+    broken.write_text("class Mine(:\n")
+    assert certify(directory, str(broken))[0] == 65
+    assert check(directory)[0] == 1
