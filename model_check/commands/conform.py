@@ -20,6 +20,7 @@ from ..explore.system import NoEffect
 from ..frontend.discover import SPEC, find_models
 from ..frontend.overrides import Overrides, apply_overrides
 from ..frontend.unchecked import warn_of_lost_methods, warn_of_unchecked_methods
+from ..observed.logs.etcd import is_etcd_trace, read_etcd_trace
 from ..observed.logs.read import LogHeader, read_logs
 from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
 from .common import print_warnings
@@ -28,14 +29,15 @@ __all__ = ["model_for_log", "run_conform"]
 
 
 def run_conform(
-    files: Sequence[str], spec: str | None, hidden: int, invariants: bool | None = None
+    files: Sequence[str], spec: str | None, hidden: int | None, invariants: bool | None = None
 ) -> int:
     """Print the verdict and return the exit code. By default ``invariants`` are checked unless the
     protocol is a shipped one, whose invariants are already checked and are slow on a long log.
 
     **Errors** UsageError if a file is not a log of this specification; SpecError.
     """
-    logs = read_logs([Path(f) for f in files])
+    paths = [Path(f) for f in files]
+    logs = read_etcd_trace(paths) if is_etcd_trace(paths[0]) else read_logs(paths)
     head, lines = logs.head, logs.lines
     try:
         model = model_for_log(head, spec)
@@ -60,14 +62,22 @@ def run_conform(
     click.echo(
         f"  {_describe_instance(model, head)}{_describe_checked_properties(model, invariants)}"
     )
+    for note in logs.notes:
+        click.echo(f"  {note}")
     for place in logs.cut:
         click.echo(f"  {place}: the last line is cut off, and not read")
     click.echo()
     if isinstance(found, TraceRejected):
         what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
+        what = "inconclusive, no explanation was found" if found.inconclusive else what
         click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
         steps = " or ".join(found.line.steps) or "a state"
         click.echo(f"    {steps} {_format_arguments(found.line.arguments)}")
+        if found.inconclusive:
+            suspected = [f"every behaviour found violates {found.violated}"] * bool(found.violated)
+            for reason in (*(suspected or found.why), found.inconclusive):
+                click.echo(f"    {reason}")
+            return int(ExitCode.INCONCLUSIVE)
         for reason in found.why:
             click.echo(f"    {reason}")
         return int(ExitCode.SAFETY)
@@ -149,6 +159,6 @@ def _format_constant(constant: object) -> str:
         case None | bool():
             return {None: "none", True: "true", False: "false"}[constant]
         case list():
-            return ",".join(map(_format_constant, constant))
+            return ",".join(map(_format_constant, constant)) or ","  # a comma alone is empty
         case _:
             return str(constant)

@@ -17,7 +17,7 @@ from ..answers.paint import paint_for
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.property_checks import PropertyKind
-from ..frontend.discover import FoundModel, find_protocol, models_for
+from ..frontend.discover import FoundModel, find_models, find_protocol, models_for
 from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from .common import echo_lines
 from .options import Options
@@ -33,7 +33,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     module = source.partition("::")[0]
     if not is_tla(module) and (options.config or options.constants):
         raise UsageError("--config and --const are for TLA+ modules; name one with --protocol")
-    is_known = "::" in source or is_tla(source)
+    is_known = protocol is not None or "::" in source or is_tla(source)
     if is_tla(module) and protocol is None:
         module = str(_locate(module, file))
         is_known = Path(module).is_file()
@@ -53,7 +53,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             imported = import_model(FoundModule(module, settings)).model.protocol
             model, behaviour, taken = _replay_document(document, imported)
         else:
-            model, behaviour, taken = _replay_document(document, find_protocol(source))
+            model, behaviour, taken = _replay_document(document, _named_protocol(source))
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
     code = worst_exit_code(exit_code_of_kind(b.kind) for b in taken.violations)
@@ -98,6 +98,17 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     said = f"{real}; broken: {broken}" if broken else f"{real}; nothing is broken"
     echo_lines(paint("good" if code is ExitCode.HOLDS else "bad", said))
     return int(code)
+
+
+def _named_protocol(source: str) -> type[Protocol]:
+    """Return the class that a target names, or else the one protocol that its models check."""
+    if "::" in source:
+        return find_protocol(source)
+    protocols = list(dict.fromkeys(found.model.protocol for found in find_models(source)))
+    if len(protocols) != 1:
+        names = ", ".join(protocol.__name__ for protocol in protocols)
+        raise UsageError(f"{source} has the protocols {names}; name one, as in {source}::Class")
+    return protocols[0]
 
 
 def _locate(recorded: str, trace: str) -> Path:

@@ -91,10 +91,8 @@ def linearize(
 @click.option(
     "--unseen",
     type=click.IntRange(min=0),
-    default=3,
-    show_default=True,
     metavar="N",
-    help="Allow up to N consecutive steps that are not logged.",
+    help="Allow at most N consecutive steps that are not logged.",
 )
 @click.option(
     "--invariants/--no-invariants",
@@ -102,17 +100,21 @@ def linearize(
     help="Check the invariants after each line. On by default, except for shipped protocols.",
 )
 @DEBUG
-def conform(files: tuple[str, ...], spec: str | None, unseen: int, invariants: bool | None) -> int:
+def conform(
+    files: tuple[str, ...], spec: str | None, unseen: int | None, invariants: bool | None
+) -> int:
     """Trace validation: check that the logs in FILES record a behaviour of the specification.
 
     Each line of a log is a JSON object with a step, a part of the state after it, or both. A log
     may be partial; the missing steps and values are searched for. The first line that cannot be
     explained is shown with the closest valid step. With one file per server, lines are ordered by
-    their logical clock, "at". The result names the instance that was checked.
+    their logical clock, "at". The result names the instance that was checked. Traces of etcd's
+    Raft library are recognised, and validated against raft.libraries.
 
     \b
-    Exit codes: 0 the log conforms; 12 it does not, or only by violating an invariant; 64 a file
-    has a key, name or value that the specification lacks.
+    Exit codes: 0 the log conforms; 12 it does not, or only by violating an invariant;
+    14 inconclusive, because too little was logged; 64 a file has a key, name or value that the
+    specification lacks.
 
     \b
     Examples:

@@ -48,11 +48,13 @@ def explain_lasso(
         )
         shown = [*calls][:MOST_CALLS]
         more = f" and {len(calls) - MOST_CALLS} more" if len(calls) > MOST_CALLS else ""
-        reasons.append(
-            f"no fairness asks for what is enabled: {', '.join(shown)}{more}"
-            if calls
-            else "nothing is enabled"
-        )
+        idle = dict.fromkeys(t.action for t in system.successors(finding.path.last))
+        if calls:
+            reasons.append(f"no fairness asks for what is enabled: {', '.join(shown)}{more}")
+        elif idle:
+            reasons.append(f"what is enabled changes nothing: {', '.join(idle)}")
+        else:
+            reasons.append("nothing is enabled")
     return claim.with_reasons(*reasons)
 
 

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from .api import check, check_history, prove, read_history, verify
     from .histories import HistoryResult as HistoryResult
     from .model_check.answers.result import Result as Result
+    from .model_check.observed.logs.recorder import Recorder as Recorder
     from .spec.lang import (
         AssumptionFails,
         Bag,
@@ -142,6 +143,7 @@ __all__ = [
 if not TYPE_CHECKING:  # to a type checker, any name would then be there
     _HOMES = {
         "HistoryResult": "histories",  # not for a star, which loads all that it gives
+        "Recorder": "model_check.observed.logs.recorder",
         "Result": "model_check.answers.result",
         "check": "api",
         "check_history": "api",

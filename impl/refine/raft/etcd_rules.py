@@ -7,7 +7,8 @@ This is neither TLC nor a proof, and none of that specification's invariants is 
 
 Two rules are stricter than the original. A reply to another server must be written when it is sent,
 not only when it arrives. Timestamps must increase, because a script sorts by them. Membership
-changes after startup and snapshots are refused as unsupported.
+changes after startup and snapshots are refused as unsupported. This checks our own exports; the
+traces of etcd's library itself go to ``ballotproof conform``.
 
     ballotproof impl etcd-check trace.ndjson
 """
@@ -23,20 +24,19 @@ import click
 import msgspec
 from msgspec import Struct, field
 
+from ....model_check.observed.logs.etcd_events import (
+    BOOTSTRAP,
+    MESSAGES,
+    Event,
+    MalformedEvent,
+    Msg,
+    parse_event,
+)
+
 __all__ = ["InvalidTrace", "check"]
 
-BOOTSTRAP = ("InitState", "BecomeFollower", "ApplyConfChange")
 ROLES = ("StateFollower", "StateCandidate", "StateLeader")
 FOLLOWER, CANDIDATE, LEADER = ROLES
-MESSAGES = {
-    "SendRequestVoteRequest": ("MsgVote",),
-    "SendRequestVoteResponse": ("MsgVoteResp",),
-    "SendAppendEntriesRequest": ("MsgApp", "MsgHeartbeat", "MsgSnap"),
-    "SendAppendEntriesResponse": ("MsgAppResp", "MsgHeartbeatResp"),
-}
-MESSAGES |= {"Receive" + event[4:]: types for event, types in MESSAGES.items()}
-EVENTS = (*BOOTSTRAP, *MESSAGES, "BecomeCandidate", "BecomeLeader", "Replicate", "Commit")
-EVENTS += ("ChangeConf", "Ready")
 UNJUDGED = ("ChangeConf", "ApplyConfChange", "MsgSnap")
 
 
@@ -50,49 +50,6 @@ class InvalidTrace(Exception):
 
 class RuleViolation(Exception):
     """A rule is broken by the current line."""
-
-
-class HardState(Struct, forbid_unknown_fields=True):
-    term: int
-    vote: str
-    commit: int
-
-
-class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
-    type: str
-    term: int
-    sender: str
-    to: str
-    entries: int
-    log_term: int
-    index: int
-    commit: int
-    reject: bool
-
-    @property
-    def key(self) -> tuple[Any, ...]:
-        """The fields that the specification compares."""
-        base = (self.type, self.term, self.sender, self.to)
-        match self.type:
-            case "MsgVote":
-                return (*base, self.log_term, self.index)
-            case "MsgApp" | "MsgHeartbeat":
-                return (*base, self.log_term, self.index, self.entries, self.commit)
-            case "MsgAppResp":
-                return (*base, self.reject, None if self.reject else self.index)
-            case _:
-                return (*base, self.reject)
-
-
-class Event(Struct):
-    name: str
-    nid: str
-    state: HardState
-    role: str
-    log: int
-    conf: tuple[list[str], list[str]]
-    msg: Msg | None = None
-    prop: dict[str, Any] | None = None
 
 
 class ServerState(Struct):
@@ -137,25 +94,13 @@ def parse_trace(text: str) -> Iterator[tuple[int, float, Event]]:
             continue
         try:
             yield number, *parse_line(raw)
-        except (msgspec.ValidationError, RuleViolation) as error:
+        except (msgspec.ValidationError, MalformedEvent) as error:
             raise InvalidTrace(number, str(error)) from error
 
 
 def parse_line(raw: Mapping[Any, Any]) -> tuple[float, Event]:
     ts = msgspec.convert(raw.get("ts"), float)
-    e = msgspec.convert(raw.get("event"), Event)
-    require(e.name in EVENTS, f"there is no event {e.name!r}")
-    require(e.role in ROLES, f"there is no role {e.role!r}")
-    for n in (e.nid, e.state.vote, *e.conf[0], *e.conf[1]):
-        require(n.isdecimal(), f"a server is a decimal number in quotes, not {n!r}")
-    if e.name in MESSAGES:
-        m = e.msg
-        if m is None:
-            raise RuleViolation(f"{e.name} needs a msg")
-        require(m.type in MESSAGES[e.name], f"{m.type!r} is not a message of {e.name}")
-        here = m.sender if e.name.startswith("Send") else m.to
-        require(here == e.nid, f"{e.name} is written by {here}, not by {e.nid}")
-    return ts, e
+    return ts, parse_event(raw.get("event"), ROLES)
 
 
 def require(holds: bool, why: str) -> None:
@@ -209,9 +154,8 @@ class TraceChecker:
         """Handle a bootstrap line. The last one gives the server's initial state."""
         conf = frozenset(e.conf[0])
         if e.name == "ApplyConfChange":
-            told: list[str] = ((e.prop or {}).get("cc") or {}).get("newconf") or []
-            require(told != [], "at the beginning it needs prop.cc.newconf")
-            conf = frozenset(map(str, told))
+            require(bool(e.cc.newconf) or not e.log, "at the beginning it needs prop.cc.newconf")
+            conf = frozenset(e.cc.newconf) or conf
         log = (1,) * e.log
         state = e.state
         durable = (state.term, state.vote, log, state.commit)
@@ -221,7 +165,12 @@ class TraceChecker:
         )
 
     def step(self, n: ServerState, e: Event) -> None:
-        require(e.name not in UNJUDGED, "not supported: the membership must stay")
+        if e.name == "ApplyConfChange" and frozenset(e.cc.newconf) == n.conf:
+            return  # the library applies its bootstrap entries a second time
+        require(
+            e.name not in UNJUDGED,
+            "not supported: the membership must stay; `ballotproof conform` accepts changes",
+        )
         require(not e.conf[1], "not supported: a joint configuration")
         if e.name.startswith("Receive"):
             assert e.msg is not None

@@ -6,7 +6,7 @@
 | element of a sort, member of an enumeration | ``"s1"``, ``"LEADER"`` |
 | record | ``{"is": "Vote", "source": "s1", ...}`` |
 | ``Map`` | ``{"s1": ..., "s2": ...}``; keys of two parts as ``"s1, s2"`` |
-| tuple | ``[...]`` |
+| tuple | ``[...]``, or only ``{"length": 3}`` |
 | set, bag, network | ``{"has": [...], "lacks": [...]}`` |
 
 A log may be partial: an object need not have all keys, and ``has`` need not list all elements.
@@ -32,6 +32,7 @@ __all__ = [
     "encode_value",
     "matches_value",
     "mismatches",
+    "strings_in",
     "type_origin_and_args",
 ]
 
@@ -136,13 +137,15 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
             for x in said.get("has", ()):
                 if not any(matches_value(x, y) for y in value):
-                    yield f"{place} lacks {x}"
+                    yield f"{place} has {x} in the log, but not in the specification"
             for x in said.get("lacks", ()):
                 if any(matches_value(x, y) for y in value):
-                    yield f"{place} has {x}"
+                    yield f"{place} has {x} in the specification, but not in the log"
+        case tuple() if isinstance(said, dict) and "length" in said and not is_record(value):
+            yield from mismatches(said["length"], len(value), f"the length of {place}")
         case tuple() if isinstance(said, list) and not is_record(value):
             if len(said) != len(value):
-                yield f"{place} has {len(value)} elements, not {len(said)}"
+                yield _describe_difference(f"the length of {place}", len(said), len(value))
             else:
                 for i, (x, y) in enumerate(zip(said, value, strict=True), 1):
                     yield from mismatches(x, y, f"{place}[{i}]")
@@ -151,7 +154,7 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
             for name, x in said.items():
                 if name == "is":
                     if x != parts["is"]:
-                        yield f"{place} is a {parts['is']}, not a {x}"
+                        yield _describe_difference(place, f"a {x}", f"a {parts['is']}")
                 elif name in parts:
                     yield from mismatches(x, parts[name], f"{place}.{name}")
                 else:
@@ -159,7 +162,11 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
         case _:
             here = encode_value(value)
             if here != said or isinstance(here, bool) is not isinstance(said, bool):
-                yield f"{place} is {render(value)}, not {said}"
+                yield _describe_difference(place, said, render(value))
+
+
+def _describe_difference(place: str, logged: object, specified: object) -> str:
+    return f"{place} is {logged} in the log, but {specified} in the specification"
 
 
 def matches_value(said: Any, value: Any) -> bool:
@@ -169,3 +176,13 @@ def matches_value(said: Any, value: Any) -> bool:
         if any(type(x) is int and getattr(value, name, x) != x for name, x in said.items()):
             return False  # a fast test that rules out most messages of a network
     return next(mismatches(said, value, ""), None) is None
+
+
+def strings_in(said: Any) -> Iterator[str]:
+    """Yield every string in a JSON value, keys included."""
+    if isinstance(said, str):
+        yield said
+    elif isinstance(said, dict | list):
+        for part in said.items() if isinstance(said, dict) else ((x,) for x in said):
+            for x in part:
+                yield from strings_in(x)

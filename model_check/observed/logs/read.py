@@ -65,11 +65,12 @@ class LogLine(msgspec.Struct, rename={"arguments": "with"}):
 
 class MergedLogs(msgspec.Struct):
     """The header and the lines of all files, in order. ``cut`` has the locations of truncated
-    lines, which are skipped."""
+    lines, which are skipped. ``notes`` say how another format was converted."""
 
     head: LogHeader
     lines: list[LogLine]
     cut: list[str]
+    notes: list[str] = []
 
 
 def read_logs(paths: Sequence[Path]) -> MergedLogs:

@@ -2,8 +2,13 @@
 
 A log is incomplete, so the set of all states that the specification may be in is tracked. Each line
 replaces that set by the successors under the step that the line describes. If no step matches,
-unlogged steps are tried, fewest first, up to a limit. The log is rejected at the first line after
-which no state remains. If invariants are checked, only behaviours that satisfy them count.
+unlogged steps are tried, fewest first, up to a limit. If invariants are checked, only behaviours
+that satisfy them count.
+
+That pass is fast but incomplete, so when no state remains, :mod:`.backtracking` searches again. The
+log is a violation if that search is exhaustive, or if the log is complete: it has steps, and its
+header lists as unseen only local actions, which receive no message. Otherwise the result is
+inconclusive, as it is when the line receives a message from a server that logged nothing.
 
 **Cost** The cost of a line does not depend on the length of the log, provided that the line
 identifies its message and the specification does not scan all sent messages. It grows with the
@@ -13,24 +18,22 @@ Invariants are evaluated in each possible state.
 
 from __future__ import annotations
 
-import inspect
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from itertools import islice, product
-from typing import Any, get_args
+from typing import Any
 
-from ....spec.lang.errors import UsageError
-from ....spec.lang.execute import Snapshot, node_sort
+from ....spec.lang.execute import Snapshot
 from ....spec.lang.mistakes import innermost_span
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import Disabled, methods_of
 from ...answers.rendering import render_call
-from ...answers.suggestions import suggest_word
-from .execution import IncrementalExecution, ValuePattern, contains_match, elements_of_collection
-from .json_values import mismatches
+from .backtracking import backtrack
+from .line_matching import ActionPath, Reached, TraceValidator, check_actions
 from .read import LogLine
-from .type_errors import action_argument_errors, value_type_errors
+from .silent_servers import find_silent_server, takes_message
 
 __all__ = [
     "TraceAccepted",
@@ -41,6 +44,12 @@ __all__ = [
 ]
 
 MOST_STATES = 20_000
+QUICK_STATES = 1_000
+"""On a partial log, the first pass gives way to backtracking at this many states for one line."""
+PARTIAL_LOG_STEPS = 60_000
+COMPLETE_LOG_STEPS = 1_000
+"""How many unlogged steps backtracking may try."""
+DEFAULT_UNLOGGED_STEPS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,172 +71,14 @@ class TraceRejected:
     """The first line that no behaviour matches, with a description of the nearest miss.
 
     ``violated`` names an invariant if some behaviours match, but none satisfies the invariants.
+    ``inconclusive`` gives the reason if what was not logged might still explain the line.
     """
 
     line: LogLine
     number: int
     why: tuple[str, ...]
     violated: str | None = None
-
-
-ActionPath = tuple[Any, ...]
-"""The path to a state as a linked list, last step first: action name, whether unlogged, rest."""
-Reached = list[tuple[Snapshot, ActionPath]]
-
-
-@dataclass
-class TraceValidator:
-    """Matches the lines of a log against the states and steps of a specification."""
-
-    model: Model
-    hidden: int
-    unseen: Sequence[str] | None
-    invariants: Sequence[str] = ()
-    step_invariants: Sequence[str] = ()
-    violated: str | None = None
-    """The invariant that last ruled out a state or step."""
-    execution: IncrementalExecution = field(init=False)
-    names: dict[str, list[str]] = field(init=False)
-    known: frozenset[str] = field(init=False)
-
-    def __post_init__(self) -> None:
-        self.execution = IncrementalExecution(self.model)
-        self.names = {
-            name: list(inspect.signature(method).parameters)[1:]
-            for name, method in self.execution.actions.items()
-        }
-        self.known = frozenset((*self.execution.actions, "restart"))
-        if self.unseen is None:
-            self.unseen = list(self.execution.actions)
-
-    def satisfies_invariants(self, before: Snapshot | None, state: Snapshot) -> bool:
-        """Return whether a step, or an initial state, satisfies the checked invariants."""
-        holds = self.execution.holds
-        broken = [name for name in self.invariants if not holds(name, state)]
-        if before is not None:
-            broken += [name for name in self.step_invariants if not holds(name, before, state)]
-        self.violated = broken[0] if broken else self.violated
-        return not broken
-
-    def check_line_types(self, line: LogLine) -> None:
-        """Check a line against the specification's names and types. **Errors** UsageError."""
-        if not self.known.issuperset(line.steps):
-            check_actions(self.model, line.steps, f"{line.place}: ")
-        with self.execution.universe:
-            found = [
-                x for name, said in line.state.items() for x in self.field_type_errors(name, said)
-            ]
-            steps = [self.argument_type_errors(name, line.arguments) for name in line.steps]
-        nearest = min(steps, key=len, default=None)
-        found += nearest or []
-        if found:
-            raise UsageError(f"{line.place}: {found[0]}")
-
-    def field_type_errors(self, name: str, said: Any) -> Iterator[str]:
-        if name in self.execution.fields:
-            yield from value_type_errors(said, self.execution.fields[name][0], name)
-        else:
-            it, fields = self.model.protocol.__name__, self.execution.fields
-            yield f"{it} has no {name}; {suggest_word(name, fields)}"
-
-    def argument_type_errors(self, name: str, said: dict[str, Any]) -> list[str]:
-        if name in self.execution.actions:
-            return list(
-                action_argument_errors(self.execution.actions[name], said, self.names[name])
-            )
-        if not self.model.restarts:
-            return ['the log allows no restart; its first line may, as in `"restarts": 1`']
-        odd = [x for x in said if x != "node"]
-        if odd:
-            return [f"restart has no argument {odd[0]}; {suggest_word(odd[0], ['node'])}"]
-        node = node_sort(self.model.protocol)
-        return [x for key, value in said.items() for x in value_type_errors(value, node, key)]
-
-    def name_arguments(self, name: str, arguments: tuple[Any, ...]) -> dict[str, Any]:
-        return dict(zip(self.names.get(name, ["node"]), arguments, strict=False))
-
-    def candidate_arguments(
-        self, name: str, state: Snapshot, line: LogLine | None = None
-    ) -> Iterator[tuple[Any, ...]]:
-        """Yield the possible arguments of an action; with a line, only those that may match it."""
-        execution = self.execution
-        with execution.universe:
-            if name in execution.actions:
-                method = execution.actions[name]
-                said = {} if line is None else self.argument_patterns(method, line.arguments)
-                if said is not None:
-                    yield from execution.matching_arguments(
-                        method, lambda: execution.thaw(state), said
-                    )
-            else:
-                for step in list(execution.steps_of(name, state)):
-                    yield step.arguments
-
-    def argument_patterns(
-        self, method: Callable[..., Any], arguments: dict[str, Any]
-    ) -> dict[str, ValuePattern] | None:
-        """Return a line's patterns for an action's parameters; None if it names an unknown one."""
-        plan = self.execution.parameter_plan(method)
-        if not arguments.keys() <= {*plan.names}:
-            return None
-        return {
-            name: ValuePattern.from_json(said, plan.hints[name]) for name, said in arguments.items()
-        }
-
-    def matching_successors(self, line: LogLine, state: Snapshot) -> Iterator[tuple[str, Snapshot]]:
-        """Yield the successors of a state that match a line; the state itself if it has no step."""
-        if not line.steps:
-            if not self.state_mismatches(line, state):
-                yield "", state
-            return
-        for name in line.steps:
-            if name not in self.execution.actions:
-                for step in self.execution.steps_of(name, state):
-                    if not self.argument_mismatches(line, name, step.arguments):
-                        if not self.state_mismatches(line, step.state):
-                            yield name, step.state
-                continue
-            for arguments in self.candidate_arguments(name, state, line):
-                new = self.execution.take(state, name, arguments)
-                if new is not None and not self.state_mismatches(line, new):
-                    yield name, new
-
-    def argument_mismatches(
-        self, line: LogLine, name: str, arguments: tuple[Any, ...]
-    ) -> list[str]:
-        found = self.name_arguments(name, arguments)
-        return [
-            x
-            for key, said in line.arguments.items()
-            for x in (mismatches(said, found[key], key) if key in found else [f"it has no {key}"])
-        ]
-
-    def state_mismatches(self, line: LogLine, state: Snapshot) -> list[str]:
-        if not line.state:
-            return []
-        with self.execution.universe:
-            there = self.execution.thaw(state)
-            found: list[str] = []
-            for name, said in line.state.items():
-                value = getattr(there, name)
-                held = elements_of_collection(value)
-                if held is None or not isinstance(said, dict):
-                    found += mismatches(said, value, name)
-                    continue
-                kind = get_args(self.execution.fields[name][0])[0]
-                for x in said.get("has", ()):
-                    if not contains_match(held, ValuePattern.from_json(x, kind)):
-                        found.append(f"{name} lacks {x}")
-                for x in said.get("lacks", ()):
-                    if contains_match(held, ValuePattern.from_json(x, kind)):
-                        found.append(f"{name} has {x}")
-        return found
-
-    def unlogged_successors(self, state: Snapshot) -> Iterator[tuple[str, Snapshot]]:
-        for name in self.unseen or ():
-            for step in self.execution.steps_of(name, state):
-                if step.state != state:
-                    yield name, step.state
+    inconclusive: str | None = None
 
 
 def check_unlogged_actions(model: Model, unseen: Sequence[str] | None) -> None:
@@ -235,54 +86,110 @@ def check_unlogged_actions(model: Model, unseen: Sequence[str] | None) -> None:
     check_actions(model, unseen or (), "unseen: ")
 
 
-def check_actions(model: Model, names: Iterable[str], place: str) -> None:
-    """Check that each name is an action of the model. **Errors** UsageError."""
-    known = [*methods_of(model.protocol, "action"), "restart"]
-    for name in names:
-        if name not in known:
-            it = model.protocol.__name__
-            raise UsageError(f"{place}{it} has no action {name}; {suggest_word(name, known)}")
+class _TooManyStates(Exception):
+    """The forward pass reached its limit of possible states."""
 
 
 def validate_trace(
     model: Model,
     lines: Iterable[LogLine],
-    hidden: int = 3,
+    hidden: int | None = None,
     unseen: Sequence[str] | None = None,
     *,
     invariants: bool = False,
 ) -> TraceAccepted | TraceRejected:
     """Search for a behaviour of the model that matches the log.
 
-    Up to ``hidden`` consecutive steps may be unlogged. With ``invariants``, the behaviour must
-    satisfy the invariants and step invariants.
+    Up to ``hidden`` consecutive steps may be unlogged; by default only the search's budget limits
+    them. With ``invariants``, the behaviour must satisfy the invariants and step invariants.
 
     **Errors** UsageError for a name or value that the specification lacks, wherever it is in the
-    log, and if too many states remain possible; SpecError when the specification raises an error.
+    log; SpecError when the specification raises an error.
     """
     check_unlogged_actions(model, unseen)
-    search = TraceValidator(model, hidden, unseen)
-    if invariants:
-        search.invariants = list(methods_of(model.protocol, "invariant"))
-        search.step_invariants = list(methods_of(model.protocol, "step_invariant"))
-    initial = list(search.execution.initial())
-    states: Reached = [(state, ()) for state in initial if search.satisfies_invariants(None, state)]
-    lines = list(lines)
-    for line in lines:
+    log = list(lines)
+
+    def new_validator() -> TraceValidator:
+        search = TraceValidator(model, DEFAULT_UNLOGGED_STEPS if hidden is None else hidden, unseen)
+        if invariants:
+            search.invariants = list(methods_of(model.protocol, "invariant"))
+            search.step_invariants = list(methods_of(model.protocol, "step_invariant"))
+        return search
+
+    search = new_validator()
+    for line in log:
         search.check_line_types(line)
-    count = 0
-    for count, line in enumerate(lines, 1):
-        search.violated = search.violated if count == 1 else None
-        found, tried = _advance_states(search, line, states)
+    has_gaps = bool(search.unseen and search.hidden)
+    logged = {name for line in log for name in line.steps}
+    is_complete = (
+        unseen is not None
+        and not logged.issubset(unseen)
+        and not any(takes_message(search, name) for name in unseen)
+    )
+    found, overflowed = _track_states(search, log, MOST_STATES if is_complete else QUICK_STATES)
+    if isinstance(found, TraceRejected) and has_gaps:
+        found = _search_again(new_validator(), log, hidden, found, is_complete and not overflowed)
+        if (
+            overflowed
+            and not is_complete
+            and isinstance(found, TraceRejected)
+            and found.inconclusive
+        ):
+            wider, _ = _track_states(new_validator(), log, MOST_STATES)
+            found = wider if isinstance(wider, TraceAccepted) else found
+    if isinstance(found, TraceRejected) and not found.violated:
+        if silent := find_silent_server(search, log, found.line):
+            reason = f"this line may depend on {silent}, which logged nothing; add its log"
+            return replace(found, inconclusive=reason)
+    return found
+
+
+def _track_states(
+    search: TraceValidator, lines: Sequence[LogLine], limit: int
+) -> tuple[TraceAccepted | TraceRejected, bool]:
+    """Follow the log with as few unlogged steps as each line needs; also return whether that ended
+    because more than ``limit`` states were possible."""
+    initial: Reached = [(state, ()) for state in search.execution.initial()]
+    states = [(state, way) for state, way in initial if search.satisfies_invariants(None, state)]
+    for number, line in enumerate(lines, 1):
+        search.violated = search.violated if number == 1 else None
+        try:
+            found, tried = _advance_states(search, line, states, limit)
+        except _TooManyStates:
+            return TraceRejected(line, number, ()), True
         if not found:
-            violated, search.invariants, search.step_invariants = search.violated, (), ()
-            before = states if count > 1 else [(state, ()) for state in initial]
-            if violated is not None and _advance_states(search, line, before)[0]:
-                why = f"{violated} is violated by every behaviour that fits the log up to here"
-                return TraceRejected(line, count, (why,), violated)
-            return TraceRejected(line, count, _describe_nearest_miss(search, line, tried))
+            suspects = tried or [state for state, _ in initial]
+            return _reject_line(search, line, number, suspects), False
         settled = search.execution.commit_states([state for state, _ in found])
         states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
+    return _accept_log(lines, states), False
+
+
+def _search_again(
+    search: TraceValidator,
+    lines: Sequence[LogLine],
+    hidden: int | None,
+    first: TraceRejected,
+    is_complete: bool,
+) -> TraceAccepted | TraceRejected:
+    """Backtrack over a log that the forward pass could not explain."""
+    budget = COMPLETE_LOG_STEPS if is_complete else PARTIAL_LOG_STEPS
+    outcome = backtrack(search, lines, hidden, budget)
+    if outcome.explained == len(lines):
+        return _accept_log(lines, outcome.states)
+    number, found = outcome.explained + 1, first
+    if number > first.number or not first.why:
+        states = [state for state, _ in outcome.states]
+        found = _reject_line(search, lines[number - 1], number, states)
+    if outcome.limit is None:
+        return found
+    if is_complete:
+        return replace(found, why=(*found.why, f"({outcome.limit})"))
+    advice = "log more steps, or list fewer actions as unseen"
+    return replace(found, inconclusive=f"{outcome.limit}; {advice}")
+
+
+def _accept_log(lines: Sequence[LogLine], states: Reached) -> TraceAccepted:
     ways = states[0][1] if states else ()
     taken: Counter[str] = Counter()
     hidden_count = 0
@@ -291,11 +198,24 @@ def validate_trace(
         if name:
             taken[name] += 1
             hidden_count += was_hidden
-    return TraceAccepted(count, len(states), hidden_count, taken)
+    return TraceAccepted(len(lines), len(states), hidden_count, taken)
+
+
+def _reject_line(
+    search: TraceValidator, line: LogLine, number: int, states: Sequence[Snapshot]
+) -> TraceRejected:
+    """Say why none of these states leads to the line: an invariant, or the nearest miss."""
+    violated, search.invariants, search.step_invariants = search.violated, (), ()
+    if violated is not None:
+        with suppress(_TooManyStates):
+            if _advance_states(search, line, [(state, ()) for state in states], MOST_STATES)[0]:
+                why = f"{violated} is violated by every behaviour that fits the log up to here"
+                return TraceRejected(line, number, (why,), violated)
+    return TraceRejected(line, number, _describe_nearest_miss(search, line, states))
 
 
 def _advance_states(
-    search: TraceValidator, line: LogLine, states: Reached
+    search: TraceValidator, line: LogLine, states: Reached, limit: int
 ) -> tuple[Reached, list[Snapshot]]:
     """Return the possible states after a line or, if there are none, the states that were tried.
 
@@ -324,11 +244,8 @@ def _advance_states(
             for name, new in search.unlogged_successors(state):
                 if new not in seen and search.satisfies_invariants(state, new):
                     further[new] = seen[new] = (name, True, way)
-        if len(seen) > MOST_STATES:
-            raise UsageError(
-                f"{line.place}: more than {MOST_STATES:,} states are possible here; log more "
-                "details, or list fewer actions as unseen"
-            )
+            if len(seen) > len(states) + limit:
+                raise _TooManyStates
         level = list(further.items())
     return [], list(seen)
 

@@ -109,6 +109,9 @@ _SET_KEYS = ("has", "lacks")
 
 
 def _sequence_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
+    if isinstance(said, dict) and [*said] == ["length"]:
+        yield from value_type_errors(said["length"], int, f"the length of {place}")
+        return
     if not isinstance(said, list):
         yield f"{place} is a list, not {_describe_json(said)}"
         return

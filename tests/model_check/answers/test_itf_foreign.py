@@ -197,3 +197,5 @@ def test_the_command_takes_them(tmp_path: Path) -> None:
     assert run.exit_code == 0, run.output
     assert "names no actions; those that explain it, of" in run.output
     assert "all 3 steps are real; nothing is broken" in run.output
+    by_file = CliRunner().invoke(main, ["replay", str(file), "--protocol", __file__])
+    assert by_file.exit_code == 0, by_file.output

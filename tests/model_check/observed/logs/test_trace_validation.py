@@ -76,7 +76,7 @@ def test_the_first_line_that_cannot_be_explained(tmp_path: Path) -> None:
     assert code == 12
     assert "/trace.ndjson:5: this cannot be explained" in output
     assert "nearest is handle_vote(Vote(s2, s1, t1, True)), and" in output
-    assert "m.granted is True, not False" in output
+    assert "m.granted is False in the log, but True in the specification" in output
 
 
 def test_the_guard_that_refuses(tmp_path: Path) -> None:
@@ -92,7 +92,7 @@ def test_the_state_that_is_another(tmp_path: Path) -> None:
     code, output = told(tmp_path, HEAD, wrong)
     assert code == 12
     assert "after timeout(s1, t1)" in output
-    assert "term[s1] is t1, not t2" in output
+    assert "term[s1] is t2 in the log, but t1 in the specification" in output
 
 
 @pytest.mark.parametrize(("role", "expected"), [("FOLLOWER", 12), ("CANDIDATE", 0)])
@@ -299,4 +299,4 @@ def test_logs_of_raft(tmp_path: Path, seed: int) -> None:
     code, output = told(tmp_path, *lines[:place], forged, *lines[place + 1 :])
     assert code == 12
     assert f"trace.ndjson:{place + 1}: this cannot be explained" in output
-    assert "m.commit is 0, not 17" in output
+    assert "m.commit is 17 in the log, but 0 in the specification" in output
