@@ -131,6 +131,8 @@ class RequestContext:
     fresh: bool = False
     counted: bool = False
     requires_leader: bool = False
+    full_since: int | None = None
+    """When the request first found the store full."""
     came: int = 0
     """The tracer's logical time at which the request arrived."""
 

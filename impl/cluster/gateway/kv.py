@@ -63,10 +63,13 @@ def route_span(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
 
 def check_quota(call: RequestContext) -> None:
     """Check that the store has room. **Errors** RequestError; RetryRequest if a compaction is about
-    to make room."""
+    to make room. A leader of an earlier version, or with other limits, may never make it."""
     node, chores = call.node, call.service.chores
     if (size := node.store_size) + len(call.body) > node.limits.store_bytes:
-        if any(map(chores.is_compaction_due, node.replicas.values())):
+        if call.full_since is None:
+            call.full_since = node.now
+        is_patient = node.now - call.full_since < node.limits.request_ms // 2
+        if is_patient and any(map(chores.is_compaction_due, node.replicas.values())):
             raise RetryRequest
         node.health.refused_at_size = size
         raise EtcdError.NO_SPACE()

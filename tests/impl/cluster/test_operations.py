@@ -251,6 +251,15 @@ def test_history_is_compacted_by_size_unless_compaction_is_off(keep, refused):
     assert world.call(0, "kv/range", key=b"az", revision=50 - refused // 2)["count"] == "1"
 
 
+def test_a_full_store_is_reported_if_the_leader_does_not_compact_by_size():
+    world = started()
+    follower = (world.leader() + 1) % 3
+    world.up[follower].node.limits = Limits(store_bytes=100_000)
+    answers = [world.call(follower, "kv/put", key=b"a", value=bytes(20_000)) for _ in range(5)]
+    assert [x.get("code") for x in answers] == [None] * 4 + [8]
+    assert health(world, follower) == (503, [ProblemKind.STORE_FULL])
+
+
 def test_a_large_compaction_takes_several_entries(monkeypatch):
     monkeypatch.setattr(maintenance, "COMPACTION_CHANGES", 5)
     world = started(1)
