@@ -262,7 +262,7 @@ class _Converter:
 
     def state_of(self, e: Event, *omitted: str) -> dict[str, Any]:
         """Return the state that an event reports, without some fields."""
-        fields = {
+        fields: dict[str, Any] = {
             "term": f"t{e.state.term}",
             "voted_for": self.servers.get(e.state.vote),
             "role": ROLES[e.role],
