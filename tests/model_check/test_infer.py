@@ -23,6 +23,7 @@ from ballotproof.spec.lang import (
     Map,
     Protocol,
     Set,
+    SetNetwork,
     Sort,
     SubsetOf,
     Violated,
@@ -316,7 +317,7 @@ def safety_bugs() -> list[str]:
 
 def prove_bug(target: str, *, with_models: bool) -> int:
     found = [f.model for f in find_models(target)]
-    start = starting_proof(found[0].protocol, found)
+    start = starting_proof(found[0].protocol, found, network=SetNetwork())
     if not with_models:
         start = type(start)(start.proof, start.bases, start.inherited)
     settings = ProverSettings(resources=QUERY_RESOURCES)

@@ -235,8 +235,8 @@ class Instance:
             sort, x = work.pop()
             if isinstance(sort, s.ElementSort | s.SubsetSort):
                 found.append((sort, x))
-            elif isinstance(sort, s.OptionSort) and x is not None:
-                work.append((sort.of, x))
+            elif isinstance(sort, s.OptionSort):
+                work += [] if x is None else [(sort.of, x)]
             elif isinstance(sort, s.TupleSort):
                 work += reversed(list(zip(sort.items, x, strict=True)))
             elif s.records_of(sort):

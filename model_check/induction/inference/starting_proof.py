@@ -8,7 +8,7 @@ from dataclasses import replace
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model, evaluate_assumptions
-from ....spec.lang.network import NetworkModel, SetNetwork
+from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from ..finite_instance import proof_instance
@@ -63,6 +63,9 @@ def starting_proof(
     )
     proof.check()
     start = _inherit(proof) if inherit else StartingProof.given(proof)
+    if start.inherited is not None and network is None and isinstance(proof.network, BagNetwork):
+        # A bag has no first-order form, and the base's proof covers it with its own network.
+        start = replace(start, proof=replace(start.proof, network=start.inherited.network))
     usable = [m for m in models if all(evaluate_assumptions(protocol, m.universe()).values())]
     chosen = [m for m in usable if not m.slow] or usable or models
     distinct = {repr((m.sizes, m.quorums, m.constants)): m for m in reversed(chosen)}
