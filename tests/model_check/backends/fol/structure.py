@@ -13,6 +13,7 @@ from functools import cache, reduce
 from typing import Any
 
 from ballotproof.model_check.backends.codec import Codec
+from ballotproof.model_check.backends.fol.extrema import Extremum
 from ballotproof.model_check.backends.fol.terms import BOOL, INT, Function, Term
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import (
@@ -45,6 +46,7 @@ class Structure:
     reach: int = 6
     named: Mapping[Function, tuple[tuple[Term, ...], Term]] = field(default_factory=dict)
     enums: Mapping[str, Sequence[Any]] = field(default_factory=dict)
+    extrema: Mapping[Function, Extremum] = field(default_factory=dict)
     known: dict[Any, Any] = field(default_factory=dict)
     _parameters: dict[Term, set[str]] = field(default_factory=dict)
 
@@ -64,6 +66,8 @@ class Structure:
         if t.function in self.named:
             variables, said = self.named[t.function]
             return self.value(said, dict(zip(variables, args, strict=True)))
+        if t.function in self.extrema:
+            return self.extremum(t.function, args)
         if t.name.startswith("element."):
             return int(t.name.rpartition(".")[2])
         meaning = self.functions.get(t.name)
@@ -71,6 +75,17 @@ class Structure:
             assert t.name.startswith("undefined."), t.name
             return self.anything(t.function)
         return meaning(*args)
+
+    def extremum(self, f: Function, args: tuple[Any, ...]) -> Any:
+        """The element that satisfies the axiom of a ``max`` or ``min``, if there is one."""
+        meaning = self.extrema[f]
+        names = dict(zip(meaning.variables, args, strict=True))
+        lawful = (
+            x
+            for x in self.elements(f.range)
+            if self.value(meaning.law, names | {meaning.result: x})
+        )
+        return next(lawful, self.anything(f))
 
     def anything(self, f: Function) -> Any:
         return next(iter(self.elements(f.range)))

@@ -138,6 +138,7 @@ class Comparison:
         made = structure_of(self.spec, self.codec, values, self.constants)
         made.enums = self.evaluator.signature.enums
         made.named = self.names.meanings
+        made.extrema = self.evaluator.extrema.meanings
         return made
 
     def forms(self, formula: Term) -> list[Term]:
@@ -346,7 +347,7 @@ def test_formulas_agree_with_the_interpreter_on_random_specifications() -> None:
             with suppress(SpecError), counting(compared, "refused specifications"):
                 random_specification(model, compared, seed)
     refused = [compared[f"refused {x}"] for x in ("specifications", "claims", "actions")]
-    assert refused == [32, 97, 390]
+    assert refused == [32, 94, 369]
     assert compared["claims"] >= 40, compared
     assert compared["actions"] >= 80, compared
     assert compared["steps"] >= 80, compared
