@@ -1342,6 +1342,14 @@ def match_compressed(parents, extra, queued, records, first, tmp):
         y = y + 1
     return 0
 
+def credited_action(actions, i):
+    """Return the action that discovered state ``i`` of the level being built."""
+    return ld8(actions, i)
+
+def credit_action(actions, i, a):
+    """Record the action that discovered state ``i`` of the level being built."""
+    return st8(actions, i, a)
+
 def mark_candidates(keys, bits, bit_count, meta, tmp):
     """Set one bit for each candidate in a Bloom filter of ``bit_count`` bits."""
     n = ld(meta, SETTLED)
@@ -1386,10 +1394,10 @@ def strike_duplicates(disk_keys, disk_parents, first_place, end, keys, parents, 
             n = find_state(keys, parents, extra, table, size, tmp, KEY, h)
             if n >= settled:
                 if first_place >= 0:
-                    a = ld8(actions, n + shift)
-                    o = ld8(actions, first_place + j)
+                    a = credited_action(actions, n + shift)
+                    o = credited_action(actions, first_place + j)
                     if a < o:
-                        st8(actions, first_place + j, a)
+                        credit_action(actions, first_place + j, a)
                         if ld32(disk_parents, j) >= 0:
                             sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
                             sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
