@@ -42,9 +42,10 @@ SMALL_STATES, SMALL_CPU_S = 64, 0.02
 """AUTO starts again in native code after this many states, or this much processor time."""
 
 REPEATED_STEPS, REPEATED_DEPTH = 20_000, 1_000
-"""A native search under a VIEW is repeated in TLC's order, up to so many steps and levels."""
+"""A native search under a VIEW is repeated in TLC's order, up to this many steps and levels."""
 VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
-"""A search that confirms one under a VIEW may find this many times the states, and so many more."""
+"""A search that confirms one under a VIEW may find this many times the states, and this many
+more."""
 
 EVALUATOR = "evaluate"
 NO_SYMMETRY = NoEffect(

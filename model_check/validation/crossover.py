@@ -27,7 +27,8 @@ NATIVE_CROSSOVERS = 24
 def compare_on_crossovers(
     validator: InterpreterValidator, states: Sequence[State], calls: int
 ) -> None:
-    """Compare the interpreter's properties with plain Python's, for about so many calls of them.
+    """Compare the interpreter's properties with plain Python's, for about the given number of calls
+    of them.
 
     A step invariant is evaluated on two unrelated states. **Errors** Disagreement.
     """

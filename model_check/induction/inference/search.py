@@ -42,7 +42,7 @@ FEW_LEMMAS = 40
 
 
 class Language(NamedTuple):
-    """The lemmas over some predicates with at most so many literals and variables."""
+    """The lemmas over some predicates with a bounded number of literals and variables."""
 
     predicates: Callable[[Vocabulary], list[Predicate]]
     literals: int

@@ -127,9 +127,9 @@ def verify_loaded_states(
     except OutOfBounds:
         raise _other_search_error(header, archive) from None
     stored = CheckpointStates(header, archive, code, source)
-    anew = search_first_levels(code, source, initial.values(), deadlock=claims.deadlock)
+    searched_again = search_first_levels(code, source, initial.values(), deadlock=claims.deadlock)
     compared = (
-        stored.compare_levels(anew)
+        stored.compare_levels(searched_again)
         if stored.checksums_match() and stored.step_counts_match()
         else None
     )
@@ -194,11 +194,11 @@ class CheckpointStates:
                 at += piece.states
         return True
 
-    def compare_levels(self, anew: Iterable[Level]) -> int | None:
+    def compare_levels(self, searched_again: Iterable[Level]) -> int | None:
         """Return how many levels equal those that were searched again, or None if one differs."""
         header, compared = self.header, 0
         reached = zip(header.starts, header.starts[1:], header.levels, strict=False)
-        for (start, end, inside), found in zip(reached, anew, strict=False):
+        for (start, end, inside), found in zip(reached, searched_again, strict=False):
             ranges = enumerate(zip(start, end, strict=True))
             total = reduce(xor, (self.checksum_keys(shard, *states) for shard, states in ranges))
             if found != (sum(end) - sum(start), inside, total):

@@ -1,4 +1,4 @@
-"""TLA+ models searched by machine code, without types and without compiling each model.
+"""TLA+ models searched in native code, without types and without compiling each model.
 
 The Python that the evaluator makes of a module is specialised to its constants
 (:mod:`.specialise`), which gives terms (:mod:`.terms`). These are laid out in memory

@@ -19,7 +19,7 @@ def _define_function(name: str, parameters: str, body: str) -> tuple[str, str]:
 
 
 def _broadcast(times: int) -> str:
-    """``%xs`` is so many times ``%x``."""
+    """``%xs`` is a vector of ``times`` copies of ``%x``."""
     row = f"<{times} x i32>"
     return f"""%half = trunc i64 %x to i32
         %one = insertelement {row} poison, i32 %half, i32 0

@@ -23,7 +23,7 @@ __all__ = ["Halt", "PackedStore"]
 
 SAMPLE = 1024
 GROWTH = 6
-"""With so many times the states, groups are formed anew."""
+"""Groups are formed again when the number of states has grown by this factor."""
 STATES_PER_CODE = 8
 """With fewer, a leaf is nearly the whole state, and nothing that reads it is worth remembering."""
 LEAST_ROOM = 1 << 27
@@ -32,7 +32,7 @@ MOST_SHARE, TRIAL = 1 << 23, 1 << 16
 MOST_DIRECT_BITS, MOST_LISTED = 28, 1 << 31 - at.TAG_BITS
 LOAD = 0.75
 SLOWER = 64
-"""The evaluator gets a batch that has failed if there are so many times its states to unpack."""
+"""The evaluator gets a failed batch if there are this many times its states to unpack."""
 
 
 MOST_BATCH = at.LANES

@@ -70,7 +70,7 @@ class WalkBatch:
         return tuple(self._history[steps].rows[first : first + self.kernel.width])
 
     def rows_up_to(self, walk: int, steps: int) -> list[Row]:
-        """Return the states of a walk, up to the one after so many steps."""
+        """Return the states of a walk, up to the one after the given number of steps."""
         return [self.row(walk, i) for i in range(steps + 1)]
 
     def states_of(self, rows: Sequence[Row]) -> list[TlaState]:

@@ -261,7 +261,7 @@ class NativeWalks(Search):
 
     # ----------------------------------------------------------------- translation validation
     def _add_to_sample(self, walk: int, steps: int) -> None:
-        """Remember what a walk has done after so many steps."""
+        """Remember what a walk has done after the given number of steps."""
         batch = self.batch
         if walk < batch.size:
             action = batch.outcome(walk, steps + 1)
