@@ -101,7 +101,8 @@ def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site,
     says(tab, "violated")
     expect(tab.locator(".result")).to_contain_text("<b>origin</b> null False\nno network")
     server_log = capfd.readouterr().err
-    assert ("library.bin" in server_log, "from-the-worker" in server_log) == (True, False)
+    # The reload always reaches the server; Pyodide's files may come from the browser's cache.
+    assert ("playground.html" in server_log, "from-the-worker" in server_log) == (True, False)
 
     (worker,) = tab.workers
     append(tab, "\nwhile True: pass")
