@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -144,6 +145,13 @@ def _check_proof_file(file: Path, found: Sequence[FoundProof]) -> None:
         raise UsageError(f"{file} exists; delete it, or give --write another name")
     if not file.parent.is_dir():
         raise UsageError(f"{file} cannot be written: there is no folder {file.parent}")
+    for one in found:
+        home = Path(getattr(sys.modules[one.proof.of.__module__], "__file__", None) or "")
+        if home.stem in sys.stdlib_module_names and "." not in one.proof.of.__module__:
+            raise UsageError(
+                f"the proof could not import {home.name}, which has the name of a module of "
+                f"Python's; rename it, for example to my_{home.name}"
+            )
 
 
 def format_inference(made: Inference, paint: Paint) -> Iterator[str]:

@@ -70,8 +70,8 @@ def test_a_test_that_passes_warns(tmp_path):
 @pytest.mark.parametrize("command", [["prove", "--bounded"], ["mutate"]], ids=" ".join)
 def test_what_is_offered_for_a_first_proof_works(command, tmp_path):
     text = COUNTER.replace("int", "bool").replace("= 0", "= False")
-    (tmp_path / "counter.py").write_text(text)
-    _, offered = run_here([*command, "counter.py"], tmp_path)
+    (tmp_path / "unproved.py").write_text(text)
+    _, offered = run_here([*command, "unproved.py"], tmp_path)
     assert run_here(offered.split("`")[1].split()[1:], tmp_path)[0] == 0
     assert run_here(["prove", "--bounded", "proof.py"], tmp_path)[0] == 0
 

@@ -102,7 +102,9 @@ def add_premise_triggers(f: Term, lookups: Lookups) -> Term:
     """Let a hypothesis be instantiated for the rows of the relations that it assumes, and not for
     all tagged terms. With four variables, that is dozens of instances instead of thousands."""
     binders, guards, body = split_quantifier_prefix(f, _has_universal_quantifier)
-    return (binders and forall_with_triggers(binders, guards, body, lookups, by_premises=True)) or f
+    if not binders:
+        return f
+    return forall_with_triggers(binders, guards, body, lookups, by_premises=True) or f
 
 
 def _premise_atoms(negated: Term) -> list[Term]:

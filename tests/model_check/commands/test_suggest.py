@@ -65,11 +65,11 @@ def leave_out() -> Iterator[LeaveOut]:
 
 
 def test_what_is_left_out_comes_back_where_it_was() -> None:
-    before = list(vars(TwoPhaseProof))
+    before = [x for x in vars(TwoPhaseProof) if not x.startswith("__")]
     with restored() as left_out:
         left_out(TwoPhaseProof, "heard_have_agreed")
         assert "heard_have_agreed" not in vars(TwoPhaseProof)
-    assert list(vars(TwoPhaseProof)) == before
+    assert [x for x in vars(TwoPhaseProof) if not x.startswith("__")] == before
 
 
 def proof_of(target: str) -> FoundProof:

@@ -257,6 +257,11 @@ def other_command(line: Line, name: str) -> Line | None:
     return {**line, "state": {**line["state"], "network": {"has": [{**message, "entry": entry}]}}}
 
 
+def place_of_entry(line: Line) -> tuple[str, int]:
+    (message,) = line["state"]["network"]["has"]
+    return message["entry"]["term"], message["prev_index"]
+
+
 def with_few_values(logs: Sequence[Path]) -> None:
     """A refusal tries every value in each unseen step. Those that no line names are all alike, so
     one of them stays."""
@@ -278,8 +283,12 @@ def altered_logs_are_refused(logs: Sequence[Path]) -> None:
             for n, line in enumerate(lines)
             if (altered := change(json.loads(line), log.stem)) is not None
         ]
+        found.sort(key=lambda x: int(x[2]["at"]))
+        if change is other_command:  # an unseen request could explain the first copy of an entry
+            places = [place_of_entry(altered) for _, _, altered in found]
+            found = [x for i, x in enumerate(found) if places[i] in places[:i]]
         assert found, change.__name__
-        log, n, altered = min(found, key=lambda x: int(x[2]["at"]))
+        log, n, altered = found[0]
         for other, lines in whole.items():
             before = [x for x in lines if json.loads(x).get("at", 0) < altered["at"]]
             before += [json.dumps(altered)] * (other == log)
