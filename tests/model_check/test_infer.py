@@ -78,7 +78,7 @@ def test_the_written_proof_is_minimal_and_needs_no_search(
 
 
 def test_no_proof_is_written_that_could_not_import_its_protocol(tmp_path: Path) -> None:
-    (tmp_path / "queue.py").write_text((CASES / "leases_by_epoch.py").read_text())
+    (tmp_path / "queue.py").write_text(PARITY)
     run = prove(tmp_path / "queue.py", "--write", tmp_path / "proof.py")
     assert (run.exit_code, "my_queue.py" in run.output) == (64, True), run.output
     assert not (tmp_path / "proof.py").exists()
