@@ -140,6 +140,7 @@ class PackedStore:
         counts, actions, stride = shard.action_counts(), kernel.action_count, shard.source.actions
         for i in range(3 * actions):
             self._counts[i] = counts[i // actions * stride + i % actions]
+        self.regroup(self.inside)  # validation needs groups even if no level is expanded
 
     def _equip_threads(self) -> None:
         self.kernel.pool.start()

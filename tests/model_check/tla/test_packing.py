@@ -14,7 +14,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.check import RuntimeErrorReport
-from ballotproof.model_check.explore.search import Limits, StopReason
+from ballotproof.model_check.explore.search import Limits, Stopped, StopReason
 from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
 from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.packed import PackedStore
@@ -146,6 +146,14 @@ def test_limits(limits, why, tmp_path):
         found = checked(path, "native", threads=2, limits=limits)[1].result
     assert found.stopped is why
     assert why is not StopReason.STATES or found.states == 5000
+
+
+def test_a_limit_before_the_first_packed_level_leaves_a_store_that_can_be_validated(tmp_path):
+    path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
+    stop = Stopped(StopReason.TIME)
+    with packing_at_once(), patch.object(packing.PackingSearch, "_expand_packed", side_effect=stop):
+        found = checked(path, "native", threads=2)[1].result
+    assert (found.stopped, found.cross_checked > 0) == (StopReason.TIME, True)
 
 
 def without_room_to_unpack():
