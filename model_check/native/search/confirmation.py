@@ -188,6 +188,9 @@ class InterpreterChecks:
             target = self.stored.decode_words(shard.saved_state())
             self.system.within(target)
             self.claims.check_state(target)
+            if status is Status.FAILED:
+                # Another state of the orbit, or of another thread, may have satisfied them since.
+                self.system.satisfied_reachables(target, self.claims.reachables)
         if status is Status.FAILED:
             self._find_error_in_orbit(source)
         raise InternalError(

@@ -24,6 +24,7 @@ from ballotproof.spec.lang import (
     action,
     fill,
     invariant,
+    reachable,
     record,
     refines,
     require,
@@ -103,6 +104,37 @@ class InGuard(OneLog):
 def test_an_error_in_some_states_of_an_orbit_is_no_internal_error(protocol, engine):
     with pytest.raises(SpecError, match="BP504"):
         check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=True), engine=engine)
+
+
+class InReachable(Protocol):
+    """The first behaviour satisfies `begun`; the representative of its end raises an error."""
+
+    chosen: Map[Node, bool]
+    log: Map[Node, tuple[bool, ...]]
+
+    def init(self) -> None:
+        self.chosen = fill(Node, False)
+        self.log = fill(Node, ())
+
+    @action
+    def choose(self, n: Node) -> None:
+        require(not any(self.chosen[m] for m in Node))
+        self.chosen[n] = True
+
+    @action
+    def append(self, n: Node) -> None:
+        require(self.chosen[n])
+        self.log[n] = (True,)
+
+    @reachable
+    def begun(self) -> bool:
+        return any(self.log[n] for n in Node) and any(self.log[n][0] for n in Node)
+
+
+def test_an_error_of_a_reachability_property_in_a_representative_is_no_internal_error():
+    model = Model(name="m", protocol=InReachable, sizes={Node: 3}, symmetry=True)
+    with pytest.raises(SpecError, match="BP504"):
+        check(model, engine=Engine.NATIVE)
 
 
 class LateLog(OneLog):
