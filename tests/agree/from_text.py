@@ -1,7 +1,8 @@
 """Differential testing that starts from source text, and not from what the IR can express.
 
-Each seed gives a module: written from Python's grammar (:mod:`.random_python`), or a shipped
-specification with a mutated syntax tree (:mod:`..diagnostics.mutants`). The front end must refuse
+Each seed gives a module: written from Python's grammar (:mod:`.random_python`) or around a
+first-order form (:mod:`.first_order_forms`), or a shipped specification with a mutated syntax tree
+(:mod:`..diagnostics.mutants`). The front end must refuse
 it with a diagnostic, or the interpreter must agree with plain Python on the successors, property
 values and run-time errors of a bounded number of states. Some modules also go through ``prove``,
 and whatever is proved is searched for a violation in plain Python at the sizes 1 to 4.
@@ -33,6 +34,7 @@ from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import evaluate_assumptions
 
 from ..diagnostics.mutants import mutant, specifications
+from . import first_order_forms
 from .random_python import written
 from .settings import quickly
 from .test_native import agree
@@ -42,6 +44,8 @@ __all__ = ["outcomes", "text_of"]
 
 MUTATED, PROVABLE = 0.08, 0.24
 """The shares of mutated shipped specifications, and of those written to be proved."""
+FORMS = 10
+"""One seed in every ``FORMS`` is a text of :mod:`.first_order_forms`."""
 STATES = 8
 """The number of states that are compared."""
 SEARCHED = 200
@@ -56,6 +60,8 @@ PROVING = ProverSettings(resources=50_000)
 
 def text_of(seed: int) -> tuple[str, bool]:
     """The module of a seed, and whether it is to be proved."""
+    if seed % FORMS == 1:
+        return first_order_forms.written(seed), True
     chance = Random(f"text {seed}")
     share = chance.random()
     if share < MUTATED:
@@ -136,7 +142,9 @@ def _proved(model: Model, chance: Random) -> Iterator[str]:
     if result.scope is not None:
         yield "proved"
         for size in SIZES:
-            _search(replace(model, sizes=dict.fromkeys(model.sizes, size)), chance)
+            resized = replace(model, sizes=dict.fromkeys(model.sizes, size))
+            for instance in first_order_forms.with_other_constants(resized, chance):
+                _search(instance, chance)
 
 
 def _search(model: Model, chance: Random) -> None:

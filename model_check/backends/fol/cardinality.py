@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import reduce
 from itertools import combinations, combinations_with_replacement
 
 from ...ir import nodes as n
-from ...ir.sorts import SeqSort, SetSort, TupleSort
+from ...ir import walk
+from ...ir.sorts import ElementSort, RecordSort, SeqSort, SetSort, TupleSort
 from . import terms as t
 from .terms import Term
 from .values import ElementFamily, nest_families, values_equal
 
-__all__ = ["counted_set", "encode_cardinality_comparison"]
+__all__ = ["counted_elements", "counted_set", "encode_cardinality_comparison"]
 
 MAX_COUNT = 3
 """The largest number that a count may be compared with; each element needs its own variables."""
@@ -50,6 +51,8 @@ def counted_set(e: n.Expr) -> n.Expr | None:
     match e:
         case n.Size() if not isinstance(e.of.sort, SeqSort):
             return e.of
+        case n.Bind() if (inner := counted_set(e.body)) is not None:
+            return replace(e, body=inner, sort=inner.sort)
         case n.Fold(n.Op.SUM, n.If(test, n.Literal(1) as one, n.Literal(0)), (*outer, last)):
             last = replace(last, where=test if last.where is None else n.And((last.where, test)))
             return counted_set(replace(e, body=one, generators=(*outer, last)))
@@ -61,6 +64,67 @@ def counted_set(e: n.Expr) -> n.Expr | None:
             return replace(e, op=n.Op.SET, body=names, sort=SetSort(sort))
         case _:
             return None
+
+
+def counted_elements(e: n.Expr) -> n.Expr | None:
+    """Return a set of elements of one sort whose size ``e`` is, or None.
+
+    To count the votes for one value is to count the voters: records or tuples that agree in all
+    parts but one are as many as the values of that part.
+    """
+    counted = counted_set(e)
+    return None if counted is None else _as_elements(counted)
+
+
+def _as_elements(counted: n.Expr) -> n.Expr | None:
+    match counted:
+        case n.Expr(sort=SetSort(ElementSort())):
+            return counted
+        case n.Bind():
+            inner = _as_elements(counted.body)
+            return None if inner is None else replace(counted, body=inner, sort=inner.sort)
+        case n.Fold(n.Op.SET, n.Tuple((only,))):
+            return _as_elements(replace(counted, body=only, sort=SetSort(only.sort)))
+        case n.Fold(n.Op.SET, n.Var(name), (g,)) if name == g.name:
+            part = _varying_part(g)
+            return None if part is None else replace(counted, body=part, sort=SetSort(part.sort))
+        case n.Expr(sort=SetSort(of)) if not isinstance(counted, n.Fold):
+            g = n.Generator("counted record", of, counted, None)
+            return _as_elements(n.Fold(n.Op.SET, n.Var(g.name, of), (g,), counted.sort))
+        case _:
+            return None
+
+
+def _varying_part(g: n.Generator) -> n.Expr | None:
+    """Return the only part of a generator's variable that its filter does not fix, if there is one
+    and it is an element."""
+    tests = [] if g.where is None else list(_conjuncts(g.where))
+    whole: n.Expr = n.Var(g.name, g.sort)
+    for test in tests:
+        if isinstance(test, n.IsRecord) and test.of == whole and whole.sort != test.record:
+            whole = n.As(whole, test.record)
+    parts: list[n.Expr] = []
+    if isinstance(whole.sort, RecordSort):
+        parts = [n.Attr(whole, name, sort) for name, sort in whole.sort.fields]
+    elif isinstance(whole.sort, TupleSort):
+        parts = [n.Item(whole, i, sort) for i, sort in enumerate(whole.sort.items)]
+    fixed = [
+        side.of if isinstance(side, n.Some) else side
+        for test in tests
+        if isinstance(test, n.Eq)
+        for side, other in ((test.left, test.right), (test.right, test.left))
+        if g.name not in walk.variable_names(other)
+    ]
+    varying = [x for x in parts if x not in fixed]
+    return varying[0] if len(varying) == 1 and isinstance(varying[0].sort, ElementSort) else None
+
+
+def _conjuncts(e: n.Expr) -> Iterator[n.Expr]:
+    if isinstance(e, n.And):
+        for part in e.parts:
+            yield from _conjuncts(part)
+    else:
+        yield e
 
 
 def _distinct_elements_exist(copies: list[list[ElementFamily]]) -> Term:

@@ -70,6 +70,10 @@ __all__ = ["Fields", "SymbolicEnvironment", "SymbolicEvaluator"]
 Fields = Mapping[str, Value]
 R = TypeVar("R")
 
+COUNTABLE = (
+    "it is compared with 0 to 3, or with a share of its sort as in `2 * len(voters) > len(Node)`"
+)
+
 
 @dataclass(frozen=True, slots=True)
 class SymbolicEnvironment:
@@ -206,11 +210,7 @@ class SymbolicEvaluator:
             case n.Size():
                 if isinstance(e.of.sort, SeqSort):
                     return self.evaluate_sequence(e.of, env).length
-                self.raise_unsupported(
-                    e,
-                    "the number of elements of a set, unless it is compared with 0 to 3 or with "
-                    "a share of its sort",
-                )
+                self.raise_unsupported(e, f"the number of elements of a set, unless {COUNTABLE}")
             case n.At() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
             case n.Fold():
@@ -601,7 +601,7 @@ class SymbolicEvaluator:
             case n.Op.LOOP:
                 self.raise_unsupported(e, "a local that a loop changes")
             case n.Op.SUM:
-                self.raise_unsupported(e, "a sum")
+                self.raise_unsupported(e, f"a sum, unless it is a count and {COUNTABLE}")
             case n.Op.MIN | n.Op.MAX:
                 return self._evaluate_extremum(e, env)
             case n.Op.SEQ:

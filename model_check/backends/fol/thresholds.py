@@ -26,8 +26,8 @@ from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.show import show_expr
-from ...ir.sorts import BOOL, INT, ElementSort, SetSort, SubsetSort, TupleSort
-from .cardinality import counted_set
+from ...ir.sorts import BOOL, INT, ElementSort, SetSort, SubsetSort
+from .cardinality import counted_elements
 
 __all__ = ["Threshold", "ThresholdQuorums"]
 
@@ -78,18 +78,15 @@ class ThresholdQuorums:
         e = walk.map_children(self._rewrite, e)
         if not isinstance(e, n.Lt | n.Le | n.Eq) or e.left.sort != INT:
             return e
-        sizes = list(dict.fromkeys(_sizes_in(e)))
-        totals = [x for x in sizes if isinstance(x, n.Size) and isinstance(x.of, n.All)]
-        counts = [x for x in sizes if x not in totals]
-        if (
-            len(totals) != 1
-            or len(counts) != 1
-            or (counted := _counted_elements(counts[0])) is None
-        ):
+        sets = {x: counted_elements(x) for x in _sizes_in(e)}
+        totals = [x for x, of in sets.items() if _is_whole_sort(of)]
+        counts = [x for x in sets if x not in totals]
+        if not totals or len(counts) != 1 or (counted := sets[counts[0]]) is None:
             return e
-        if counted.sort != totals[0].of.sort or not isinstance(counted.sort, SetSort):
+        sorts = {x.sort for x in sets.values() if x is not None}
+        if len(sorts) != 1 or not isinstance(counted.sort, SetSort):
             return e
-        condition = _replace({counts[0]: COUNT, totals[0]: TOTAL}, e)
+        condition = _replace({counts[0]: COUNT, **dict.fromkeys(totals, TOTAL)}, e)
         if not isinstance(of := counted.sort.of, ElementSort) or not _is_linear(condition):
             return e
         for is_negated in (False, True):
@@ -114,6 +111,8 @@ def _some_quorum_within(sort: SubsetSort, counted: n.Expr) -> n.Expr:
 
 # --------------------------------------------------------------------------------------- counts
 def _is_size(e: n.Expr) -> bool:
+    if isinstance(e, n.Bind):  # a helper with an argument
+        return _is_size(e.body)
     return (isinstance(e, n.Size) and isinstance(e.of.sort, SetSort)) or (
         isinstance(e, n.Fold) and e.op is n.Op.SUM
     )
@@ -128,13 +127,12 @@ def _sizes_in(e: n.Expr) -> Iterator[n.Expr]:
             yield from _sizes_in(part)
 
 
-def _counted_elements(size: n.Expr) -> n.Expr | None:
-    """Return the set whose elements an expression counts, each once; None if there is none."""
-    match found := counted_set(size):
-        case n.Fold(n.Op.SET, n.Tuple((only,)), sort=SetSort(TupleSort((sort,)))):
-            return replace(found, body=only, sort=SetSort(sort))
+def _is_whole_sort(counted: n.Expr | None) -> bool:
+    match counted:
+        case n.Fold(n.Op.SET, n.Var(name), (n.Generator(bound, _, domain, None),)):
+            return name == bound and _is_whole_sort(domain)
         case _:
-            return found
+            return isinstance(counted, n.All)
 
 
 def _is_total_count(e: n.Expr) -> bool:

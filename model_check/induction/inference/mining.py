@@ -70,8 +70,9 @@ def mine_predicates(
         times = Counter(x.name for x in assigned)
         definitions = {x.name: x.value for x in assigned if times[x.name] == 1}
         whole = walk.expressions_of(body[-1]) if body in statements else ()
-        for e in walk.subexpressions(body):
-            if e.sort == s.BOOL and e not in whole and _is_quantified(e):
+        for part in walk.subexpressions(body):
+            e = _expand_counts(part, definitions)
+            if e.sort == s.BOOL and part not in whole and _is_quantified(e):
                 made += _formula_predicates(e, definitions, progress, variables, long_helpers)
     return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
 
@@ -96,11 +97,27 @@ def _size_of(spec: n.Spec, f: n.Function) -> int:
 
 def _is_quantified(e: n.Expr) -> bool:
     """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
-    return isinstance(e, n.Fold | n.Within) or (isinstance(e, n.Lt | n.Le) and bool(_counts(e)))
+    is_comparison = isinstance(e, n.Lt | n.Le | n.Eq)
+    return isinstance(e, n.Fold | n.Within) or (is_comparison and bool(_counts(e)))
+
+
+def _expand_counts(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
+    """Replace the locals of an arithmetic formula by their definitions, if those count."""
+    if isinstance(e, n.Binary) and e.left.sort == s.INT:
+        return walk.map_children(lambda x: _expand_counts(x, definitions), e)
+    if isinstance(e, n.Var) and e.sort == s.INT and e.name in definitions:
+        rest = {name: x for name, x in definitions.items() if name != e.name}
+        value = _expand_counts(definitions[e.name], rest)
+        if _counts(value) or any(isinstance(x, n.All) for x in walk.subexpressions(value)):
+            return value
+    return e
 
 
 def _counts(e: n.Expr) -> list[n.Expr]:
-    """Return the sums, and the sizes of sets other than whole sorts, in an arithmetic formula."""
+    """Return what may be counts in an arithmetic formula: sums, calls of helpers with arguments,
+    and the sizes of sets other than whole sorts."""
+    if isinstance(e, n.Call):
+        return [e] if e.sort == s.INT and e.args else []
     if isinstance(e, n.Size):
         return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.All) else []
     if isinstance(e, n.Binary):

@@ -1,0 +1,63 @@
+"""The texts of :mod:`.first_order_forms` are proved often, and expose a wrong encoding."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from importlib import import_module
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from ballotproof.model_check.backends.fol import cardinality, extrema, thresholds
+from ballotproof.model_check.ir import walk
+
+from .from_text import FORMS, outcomes
+from .two_engines import Disagreement
+
+as_threshold, encode = thresholds._as_threshold, extrema.Extrema.encode
+WITHOUT_WRITES = SimpleNamespace(**{**vars(walk), "fields_written": lambda _: set()})
+
+
+def with_intersection(*given: Any) -> thresholds.Threshold | None:
+    found = as_threshold(*given)
+    return found and replace(found, sort=replace(found.sort, intersecting=True))
+
+
+def least_element(*given: Any, **_: bool) -> object:
+    return encode(*given, greatest=False)
+
+
+def first_part(g: Any) -> Any:
+    parts = [x for x in walk.subexpressions(g.where or g.domain) if hasattr(x, "of")]
+    value = next((x for x in parts if getattr(x, "name", "") == "value"), None)
+    return value and replace(value, name="node", sort=value.of.sort.fields[0][1])
+
+
+FAULTS: dict[str, tuple[object, str, object, int]] = {
+    "half is a majority": (thresholds, "_as_threshold", with_intersection, 133_561),
+    "a stale count": (thresholds, "walk", WITHOUT_WRITES, 13_601),
+    "votes for any value": (cardinality, "_varying_part", first_part, 3_341),
+    "max is min": (extrema.Extrema, "encode", least_element, 20_701),
+}
+"""Wrong encodings, each with a seed that shows it. The seeds change with the generator."""
+
+
+def test_a_slice_of_the_soak() -> None:
+    counts = Counter(x for seed in range(151, 151 + 20 * FORMS, FORMS) for x in outcomes(seed))
+    assert counts["attempted"] >= 15, counts
+    assert counts["proved"] >= 8, counts
+
+
+@pytest.mark.parametrize("name", FAULTS)
+def test_a_wrong_encoding_is_found_without_translation_validation(
+    name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    module, function, wrong, seed = FAULTS[name]
+    assert "proved" not in list(outcomes(seed))
+    prove = import_module("ballotproof.model_check.prove")
+    monkeypatch.setattr(prove, "validate_encodings", lambda *_: prove.NOT_VALIDATED)
+    monkeypatch.setattr(module, function, wrong)
+    with pytest.raises(Disagreement, match="is proved, and false in Python"):
+        list(outcomes(seed))
