@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 
 __all__ = ["Probes", "probes"]
 
@@ -71,7 +71,7 @@ class Probes:
 
 def probes(table_bytes: int = 1 << 30, count: int = 1 << 23) -> Probes:
     """Probe a table of this size; a power of two is not needed."""
-    code = Compiled(SOURCE, cache=False)
+    code = CompiledProgram(SOURCE, cache=False)
     words = table_bytes // 8
     table = code.allocate(words)
     code.function("rehash")(table, words, 2 * words // 32)  # most pages are there from now on

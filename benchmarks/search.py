@@ -16,7 +16,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Code, Compiled
+from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram
 from ballotproof.model_check.native.search import carry_over
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.model import Model
@@ -90,7 +90,7 @@ def measured(
     def code(source: str) -> Code:
         nonlocal compile_s, ready_s, ready_wall_s
         before_s = time.process_time()
-        made = Compiled(source, cache=False, quick=False)
+        made = CompiledProgram(source, cache=False, quick=False)
         ready_s, ready_wall_s = time.process_time(), time.monotonic()
         compile_s = ready_s - before_s
         return made

@@ -20,7 +20,7 @@ from .answers.rendering import render_call
 from .backends.interpret import Interpreter
 from .explore.property_checks import PropertyChecker
 from .explore.search import Exploration
-from .explore.system import NoEffect, State, Transition
+from .explore.system import State, Transition, UnusedCodeWarning
 from .ir import nodes as n
 from .ir import walk
 from .ir.sorts import MapSort, Sort, SubsetSort, TupleSort
@@ -39,7 +39,7 @@ MAX_EXTRA_QUORUMS = 50
 
 def find_blind_spots(
     system: Interpreter, claims: PropertyChecker, found: Exploration
-) -> Iterator[NoEffect]:
+) -> Iterator[UnusedCodeWarning]:
     """Yield the warnings for a search that has visited every state."""
     yield from _warn_of_idle_actions(system, found)
     yield from _warn_of_message_absence(system, claims)
@@ -47,7 +47,7 @@ def find_blind_spots(
 
 
 # ------------------------------------------------------------------------------- idle actions
-def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[NoEffect]:
+def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[UnusedCodeWarning]:
     """Warn of actions that are enabled and write a field, but never change the state.
 
     An action that writes nothing is a deliberate stuttering step, and gets no warning.
@@ -69,7 +69,7 @@ def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[N
         idle = {name: idle[name] for name in _confirm_idle_actions(system, found, list(idle))}
     for action in idle.values():
         advice = "what it writes is already there whenever it is enabled; check its guards"
-        yield NoEffect(f"{action.name} never changes the state", action.span, advice)
+        yield UnusedCodeWarning(f"{action.name} never changes the state", action.span, advice)
 
 
 def _confirm_idle_actions(
@@ -98,7 +98,9 @@ def _confirm_idle_actions(
 
 
 # ------------------------------------------------------------------------------------ networks
-def _warn_of_message_absence(system: Interpreter, claims: PropertyChecker) -> Iterator[NoEffect]:
+def _warn_of_message_absence(
+    system: Interpreter, claims: PropertyChecker
+) -> Iterator[UnusedCodeWarning]:
     """Warn of expressions that depend on a message being gone, which never happens on a set
     network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
@@ -110,7 +112,7 @@ def _warn_of_message_absence(system: Interpreter, claims: PropertyChecker) -> It
         for span in dict.fromkeys(
             e.span for e in find_absence_dependencies(inline(system.spec), checked)
         ):
-            yield NoEffect(
+            yield UnusedCodeWarning(
                 "this may need a message to be gone, but a set network keeps every message",
                 span,
                 "the verdict does not carry over to other networks; "
@@ -121,7 +123,7 @@ def _warn_of_message_absence(system: Interpreter, claims: PropertyChecker) -> It
 # ------------------------------------------------------------------------------------- quorums
 def _warn_of_larger_quorums(
     system: Interpreter, claims: PropertyChecker, states: Sequence[State]
-) -> Iterator[NoEffect]:
+) -> Iterator[UnusedCodeWarning]:
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
     model, universe = system.model, system.codec.universe
     extended = {
@@ -151,12 +153,14 @@ def _warn_of_larger_quorums(
             for name in larger.broken_invariants(state, claims.invariants):
                 if not system.broken_invariants(state, (name,)):
                     span = next(p.span for p in spec.properties if p.name == name)
-                    yield NoEffect(f"{name} is violated once larger quorums count", span, advice)
+                    yield UnusedCodeWarning(
+                        f"{name} is violated once larger quorums count", span, advice
+                    )
                     return
             known = {state, *(target for _, _, target in system.successor_tuples(state))}
             for step in larger.successors(state):
                 if step.target not in known:
-                    yield NoEffect(*_describe_unexplored_step(larger, step), advice)
+                    yield UnusedCodeWarning(*_describe_unexplored_step(larger, step), advice)
                     return
 
 

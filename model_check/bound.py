@@ -20,7 +20,7 @@ from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .backends.interpret import Interpreter
 from .backends.z3.bounded import BoundedResult, bounded_model_check
-from .check import run_stages, versions
+from .check import run_stages, software_versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first
 from .explore.property_checks import PropertyChecker
@@ -184,7 +184,7 @@ def _restrict_verdict(verdict: Verdict, result: BoundedResult, solver: dict[str,
         + evidence.unjudged,
         complete=False,
         properties=tuple(p for p in evidence.properties if p.name in looked_at),
-        versions={**versions(), **solver},
+        versions={**software_versions(), **solver},
     )
     match verdict:
         case Holds():

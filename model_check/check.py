@@ -17,7 +17,7 @@ from ..spec.lang.model import Violated as ExpectViolated
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.stack import with_deep_stack
 from .answers.counterexample import Behaviour, behaviour_of
-from .answers.evidence import versions
+from .answers.evidence import software_versions
 from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from .engine import Engine, system_of
 from .explore.property_checks import PropertyKind
@@ -25,11 +25,11 @@ from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import (
     NO_LIMITS,
     Exploration,
+    LimitReached,
     Limits,
     Report,
     RuntimeErrorFound,
     SimulationSettings,
-    Stopped,
     StopReason,
 )
 from .explore.system import TemporalOperator
@@ -46,7 +46,7 @@ __all__ = [
     "run_stages",
     "sample",
     "simulate",
-    "versions",
+    "software_versions",
     "with_options",
 ]
 
@@ -156,7 +156,7 @@ def run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdi
         with loaded.enforce_time_limit():
             loaded.compile()
             found = with_deep_stack(search, loaded)
-    except Stopped as stop:  # outside a search, which would have returned its counts
+    except LimitReached as stop:  # outside a search, which would have returned its counts
         return Unknown(loaded.describe_instance(), stop.why)
     except RuntimeErrorFound as error:
         behaviour = None if error.path is None else behaviour_of(loaded.system, error.path)

@@ -124,11 +124,11 @@ def _definition_closure(claim: NamedFormula, model: Model) -> list[object]:
                     and id(meaning) not in visited
                 ):
                     visited.add(id(meaning))
-                    waiting += _expand(meaning, model, closure)
+                    waiting += _add_definition_to_closure(meaning, model, closure)
     return closure
 
 
-def _expand(
+def _add_definition_to_closure(
     meaning: DefinedOperator | Substitution, model: Model, closure: list[object]
 ) -> list[tuple[s.Expr, Scope]]:
     """Add the syntax of a name to a closure, and return the expressions in it."""

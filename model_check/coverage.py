@@ -24,7 +24,7 @@ from .backends.instrumented import CoveragePoint, InstrumentedInterpreter
 from .backends.interpret import Interpreter
 from .engine import Engine, system_of
 from .explore.reachable import ReachableStates
-from .explore.system import NoEffect, State, System
+from .explore.system import State, System, UnusedCodeWarning
 
 __all__ = [
     "Coverage",
@@ -133,7 +133,7 @@ def _explore_until_covered(
 
 def unreached_line_warnings(
     model: Model, coverage: Coverage, *, seconds: float = 1.0
-) -> list[NoEffect]:
+) -> list[UnusedCodeWarning]:
     """Warn about unreached locations in the protocol's own file (for a variant, its changes). Each
     warning names the smallest instance that reaches the location, if one is found in time."""
     until_s = time.monotonic() + seconds
@@ -143,7 +143,7 @@ def unreached_line_warnings(
         shown = text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}..."
         larger = find_smallest_covering_instance(model, place.span, until_s=until_s)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"
-        found.append(NoEffect(f"`{shown}` is never reached", place.span, advice))
+        found.append(UnusedCodeWarning(f"`{shown}` is never reached", place.span, advice))
     return found
 
 

@@ -18,13 +18,13 @@ from pathlib import Path
 from ..spec.lang.errors import UsageError
 
 __all__ = [
-    "contains_words_more_than",
     "decode_text",
     "decoding_error",
     "read_byte_lines",
     "read_text",
     "read_text_lines",
     "refuse_large_trace",
+    "words_occur_more_often_than",
     "write_text",
 ]
 
@@ -62,7 +62,7 @@ def refuse_large_trace(paths: Sequence[Path]) -> None:
             )
 
 
-def contains_words_more_than(path: Path, words: Sequence[str], most: int) -> bool:
+def words_occur_more_often_than(path: Path, words: Sequence[str], most: int) -> bool:
     """Whether each word occurs in the file more than ``most`` times. The file is not decoded, so a
     gigabyte takes a second or two. **Errors** UsageError for a compressed file."""
     with suppress(OSError):  # reported when the file is read

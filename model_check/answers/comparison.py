@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import msgspec
 
 from .document import violations_of
-from .paint import Paint
+from .paint import Colouriser
 from .phrases import count, describe_trace_length
 from .summary import align_columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
@@ -183,7 +183,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         document = {"exit_code": self.code, **msgspec.structs.asdict(self)}
         return msgspec.json.format(msgspec.json.encode(document)).decode()
 
-    def text(self, paint: Paint) -> Iterator[str]:
+    def text(self, paint: Colouriser) -> Iterator[str]:
         yield paint("action", f"{self.mine} beside {self.base}")
         for part in (
             self._state_count_table(),
@@ -222,7 +222,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         yield from align_columns([("steps out of these states", self.base, self.mine), *rows])
 
     def _describe_inclusion(
-        self, one: str, other: str, found: Sequence[Difference], paint: Paint
+        self, one: str, other: str, found: Sequence[Difference], paint: Colouriser
     ) -> Iterator[str]:
         if runs := [run for run in found if run.found]:
             run = min(runs, key=lambda run: run.steps)
@@ -242,7 +242,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         own = dict.fromkeys(x for one in self.instances for x in one.narrowing)
         return f"{said}, under {self.mine}'s {' and '.join(own)}" if own else said
 
-    def _property_table(self, paint: Paint) -> Iterator[str]:
+    def _property_table(self, paint: Colouriser) -> Iterator[str]:
         """List each property whose result differs, with the instance that shows it in fewest
         steps."""
         rows: dict[str, tuple[int, tuple[str, ...]]] = {}

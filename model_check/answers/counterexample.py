@@ -16,7 +16,7 @@ from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Notation, Presentation, System
 from .difference import differences, initial_lines
-from .paint import PLAIN, Paint
+from .paint import PLAIN, Colouriser
 from .rendering import render, render_call
 
 __all__ = ["Behaviour", "Counterexample", "Step", "ViolatedProperty", "behaviour_of", "notation_of"]
@@ -104,7 +104,7 @@ class Behaviour:
     def last(self) -> State:
         return self.steps[-1].state if self.steps else self.initial
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the whole initial state, then the numbered steps, each with what it changed."""
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
@@ -123,7 +123,7 @@ class Behaviour:
         return lines
 
 
-def _colour_diff_line(line: str, paint: Paint) -> str:
+def _colour_diff_line(line: str, paint: Colouriser) -> str:
     place, mark, rest = line.partition(": + ")
     if mark:
         return f"{place}: {paint('added', '+ ' + rest)}"
@@ -150,7 +150,7 @@ class ViolatedProperty:
         """Return the property with further reasons why it is false."""
         return replace(self, because=(*self.because, *reasons))
 
-    def with_images(self, *images: State) -> ViolatedProperty:
+    def with_abstract_states_as_reason(self, *images: State) -> ViolatedProperty:
         """Return a refinement with the image of the last step, or of the initial state, as its
         reason."""
         lines = ["there it would be"]
@@ -186,12 +186,12 @@ class Counterexample:
             return None
         return len(self.behaviour.steps) - self.behaviour.loop
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the steps, followed by the violated property and the reasons."""
         steps = [] if self.behaviour is None else [*self.behaviour.text(paint), ""]
         return [*steps, *self.verdict_lines(paint)]
 
-    def verdict_lines(self, paint: Paint = PLAIN) -> list[str]:
+    def verdict_lines(self, paint: Colouriser = PLAIN) -> list[str]:
         """Say which property is violated, where, and with which values."""
         claim = self.claim
         steps = self.steps

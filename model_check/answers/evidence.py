@@ -10,10 +10,17 @@ from ... import __version__
 from ...spec.lang.classes import dataclass
 from ..explore.fingerprint import Fingerprint
 from ..explore.property_checks import PropertyKind
-from ..explore.system import NoEffect, RequireCount
+from ..explore.system import GuardStatistics, UnusedCodeWarning
 from .bounds import Bounds
 
-__all__ = ["ActionCoverage", "DeadAction", "Evidence", "Property", "Remarks", "versions"]
+__all__ = [
+    "ActionCoverage",
+    "DeadAction",
+    "Evidence",
+    "Property",
+    "ReportOnlyDetails",
+    "software_versions",
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,16 +54,16 @@ class DeadAction:
 
     name: str
     states: int
-    requires: tuple[RequireCount, ...]
+    requires: tuple[GuardStatistics, ...]
 
     @property
-    def blocking_guard(self) -> RequireCount | None:
+    def blocking_guard(self) -> GuardStatistics | None:
         """The first guard that was evaluated and never held."""
         return next((r for r in self.requires if r.asked and not r.held), None)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Remarks:
+class ReportOnlyDetails:
     """What the text report needs to know besides the evidence. The JSON document omits it."""
 
     reference: str = "plain Python"
@@ -133,7 +140,7 @@ class Evidence:
     vacuous: tuple[str, ...] = ()
     unreached: tuple[str, ...] = ()
     unjudged: tuple[str, ...] = ()
-    warnings: tuple[NoEffect, ...] = ()
+    warnings: tuple[UnusedCodeWarning, ...] = ()
     not_seen: int = 0
     growing: tuple[str, ...] = ()
     cut_off: bool = False
@@ -142,7 +149,7 @@ class Evidence:
     seed: int | None = None
     found_by_walk: int | None = None
     versions: Mapping[str, str] = field(default_factory=dict)
-    remarks: Remarks = field(default=Remarks(), repr=False)
+    remarks: ReportOnlyDetails = field(default=ReportOnlyDetails(), repr=False)
 
     @property
     def states_per_s(self) -> float:
@@ -168,6 +175,6 @@ class Evidence:
         return self.complete and (bool(silent) or not self.states)
 
 
-def versions() -> Mapping[str, str]:
+def software_versions() -> Mapping[str, str]:
     """Return the versions of the software that produced the verdict."""
     return {"ballotproof": __version__, "python": sys.version.split()[0]}

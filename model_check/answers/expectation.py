@@ -19,7 +19,7 @@ from .verdict import (
     Unknown,
     Verdict,
     Violated,
-    code_of,
+    exit_code_of_verdict,
 )
 
 __all__ = ["Outcome", "format_expectation", "outcome_of"]
@@ -54,7 +54,7 @@ def outcome_of(
     these figures can be compared. An unexpected violation has the exit code of that violation. A
     model that unexpectedly holds, or has other figures, has ``UNEXPECTED``.
     """
-    code = code_of(verdict, strict=strict)
+    code = exit_code_of_verdict(verdict, strict=strict)
     if expect is None or isinstance(verdict, Unknown):
         return Outcome(verdict, expect, None, (), code)
     same, differences = _compare_with_expectation(verdict, expect, shortest)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TextIO
 
-__all__ = ["PLAIN", "Paint", "paint_for"]
+__all__ = ["PLAIN", "Colouriser", "colouriser_for"]
 
 CODES = {
     "action": "\x1b[1m",
@@ -19,10 +19,10 @@ CODES = {
 """The escape code of each role that a text can have."""
 
 
-class Paint:
+class Colouriser:
     """Colours a text by its role. Without colour, it returns the text unchanged.
 
-    >>> Paint(colour=False)("bad", "violated")
+    >>> Colouriser(colour=False)("bad", "violated")
     'violated'
     """
 
@@ -33,13 +33,13 @@ class Paint:
         return f"{CODES[role]}{text}\x1b[0m" if self.colour and text else text
 
 
-PLAIN = Paint(colour=False)
+PLAIN = Colouriser(colour=False)
 
 
-def paint_for(stream: TextIO) -> Paint:
+def colouriser_for(stream: TextIO) -> Colouriser:
     """Colour only on a terminal; NO_COLOR (any value but the empty one) and TERM=dumb turn it off.
 
     **Source** https://no-color.org
     """
     off = bool(os.environ.get("NO_COLOR")) or os.environ.get("TERM") == "dumb"
-    return Paint(colour=not off and stream.isatty())
+    return Colouriser(colour=not off and stream.isatty())

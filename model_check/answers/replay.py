@@ -24,7 +24,7 @@ from ..explore.search import Path
 from ..explore.system import Transition
 from .counterexample import Behaviour, State, Step
 from .difference import differences
-from .paint import PLAIN, Paint
+from .paint import PLAIN, Colouriser
 from .rendering import render_call
 
 __all__ = ["Replay", "ReplayedState", "replay"]
@@ -65,7 +65,7 @@ class Replay:
         """Every property that is violated somewhere, in order of first occurrence."""
         return list(dict.fromkeys([*(b for s in self.states for b in s.broken), *self.long_run]))
 
-    def text(self, paint: Paint = PLAIN) -> list[str]:
+    def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Format one line per step, followed by why it is invalid and what it violates."""
         width = len(str(len(self.states) - 1))
         indent = " " * (width + 4)

@@ -78,10 +78,10 @@ class _TraceReplayer:
         names = self.system.machine.names
         return tuple(decode_value(raw[name], f"states[{index}].{name}") for name in names)
 
-    def matches(self, state: State, recorded: Values) -> bool:
+    def matches_recorded_state(self, state: State, recorded: Values) -> bool:
         return values_equal(decode_value(encode_value(unwrap(state).values), ""), recorded)
 
-    def assume_state(self, recorded: Values) -> TlaState:
+    def continue_from_invalid_state(self, recorded: Values) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
         values = decode_value(encode_value(recorded), "", ModelValue.made)
         return TlaState(values, len(self.path) + 1)
@@ -94,7 +94,9 @@ class _TraceReplayer:
         return self.system.notation.call(step.action, self.system.show_arguments(step).values())
 
     # ----------------------------------------------------------------------------------- steps
-    def record(self, call: str, state: TlaState, reasons: Sequence[str] = ()) -> None:
+    def append_replayed_state(
+        self, call: str, state: TlaState, reasons: Sequence[str] = ()
+    ) -> None:
         """Append a state to the replay; ``reasons`` say why the step to it is invalid."""
         self.path.append(state)
         self.results.append(ReplayedState(call, not reasons, tuple(reasons), ()))
@@ -116,25 +118,31 @@ class _TraceReplayer:
 
     def check_initial_state(self, recorded: Values) -> None:
         initial = self.system.initial()
-        if (found := next((s for s in initial if self.matches(s, recorded)), None)) is not None:
-            self.record("initial state", unwrap(found))
+        if (
+            found := next((s for s in initial if self.matches_recorded_state(s, recorded)), None)
+        ) is not None:
+            self.append_replayed_state("initial state", unwrap(found))
             return
-        state = self.assume_state(recorded)
+        state = self.continue_from_invalid_state(recorded)
         differences = self.describe_differences(initial[0], state) if len(initial) == 1 else []
-        self.record("initial state", state, ["this is no initial state", *differences])
+        self.append_replayed_state(
+            "initial state", state, ["this is no initial state", *differences]
+        )
 
     def check_step(self, recorded: Values, call: object) -> None:
         source = self.path[-1]
         steps = self.system.successors(source)
-        if matching := [step for step in steps if self.matches(step.target, recorded)]:
+        if matching := [
+            step for step in steps if self.matches_recorded_state(step.target, recorded)
+        ]:
             step = next((s for s in matching if self.format_call(s) == call), matching[0])
-            self.record(self.format_call(step), unwrap(step.target))
-        elif self.matches(source, recorded):  # every behaviour may stutter
-            self.record("(stuttering)", source)
+            self.append_replayed_state(self.format_call(step), unwrap(step.target))
+        elif self.matches_recorded_state(source, recorded):  # every behaviour may stutter
+            self.append_replayed_state("(stuttering)", source)
         else:
-            state = self.assume_state(recorded)
+            state = self.continue_from_invalid_state(recorded)
             name = call if isinstance(call, str) and call else "no action"
-            self.record(name, state, self.describe_nearest_step(steps, state))
+            self.append_replayed_state(name, state, self.describe_nearest_step(steps, state))
 
     def describe_nearest_step(self, steps: Sequence[Transition], state: TlaState) -> list[str]:
         if not steps:
@@ -210,7 +218,9 @@ class _Lasso:
             for source, target in self.steps[self.loop :]:
                 results = self.system.evaluate(action, source.level, source.values)
                 enabled.append(bool(results))
-                taken |= source != target and any(_agrees(x, target.values) for x in results)
+                taken |= source != target and any(
+                    _has_assigned_values(x, target.values) for x in results
+                )
             if not taken and (any(enabled) if condition.strong else all(enabled)):
                 strength = "strong" if condition.strong else "weak"
                 yield f"{strength} fairness at {condition.action.at}"
@@ -218,6 +228,6 @@ class _Lasso:
             yield "a temporal conjunct of the specification"
 
 
-def _agrees(partial: Sequence[Value], values: Values) -> bool:
+def _has_assigned_values(partial: Sequence[Value], values: Values) -> bool:
     """Whether a state has the values that an action assigns; None is a variable that it omits."""
     return all(a is None or values_equal(a, b) for a, b in zip(partial, values, strict=True))

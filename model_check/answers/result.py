@@ -20,7 +20,7 @@ from .expectation import outcome_of
 from .paint import PLAIN
 from .player import TraceData, build_trace_data
 from .summary import ModelResult, format_full_report, format_warnings
-from .terminal import marks_for, width
+from .terminal import chart_characters_for, width
 from .verdict import Verdict, headline
 
 __all__ = ["Result"]
@@ -64,7 +64,9 @@ class Result:
         outcome = outcome_of(self.verdict, self.model.expect)
         examined = ModelResult(self._found_model(), outcome)
         return "\n".join(
-            format_full_report(examined, PLAIN, width=width(), marks=marks_for(sys.stdout))
+            format_full_report(
+                examined, PLAIN, width=width(), marks=chart_characters_for(sys.stdout)
+            )
         )
 
     def warn(self) -> None:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
 from ..models import FoundModule
 from .expectation import Outcome, format_expectation
-from .paint import Paint
+from .paint import Colouriser
 from .phrases import count
 from .progress import format_duration
 from .verdict import (
@@ -141,7 +141,7 @@ def format_memory_use(evidence: Evidence) -> str | None:
 
 
 # -------------------------------------------------------------------------------------- views
-def format_result_line(result: ModelResult, paint: Paint) -> str:
+def format_result_line(result: ModelResult, paint: Colouriser) -> str:
     """Format the result of one of several models as one line."""
     name = result.found.identity
     if result.outcome is None:
@@ -163,7 +163,7 @@ def format_result_line(result: ModelResult, paint: Paint) -> str:
 
 
 def format_result_paragraph(
-    result: ModelResult, paint: Paint, *, width: int, marks: Marks | None
+    result: ModelResult, paint: Colouriser, *, width: int, marks: Marks | None
 ) -> list[str]:
     """Format one model: the counterexamples, the warnings, and last the verdict with its bounds.
 
@@ -228,7 +228,7 @@ def format_result_paragraph(
 
 
 def format_full_report(
-    result: ModelResult, paint: Paint, *, width: int, marks: Marks | None
+    result: ModelResult, paint: Colouriser, *, width: int, marks: Marks | None
 ) -> list[str]:
     """Format the full report of one model: the paragraph, and the table of action counts."""
     lines = format_result_paragraph(result, paint, width=width, marks=marks)
@@ -291,7 +291,7 @@ def format_checked_properties(evidence: Evidence) -> list[str]:
     return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]
 
 
-def format_expectation_result(outcome: Outcome, paint: Paint) -> list[str]:
+def format_expectation_result(outcome: Outcome, paint: Colouriser) -> list[str]:
     if outcome.as_expected is None:
         assert outcome.expect is not None
         return [f"this cannot tell whether it is as expected: {format_expectation(outcome.expect)}"]
@@ -351,7 +351,7 @@ def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
 
 
 def format_violation(
-    violation: Violation, paint: Paint, *, width: int, marks: Marks | None
+    violation: Violation, paint: Colouriser, *, width: int, marks: Marks | None
 ) -> list[str]:
     """Format a counterexample: its steps, its diagram, and the violated property."""
     counterexample = violation.counterexample
@@ -429,7 +429,7 @@ def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     ]
 
 
-def format_closing_line(results: Sequence[ModelResult], code: ExitCode, paint: Paint) -> str:
+def format_closing_line(results: Sequence[ModelResult], code: ExitCode, paint: Colouriser) -> str:
     """Format the last line of a run over several models."""
     good = sum(not r.needs_attention for r in results)
     if good == len(results):

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, TextIO
 if TYPE_CHECKING:
     from .space_time import Marks
 
-__all__ = ["can_write", "marks_for", "width"]
+__all__ = ["can_encode", "chart_characters_for", "width"]
 
 
 def width() -> int:
@@ -20,15 +20,15 @@ def width() -> int:
     return max(40, shutil.get_terminal_size((100, 24)).columns)
 
 
-def marks_for(stream: TextIO) -> Marks:
+def chart_characters_for(stream: TextIO) -> Marks:
     """Return the diagram characters that a stream can encode."""
     from .space_time import ASCII, UNICODE  # noqa: PLC0415  # only for a diagram
 
     needed = UNICODE.life + UNICODE.event + UNICODE.right + UNICODE.dashes
-    return UNICODE if can_write(stream, needed) else ASCII
+    return UNICODE if can_encode(stream, needed) else ASCII
 
 
-def can_write(stream: TextIO, text: str) -> bool:
+def can_encode(stream: TextIO, text: str) -> bool:
     try:
         text.encode(stream.encoding or "ascii")
     except (UnicodeEncodeError, LookupError):

@@ -38,8 +38,8 @@ __all__ = [
     "Verdict",
     "Violated",
     "Violation",
-    "code_of",
     "exit_code_of_kind",
+    "exit_code_of_verdict",
     "headline",
     "holds_vacuously",
     "verdict_word",
@@ -261,7 +261,7 @@ def headline(verdict: Verdict) -> str:
             assert_never(verdict)
 
 
-def code_of(verdict: Verdict, *, strict: bool = False) -> ExitCode:
+def exit_code_of_verdict(verdict: Verdict, *, strict: bool = False) -> ExitCode:
     """Return the exit code of a verdict, regardless of what was expected."""
     match verdict:
         case Holds(evidence):

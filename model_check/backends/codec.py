@@ -93,12 +93,12 @@ class Codec:
         self._elements = {s.__name__: pool for s, pool in self.universe.elements.items()}
 
     @cached_property
-    def _classes(self) -> dict[str, type[Any]]:
+    def _classes_by_name(self) -> dict[str, type[Any]]:
         return {c.__name__: c for c in referenced_classes(self.protocol)}
 
     @cached_property
-    def _enums(self) -> dict[str, type[Enum]]:
-        return {name: c for name, c in self._classes.items() if issubclass(c, Enum)}
+    def _enums_by_name(self) -> dict[str, type[Enum]]:
+        return {name: c for name, c in self._classes_by_name.items() if issubclass(c, Enum)}
 
     # ---------------------------------------------------------------------------- universe
     def sort_size(self, sort: Sort) -> int:
@@ -213,15 +213,15 @@ class Codec:
 
     def enum_class(self, sort: EnumSort) -> type[Enum]:
         """Return the Python enumeration of a sort."""
-        if sort.name not in self._enums:
+        if sort.name not in self._enums_by_name:
             raise InternalError(f"no enumeration {sort} is known")
-        return self._enums[sort.name]
+        return self._enums_by_name[sort.name]
 
     def record_class(self, sort: RecordSort) -> type[Any]:
         """Return the Python record class of a sort."""
-        if sort.name not in self._classes:
+        if sort.name not in self._classes_by_name:
             raise InternalError(f"no record class {sort} is known")
-        return self._classes[sort.name]
+        return self._classes_by_name[sort.name]
 
     def _record_sort_of(self, sort: UnionSort, x: Any) -> RecordSort:
         return next(r for r in sort.records if r.name == type(x).__name__)

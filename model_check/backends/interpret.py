@@ -24,7 +24,7 @@ from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mistakes import none_used
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
-from ..explore.system import LivenessInstance, RequireCount, State, TemporalOperator, Transition
+from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
 from ..ir import nodes as n
 from ..ir.show import show_stmt
 from ..ir.wellformed import Stage, check_wellformed
@@ -110,7 +110,7 @@ class Interpreter:
             for name, routine in self._emitted.properties.items()
             if name not in self._long_run
         }
-        self._judged: dict[LivenessInstance, tuple[_AdaptiveMemoTable, _QueryCounter]] = {}
+        self._liveness_values: dict[LivenessInstance, tuple[_AdaptiveMemoTable, _QueryCounter]] = {}
         self._premises = {
             name: self._make_memo_table(routine) for name, routine in self._emitted.premises.items()
         }
@@ -235,12 +235,12 @@ class Interpreter:
         try:
             steps: list[Transition] = self._successors(state)
         except Exception as error:
-            self._raise_explained_error(error, partial(_take_every_step, self.decode(state)))
+            self._raise_explained_error(error, partial(_run_all_successors, self.decode(state)))
         if self._bounds.has_bounds and not all(
             self._bounds.is_within_bounds(_as_cells(t.target)) for t in steps
         ):
             beyond = InternalError("engines disagree on the bounds of the model")
-            self._raise_explained_error(beyond, partial(_take_every_step, self.decode(state)))
+            self._raise_explained_error(beyond, partial(_run_all_successors, self.decode(state)))
         return steps
 
     def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
@@ -355,12 +355,12 @@ class Interpreter:
         return [LivenessInstance(name, form, chosen) for chosen in itertools.product(*domains)]
 
     def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
-        if claim not in self._judged:
+        if claim not in self._liveness_values:
             routine, tally = self._emitted.properties[claim.name], _QueryCounter()
             function = partial(self._compiled_function(routine), *claim.arguments)
             result = _AdaptiveMemoTable(function, routine, tally, of_steps=False)
-            self._judged[claim] = (result, tally)
-        known, tally = self._judged[claim]
+            self._liveness_values[claim] = (result, tally)
+        known, tally = self._liveness_values[claim]
         tally.count += 1
         try:
             found = known[known.before(state)]
@@ -440,7 +440,7 @@ class Interpreter:
         return known[state]
 
     # -------------------------------------------------------------------------- diagnosis
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
+    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
         count = self._guard_counters[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)
@@ -448,12 +448,12 @@ class Interpreter:
             try:
                 count(state, asked, held)
             except Exception as error:
-                self._raise_explained_error(error, partial(_take_every_step, self.decode(state)))
+                self._raise_explained_error(error, partial(_run_all_successors, self.decode(state)))
         # A guard after an early return is in the IR once for each path that leads to it.
-        counts: dict[Hashable, RequireCount] = {}
+        counts: dict[Hashable, GuardStatistics] = {}
         for i, guard in enumerate(guards):
             text = _guard_source_text(guard)
-            before = counts.get((guard.span, text), RequireCount(guard.span.line, text, 0, 0))
+            before = counts.get((guard.span, text), GuardStatistics(guard.span.line, text, 0, 0))
             counts[guard.span, text] = replace(
                 before, asked=before.asked + asked[i], held=before.held + held[i]
             )
@@ -473,13 +473,13 @@ class Interpreter:
                 raise
         if isinstance(error, NonePassed):
             raise none_used(Span(*error.args)) from None
-        self.blame_order_of_sets()
+        self.raise_set_order_error()
         raise InternalError(
             f"engines disagree: the interpreter fails with {type(error).__name__}: {error}, "
             "and plain Python does not"
         ) from error
 
-    def blame_order_of_sets(self) -> None:
+    def raise_set_order_error(self) -> None:
         """Explain an error that only one of two engines raises, if they may differ in the order
         in which they take the elements of a set. **Errors** BP519 in that case."""
         if places := order_dependent_places(self.inlined):
@@ -567,7 +567,7 @@ def _as_cells(state: State) -> tuple[Any, ...]:
     return cast("tuple[Any, ...]", state)
 
 
-def _take_every_step(state: Snapshot, plain: Execution) -> None:
+def _run_all_successors(state: Snapshot, plain: Execution) -> None:
     for _ in plain.successors(state):
         pass
 

@@ -13,7 +13,7 @@ from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.values import Universe
-from ..explore.system import LivenessInstance, RequireCount, State, TemporalOperator, Transition
+from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
 
 __all__ = ["PlainPythonSystem", "make_execution", "plain_python_system"]
 
@@ -211,7 +211,7 @@ class PlainPythonSystem:
             names = ["node" if transition.action == "restart" else "m"]
         return dict(zip(names, transition.arguments, strict=True))
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
+    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
         return []
 
 

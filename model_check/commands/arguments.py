@@ -8,10 +8,9 @@ from typing import Any, TypeVar
 import click
 from click.core import ParameterSource
 
-from .shell import Ballotproof
+from .shell import CommandGroup
 
 __all__ = [
-    "NO_CACHE",
     "CHECKING",
     "CONFIG",
     "DEBUG",
@@ -21,6 +20,7 @@ __all__ = [
     "JSON",
     "LIMITS",
     "MACHINE",
+    "NO_CACHE",
     "OUTPUT",
     "POSITIVE",
     "PROPERTIES",
@@ -39,7 +39,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 def enable_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
     root = context.find_root().command
-    if value and isinstance(root, Ballotproof):
+    if value and isinstance(root, CommandGroup):
         root.debug = True
 
 
@@ -82,9 +82,9 @@ class MemorySize(click.ParamType[int]):
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         if isinstance(value, int):
             return value
-        from ..explore.resources import bytes_in  # noqa: PLC0415  # keeps --help quick
+        from ..explore.resources import parse_byte_size  # noqa: PLC0415  # keeps --help quick
 
-        amount = bytes_in(str(value))
+        amount = parse_byte_size(str(value))
         if amount is None:
             self.fail(f"{value!r} is not an amount of memory; write 500MiB or 4GiB", param, ctx)
         return amount

@@ -9,7 +9,7 @@ from pathlib import Path
 import msgspec
 
 from ...spec.lang.errors import Unsupported
-from ..answers.paint import Paint
+from ..answers.paint import Colouriser
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, slug_of
@@ -83,7 +83,7 @@ class Certifier:
         place = str(self.directory.path)
         self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
 
-    def report_lines(self, name: str, paint: Paint) -> Iterator[str]:
+    def report_lines(self, name: str, paint: Colouriser) -> Iterator[str]:
         """Describe the certificate of a proof."""
         answer = self.answers[name]
         if answer.verified:

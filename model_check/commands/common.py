@@ -17,7 +17,7 @@ from ...spec.lang.errors import (
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode, FalseAssumptionError
 from ..explore.search import Limits, SimulationSettings
-from ..explore.system import NoEffect
+from ..explore.system import UnusedCodeWarning
 from .options import Options
 
 __all__ = [
@@ -36,7 +36,7 @@ def echo_lines(lines: Sequence[str] | str) -> None:
     click.echo(lines if isinstance(lines, str) else "\n".join(lines))
 
 
-def print_warnings(warnings: Iterable[NoEffect]) -> None:
+def print_warnings(warnings: Iterable[UnusedCodeWarning]) -> None:
     """Print warnings on stderr."""
     for warning in warnings:
         place = "" if warning.place is None else f"{warning.place}: "

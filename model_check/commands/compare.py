@@ -25,10 +25,10 @@ from ..answers.comparison import (
     summarise_verdict,
 )
 from ..answers.counterexample import Behaviour
-from ..answers.paint import PLAIN, Paint, paint_for
+from ..answers.paint import PLAIN, Colouriser, colouriser_for
 from ..answers.progress import Progress
 from ..answers.replay import replay
-from ..answers.verdict import ExitCode, code_of
+from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import CacheKeys, verdict_cache
 from ..check import RuntimeErrorReport, check, property_names
 from ..compare import ProtocolPair, with_protocol
@@ -60,7 +60,7 @@ violations stops after this many states more than the base has."""
 def run_compare(options: Options, proof_s: float | None) -> int:
     """Compare in every instance of the variant, and try the base's proof for ``proof_s``
     seconds."""
-    paint = PLAIN if options.json else paint_for(sys.stdout)
+    paint = PLAIN if options.json else colouriser_for(sys.stdout)
     if options.config is not None and not any(map(is_tla, options.targets)):
         raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     if all(map(is_tla, options.targets)):
@@ -87,7 +87,7 @@ def run_compare(options: Options, proof_s: float | None) -> int:
 
 
 def plan_protocol_comparison(
-    options: Options, paint: Paint, proof_s: float | None
+    options: Options, paint: Colouriser, proof_s: float | None
 ) -> tuple[Comparison, list[Task]]:
     """Prepare the comparison of two protocols, of which one may be imported from TLA+."""
     *first, last = options.targets
@@ -130,7 +130,7 @@ def select_module(target: str, options: Options) -> FoundModule:
     return apply_options(FoundModule(target, TlaModel(Path(target))), options)
 
 
-def plan_module_comparison(options: Options, paint: Paint) -> tuple[Comparison, list[Task]]:
+def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Comparison, list[Task]]:
     """Prepare the comparison of two TLA+ modules. **Errors** UsageError if there is only one."""
     if len(options.targets) == 1:
         raise UsageError(
@@ -143,7 +143,7 @@ def plan_module_comparison(options: Options, paint: Paint) -> tuple[Comparison, 
 
 
 def compare_modules(
-    base: TlaModel, mine: TlaModel, options: Options, paint: Paint
+    base: TlaModel, mine: TlaModel, options: Options, paint: Colouriser
 ) -> InstanceComparison:
     from ..compare_tla import ModulePair  # noqa: PLC0415  # loads the parser
 
@@ -207,7 +207,7 @@ def parent_of(mine: type[Protocol], target: str) -> type[Protocol]:
 
 # ------------------------------------------------------------------------------ one instance
 def compare_instance(
-    base: type[Protocol], model: Model, options: Options, paint: Paint
+    base: type[Protocol], model: Model, options: Options, paint: Colouriser
 ) -> InstanceComparison:
     ours, theirs = with_protocol(model, model.protocol), with_protocol(model, base)
     pair = ProtocolPair(theirs, ours)
@@ -272,12 +272,12 @@ def check_every_property(
         RuntimeErrorReport
     ):  # it may follow from a violated property, which is then reported instead
         verdict = check(model, limits=limits, cache=options.cache)
-    if code_of(verdict) is ExitCode.INTERRUPTED:
+    if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
     return summarise_verdict(verdict, names)
 
 
-def describe_difference(found: Inclusion, other: AnyModel, paint: Paint) -> Difference:
+def describe_difference(found: Inclusion, other: AnyModel, paint: Colouriser) -> Difference:
     if found.run is None:
         return Difference(
             found=False,

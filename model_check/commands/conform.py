@@ -16,7 +16,7 @@ from ...spec.lang.source import span_of
 from ..answers.bounds import bounds_of
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
-from ..explore.system import NoEffect
+from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import SPEC, find_models
 from ..frontend.overrides import Overrides, apply_overrides
 from ..frontend.unchecked import warn_of_lost_methods, warn_of_unchecked_methods
@@ -107,13 +107,15 @@ def _describe_checked_properties(model: Model, invariants: bool) -> str:
     return "".join(said)
 
 
-def _false_assumption_warnings(model: Model) -> Iterator[NoEffect]:
+def _false_assumption_warnings(model: Model) -> Iterator[UnusedCodeWarning]:
     declared = methods_of(model.protocol, "assumption")
     for name, holds in evaluate_assumptions(model.protocol, model.universe()).items():
         if model.assume and not holds:
             said = f"the assumption {name} is false in the instance of this log"
             at = span_of(declared[name]) if name in declared else model.at("quorums")
-            yield NoEffect(said, at, "what was checked under it does not carry over to this run")
+            yield UnusedCodeWarning(
+                said, at, "what was checked under it does not carry over to this run"
+            )
 
 
 def _format_arguments(arguments: dict[str, object]) -> str:

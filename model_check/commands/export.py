@@ -11,7 +11,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..answers.document import format_first_trace
 from ..answers.itf import behaviour_to_document
-from ..answers.verdict import AssumptionFalse, ExitCode, code_of, headline
+from ..answers.verdict import AssumptionFalse, ExitCode, exit_code_of_verdict, headline
 from ..check import SimulationSettings, check, sample
 from ..convert.dot import MOST_STATES, export_dot
 from ..convert.latex import export_latex
@@ -120,7 +120,7 @@ def export_trace(found: FoundModel | FoundModule, steps: int | None, most: int) 
     """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
-    if code_of(verdict) is ExitCode.INTERRUPTED:
+    if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
     said, file = headline(verdict), f"{_file_stem(found)}.itf.json"
     if (text := format_first_trace(found, verdict)) is not None:

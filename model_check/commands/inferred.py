@@ -14,7 +14,7 @@ import msgspec
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.protocol import Protocol
-from ..answers.paint import Paint
+from ..answers.paint import Colouriser
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..frontend.discover import FoundProof, NoProofsError, find_models
@@ -154,7 +154,7 @@ def _check_proof_file(file: Path, found: Sequence[FoundProof]) -> None:
             )
 
 
-def format_inference(made: Inference, paint: Paint) -> Iterator[str]:
+def format_inference(made: Inference, paint: Colouriser) -> Iterator[str]:
     """Report where the lemmas come from, the lemmas, and what stopped the search."""
     source, start = made.source, made.source.start
     if made.result.witnesses.broken or made.result.witnesses.false:

@@ -12,7 +12,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Paint, paint_for
+from ..answers.paint import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
 from ..answers.suggestions import suggest_name
@@ -70,20 +70,20 @@ class MutationResult:
 
     found: FoundProof
     mutants: Sequence[Mutant]
-    judged: Sequence[MutantResult]
+    classified: Sequence[MutantResult]
     every: int
     seconds: float
 
     @property
     def code(self) -> ExitCode:
-        open_ = any(j.outcome is MutantOutcome.UNDECIDED for j in self.judged)
+        open_ = any(j.outcome is MutantOutcome.UNDECIDED for j in self.classified)
         return ExitCode.INCONCLUSIVE if open_ else ExitCode.HOLDS
 
 
 def run_mutate(options: MutateOptions) -> int:
     """Classify the mutants of all proofs that the targets name, and return the exit code."""
     progress = Progress(sys.stderr, quiet=options.quiet)
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     codes: list[ExitCode] = []
     results: list[MutationResult] = []
     work = partial(_classify_mutants, options=options, progress=progress)
@@ -136,13 +136,13 @@ def _classify_mutants(
     effort = SearchLimits()
     if options.states is not None:
         effort = SearchLimits(states=options.states, deep=max(effort.deep, options.states))
-    judge = MutantClassifier(
+    classifier = MutantClassifier(
         proved.conditions, effort=effort, settings=settings, memory=memory, results=proved.results
     )
     every = list(generate_mutants(proved.conditions))
     mutants = _select_mutants(every, proved, options)
     done: list[MutantResult] = []
-    remembered = CachingClassifier(judge, settings, enabled=options.cache)
+    remembered = CachingClassifier(classifier, settings, enabled=options.cache)
     for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
         progress.report_text(
@@ -169,16 +169,16 @@ def _select_mutants(
 
 
 # ----------------------------------------------------------------------------------------- text
-def _format_result(r: MutationResult, paint: Paint, options: MutateOptions) -> Iterator[str]:
+def _format_result(r: MutationResult, paint: Colouriser, options: MutateOptions) -> Iterator[str]:
     """Describe each mutant, then count the mutants of each class."""
-    counted = Counter(j.outcome for j in r.judged)
+    counted = Counter(j.outcome for j in r.classified)
     of = f" of {r.every:,}" if len(r.mutants) < r.every else ""
     head = f"{r.found.identity}: {len(r.mutants):,}{of} mutants"
     if options.quiet:
-        yield f"{head}: {_format_counts(r.judged)}"
+        yield f"{head}: {_format_counts(r.classified)}"
         return
     yield paint("action", head)
-    for m, j in zip(r.mutants, r.judged, strict=True):
+    for m, j in zip(r.mutants, r.classified, strict=True):
         yield f"  {m.location}: {m.kind.value} in {_affected_definitions(m)}{_describe_mutation(m)}"
         if m.source_line:
             yield f"      {m.source_line}"
@@ -195,9 +195,9 @@ def _format_result(r: MutationResult, paint: Paint, options: MutateOptions) -> I
         yield f"  {said} undecided; raise --states or --resources"
 
 
-def _format_counts(judged: Iterable[MutantResult]) -> str:
+def _format_counts(classified: Iterable[MutantResult]) -> str:
     """Count the mutants of each class, in words."""
-    counted = Counter(j.outcome for j in judged)
+    counted = Counter(j.outcome for j in classified)
     return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
 
 
@@ -213,7 +213,7 @@ def _describe_mutation(m: Mutant) -> str:
 
 def _summary_table(r: MutationResult) -> list[str]:
     """Tabulate the mutants, with a row per kind and a column per class."""
-    cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.judged, strict=True))
+    cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.classified, strict=True))
     classes = [c for c in MutantOutcome if any(cells[k, c] for k in MutationKind)]
     rows = [["", *(c.value for c in classes), "all"]]
     for kind in MutationKind:
@@ -268,7 +268,7 @@ class MutateAnswer(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def _json_answer(r: MutationResult) -> ProofMutantsAnswer:
-    counted = Counter(j.outcome.value for j in r.judged)
+    counted = Counter(j.outcome.value for j in r.classified)
     return ProofMutantsAnswer(
         module=r.found.module,
         proof=r.found.proof.name,
@@ -292,7 +292,7 @@ def _json_answer(r: MutationResult) -> ProofMutantsAnswer:
                 trace=None if j.broken is None else j.broken.trace,
                 cell=j.cell,
             )
-            for m, j in zip(r.mutants, r.judged, strict=True)
+            for m, j in zip(r.mutants, r.classified, strict=True)
         ],
         seconds=r.seconds,
     )

@@ -11,11 +11,11 @@ from tempfile import TemporaryFile
 import msgspec
 
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Paint, paint_for
+from ..answers.paint import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
 from ..answers.summary import align_columns
-from ..answers.terminal import can_write, width
+from ..answers.terminal import can_encode, width
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
@@ -68,7 +68,7 @@ def run_prove(options: ProveOptions) -> int:
         smtlib=None if options.smtlib is None else Path(options.smtlib),
     )
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     attempts: list[ProofAttempt[ProofResult]] = []
     for attempt in run_proofs(found, settings, options, progress, certifier, inferrer):
         if not options.json and attempt.made is not None:
@@ -210,7 +210,7 @@ def format_proof_report(
     one: FoundProof,
     p: ProofResult,
     options: ProveOptions,
-    paint: Paint,
+    paint: Colouriser,
     inference: Inference | None = None,
 ) -> Iterator[str]:
     """Format the full report of a proof. Inferred lemmas replace the table of what is proved."""
@@ -234,7 +234,7 @@ def format_proof_report(
         yield from format_obligation_details(p.results.values())
 
 
-def format_headline(one: FoundProof, p: ProofResult, paint: Paint) -> str:
+def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
     """Format the verdict as one line."""
     proof = one.proof
     of = proof.of.__name__
@@ -277,7 +277,7 @@ def violated_invariant_names(p: ProofResult) -> str:
     return "" if broken is None else ", ".join(broken.claims)
 
 
-def format_vacuity_check(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     """Report whether the assumptions are satisfiable and every action is enabled somewhere."""
     w = p.witnesses
     if not p.conditions.goals:
@@ -334,9 +334,9 @@ LEGEND = (
 )
 
 
-def format_obligation_matrix(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_obligation_matrix(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     """Tabulate properties by actions, with one mark per proof obligation."""
-    column = int(not can_write(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
+    column = int(not can_encode(sys.stdout, "".join(mark for mark, _, _ in MARKS.values())))
     rows: dict[str, dict[str, ProofStatus]] = {}
     actions: dict[str, None] = {}
     defined = p.conditions.definedness_label
@@ -461,7 +461,7 @@ def format_seed_stability(results: Sequence[ObligationResult]) -> Iterator[str]:
             yield f"    {r.name}: {r.stable[0]} of {r.stable[1]} times ({r.strategy})"
 
 
-def format_open_obligations(p: ProofResult, paint: Paint) -> Iterator[str]:
+def format_open_obligations(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     """Explain why proof obligations are open."""
     if not p.unproved:
         return
@@ -491,7 +491,7 @@ def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[s
             yield from wrap_list("      from ", used.split(", "))
 
 
-def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Paint) -> list[str]:
+def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colouriser) -> list[str]:
     """Tabulate all proofs: obligations proved, time taken, and logical fragment."""
     asked = any(a.made is not None and a.made.solver == "both" for a in attempts)
     seeded = any(r.stable for a in attempts if a.made for r in a.made.results.values())

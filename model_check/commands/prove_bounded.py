@@ -14,10 +14,10 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
-from ..answers.paint import paint_for
+from ..answers.paint import colouriser_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
-from ..check import RuntimeErrorReport, check, versions
+from ..check import RuntimeErrorReport, check, software_versions
 from ..engine import Engine
 from ..explore.search import Limits
 from ..frontend.discover import FoundProof
@@ -97,7 +97,7 @@ def run_bounded(options: Options) -> int:
     )
     if options.json:
         answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
-        tools = {**versions(), options.solver: solver_version(SolverName(options.solver))}
+        tools = {**software_versions(), options.solver: solver_version(SolverName(options.solver))}
         echo_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
     elif options.targets:
         note_skipped_slow(
@@ -159,7 +159,7 @@ def _check_instance(
     code = CODES[made.outcome]
     seconds = time.process_time() - start_s
     head = f"{found.identity}: {model.name} ({found.proof.protocol.__name__})"
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     text = "\n".join([paint("action", head), *made.report_lines(paint), ""])
     if options.quiet:
         text = (

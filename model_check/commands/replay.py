@@ -13,7 +13,7 @@ from ..answers.counterexample import Behaviour
 from ..answers.document import ReplayAnswer, ReplayedAnswer
 from ..answers.itf import Codec, Document, model_from_meta, read_document
 from ..answers.itf_foreign import decode_foreign_trace, is_foreign_trace
-from ..answers.paint import paint_for
+from ..answers.paint import colouriser_for
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.property_checks import PropertyKind
@@ -81,7 +81,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         )
         echo_lines(answer.encode().decode())
         return int(code)
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     if model is not None and is_foreign_trace(document):
         sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
         echo_lines(

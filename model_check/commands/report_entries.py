@@ -16,7 +16,7 @@ from ..answers.document import violations_of
 from ..answers.paint import PLAIN
 from ..answers.reports import ReportEntry, SourceLocation
 from ..answers.summary import format_full_report
-from ..answers.terminal import marks_for, width
+from ..answers.terminal import chart_characters_for, width
 from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specifications import has_configuration
@@ -76,7 +76,7 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
         code=result.code,
         headline="; ".join([headline(verdict), *result.outcome.differences]),
         text="\n".join(
-            format_full_report(result, PLAIN, width=width(), marks=marks_for(sys.stdout))
+            format_full_report(result, PLAIN, width=width(), marks=chart_characters_for(sys.stdout))
         ),
         at=at,
         unearned=holds_vacuously(verdict),

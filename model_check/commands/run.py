@@ -26,7 +26,7 @@ from ...spec.lang.model import Expectation, Model
 from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour
 from ..answers.expectation import format_expectation, outcome_of
-from ..answers.paint import paint_for
+from ..answers.paint import colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.summary import (
@@ -37,9 +37,17 @@ from ..answers.summary import (
     format_result_paragraph,
     format_results_table,
 )
-from ..answers.terminal import marks_for, width
+from ..answers.terminal import chart_characters_for, width
 from ..answers.verdict import ExitCode, Verdict, worst_exit_code
-from ..check import Order, SimulationSettings, check, sample, simulate, versions, with_options
+from ..check import (
+    Order,
+    SimulationSettings,
+    check,
+    sample,
+    simulate,
+    software_versions,
+    with_options,
+)
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..models import AnyModel, FoundModule, TlaModel, is_tla
@@ -75,7 +83,7 @@ EVERY_S = 600.0
 # ------------------------------------------------------------------------------- the terminal
 def diagram_characters(options: Options) -> Marks | None:
     """Return the characters for diagrams; None if diagrams are turned off."""
-    return marks_for(sys.stdout) if options.diagram else None
+    return chart_characters_for(sys.stdout) if options.diagram else None
 
 
 # ------------------------------------------------------------------------------------- models
@@ -154,7 +162,7 @@ def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundMod
             configuration=Path(options.config) if options.config else found.model.configuration,
             constants=(*found.model.constants, *options.constants),
         )
-        return replace(found, model=_with_selection(module, options))
+        return replace(found, model=_with_selected_properties(module, options))
     from ..frontend.overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
 
     overrides = Overrides(
@@ -164,10 +172,12 @@ def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundMod
         network=options.network,
         restarts=options.restarts,
     )
-    return replace(found, model=_with_selection(apply_overrides(found.model, overrides), options))
+    return replace(
+        found, model=_with_selected_properties(apply_overrides(found.model, overrides), options)
+    )
 
 
-def _with_selection(model: M, options: Options) -> M:
+def _with_selected_properties(model: M, options: Options) -> M:
     return with_options(
         model, properties=options.properties, deadlock=options.deadlock, symmetry=options.symmetry
     )
@@ -258,7 +268,8 @@ def run_resume(folder: str, given: Options) -> int:
         options,
         checkpoint=folder,
         resume=True,
-        max_states=given.max_states or drop_reached_limit(options.max_states, sum(header.levels)),
+        max_states=given.max_states
+        or state_limit_unless_reached(options.max_states, sum(header.levels)),
         time_s=given.time_s or options.time_s,
         threads=given.threads or options.threads,
         memory_bytes=given.memory_bytes or options.memory_bytes,
@@ -298,7 +309,7 @@ def locate_resumed_files(options: Options) -> Options:
     return replace(options, targets=tuple(map(locate, options.targets)), config=config)
 
 
-def drop_reached_limit(most: int | None, states: int) -> int | None:
+def state_limit_unless_reached(most: int | None, states: int) -> int | None:
     """Return the state limit, or None if that many states have been found already."""
     return None if most is None or states >= most else most
 
@@ -368,7 +379,7 @@ class CommandRun:
         self.options = options
         self.verdict = verdict
         self.shortest = shortest
-        self.paint = paint_for(sys.stdout)
+        self.paint = colouriser_for(sys.stdout)
         self.progress = Progress(sys.stderr, quiet=options.json or options.quiet)
         self.start_s = time.monotonic()
         self.expected: Callable[[Expectation | None, Verdict], Expectation | None] = (
@@ -401,9 +412,9 @@ class CommandRun:
         self.check_each(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
         if self.options.strict and not code:
-            from .targets import skips_a_protocol  # noqa: PLC0415  # TLA+ does not need it
+            from .targets import has_protocol_without_models  # noqa: PLC0415  # TLA+ does not need it
 
-            code = ExitCode.VACUOUS if skips_a_protocol(self.options.targets) else code
+            code = ExitCode.VACUOUS if has_protocol_without_models(self.options.targets) else code
         if self.options.json:
             self.print_json(code)
         elif not alone:
@@ -524,7 +535,9 @@ class CommandRun:
         seconds = time.monotonic() - self.start_s
         from ..answers.document import encode_document  # noqa: PLC0415  # slow to load
 
-        made = encode_document(self.command, code, seconds, versions(), self.answers, error)
+        made = encode_document(
+            self.command, code, seconds, software_versions(), self.answers, error
+        )
         echo_lines(made.decode())
 
     def write_files(self, result: ModelResult) -> None:
@@ -557,7 +570,7 @@ def run_sample(options: Options, walks: SimulationSettings) -> int:
         flag = "--json" if options.json else "--itf"
         names = ", ".join(f.identity for f in found)
         raise UsageError(f"--sample {flag} is for one model, and these are meant: {names}")
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     for one in found:
         made = apply_options(one, options)
         behaviour = sample(made.model, walks, engine=Engine(options.engine))
@@ -619,7 +632,7 @@ def run_list(options: Options) -> int:
 
         echo_lines(encode_model_list(found).decode())
         return int(ExitCode.HOLDS)
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     module = ""
     for one in found:
         if one.module != module:

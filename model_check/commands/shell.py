@@ -14,7 +14,7 @@ import click
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
 
-__all__ = ["EXIT_CODES", "SECTIONS", "Ballotproof", "main"]
+__all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
 
 USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
 STDOUT = 1
@@ -43,7 +43,7 @@ SECTIONS = {
 """The commands by task, in the order of ``--help``."""
 
 
-class Ballotproof(click.Group):
+class CommandGroup(click.Group):
     """The group of all commands. It turns every error into a message and an exit code, and shows a
     traceback only with ``--debug``."""
 
@@ -72,7 +72,7 @@ class Ballotproof(click.Group):
             os.dup2(os.open(os.devnull, os.O_WRONLY), STDOUT)
             code = BROKEN_PIPE
         except Exception as error:
-            code = self.explain(error)
+            code = self.report_error(error)
         finally:
             if not args and settings.get("args") is None:  # run as a program, which now exits
                 gc.freeze()  # or Python frees every module and state before it exits
@@ -87,7 +87,7 @@ class Ballotproof(click.Group):
             with formatter.section(title):
                 formatter.write_dl(rows)
 
-    def explain(self, error: Exception) -> int:
+    def report_error(self, error: Exception) -> int:
         """Print an error and return its exit code."""
         import tempfile  # noqa: PLC0415  # these are needed only after an error
         import traceback  # noqa: PLC0415
@@ -133,7 +133,7 @@ Exit codes; with several models the worst decides, in this order:
 
 
 @click.group(
-    cls=Ballotproof,
+    cls=CommandGroup,
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
     epilog=EXIT_CODES,
 )

@@ -10,7 +10,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.proof import Proof
-from ..answers.paint import Paint, paint_for
+from ..answers.paint import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
@@ -103,7 +103,7 @@ def run_suggest(options: SuggestOptions) -> int:
     found = named_proofs(options.targets, lookup=starts)
     settings = ProverSettings(resources=options.resources or QUERY_RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     codes: list[ExitCode] = []
     answers: list[ProofSuggestionsAnswer] = []
 
@@ -138,7 +138,7 @@ def exit_code_of(made: Suggestions) -> ExitCode:
 
 
 # ----------------------------------------------------------------------------------------- text
-def format_suggestions(one: FoundProof, made: Suggestions, paint: Paint) -> Iterator[str]:
+def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) -> Iterator[str]:
     """Report the failing obligations, the proposed lemmas, and how far these were proved."""
     head = f"{one.identity} ({one.proof.protocol.__name__})"
     if (inference := made.inference) is None:

@@ -16,7 +16,7 @@ import click
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Paint, paint_for
+from ..answers.paint import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
 from ..answers.summary import align_columns
@@ -59,7 +59,7 @@ class SurveyRow:
 
 def run_survey(options: Options) -> int:
     """Run the survey, and return the worst exit code."""
-    paint = paint_for(sys.stdout)
+    paint = colouriser_for(sys.stdout)
     found, left_out = select_python_models(options)
     about = proofs_for_models(found, replace(options, every_model=True))
     proofs = [p for p in about if options.every_model or not p.proof.slow]
@@ -158,12 +158,14 @@ def print_model_output(result: ModelSummary, told_of: set[str]) -> None:
         told_of.add(result.mistakes)
 
 
-def print_heading(text: str, options: Options, paint: Paint) -> None:
+def print_heading(text: str, options: Options, paint: Colouriser) -> None:
     if not options.quiet:
         echo_lines(paint("action", text))
 
 
-def print_proof_result(attempt: ProofAttempt[ProofResult], options: Options, paint: Paint) -> None:
+def print_proof_result(
+    attempt: ProofAttempt[ProofResult], options: Options, paint: Colouriser
+) -> None:
     """Print one line for a proof that holds, and the full report for one that fails."""
     if attempt.made is None:
         return
@@ -203,7 +205,7 @@ def format_table(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
     return align_columns(rows)
 
 
-def is_limited(attempt: ProofAttempt[ProofResult]) -> bool:
+def is_proved_for_some_sizes_only(attempt: ProofAttempt[ProofResult]) -> bool:
     """Whether an assumption or a restriction keeps the proof from being for every size."""
     scope = None if attempt.made is None else attempt.made.scope
     return scope is not None and bool(scope.limits or scope.is_restricted)
@@ -222,7 +224,7 @@ def format_proved_count(attempt: ProofAttempt[ProofResult]) -> str:
         return "error!"
     results = attempt.made.results.values()
     said = f"{sum(r.status.holds for r in results):,} of {len(results):,}"
-    said += " (small sizes)" * is_limited(attempt)
+    said += " (small sizes)" * is_proved_for_some_sizes_only(attempt)
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
@@ -238,7 +240,7 @@ def exit_codes(row: SurveyRow) -> list[ExitCode]:
 
 
 def format_conclusion(
-    table: Mapping[str, SurveyRow], steps: int, code: ExitCode, paint: Paint
+    table: Mapping[str, SurveyRow], steps: int, code: ExitCode, paint: Colouriser
 ) -> str:
     """Summarise the whole survey in one line."""
     wrong = [
@@ -254,6 +256,6 @@ def format_conclusion(
     asked = sum(len(row.bounded) for row in table.values())
     also = " and" if asked == models else f", {asked:,} of them also"
     said = f"{count(models, 'model')} as they should be, explored{also} by Z3 within {steps} steps"
-    limited = sum(is_limited(a) for row in table.values() for a in row.proofs)
+    limited = sum(is_proved_for_some_sizes_only(a) for row in table.values() for a in row.proofs)
     said += f"; {count(proofs - limited, 'proof')} for every size"
     return paint("good", said + f", {limited} for small sizes only" * bool(limited))

@@ -13,12 +13,12 @@ from typing import Literal
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.expectation import outcome_of
-from ..answers.paint import paint_for
+from ..answers.paint import colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.summary import ModelResult, align_columns, format_full_report
 from ..answers.terminal import width
-from ..answers.verdict import ExitCode, Unknown, Verdict, code_of, headline
+from ..answers.verdict import ExitCode, Unknown, Verdict, exit_code_of_verdict, headline
 from ..check import with_options
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
@@ -70,7 +70,7 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     result = ModelResult(found, outcome_of(swept.verdicts[swept.broken], None))
     echo_lines(
         format_full_report(
-            result, paint_for(sys.stdout), width=width(), marks=diagram_characters(options)
+            result, colouriser_for(sys.stdout), width=width(), marks=diagram_characters(options)
         )
     )
     again = [first.identity, *instance_arguments(grid, swept.broken)]
@@ -94,7 +94,7 @@ def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
 
 def exit_code_of(grid: Grid, swept: SweepResult) -> ExitCode:
     if swept.broken is not None:
-        return code_of(swept.verdicts[swept.broken])
+        return exit_code_of_verdict(swept.verdicts[swept.broken])
     if swept.interrupted:
         return ExitCode.INTERRUPTED
     if not set(grid.required_points()) <= {*swept.verified_points, *swept.skipped}:

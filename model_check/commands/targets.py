@@ -18,7 +18,12 @@ from ..frontend.specifications import (
     skipped_files,
 )
 
-__all__ = ["expand_tla_folders", "models_of_target", "resolve_targets", "skips_a_protocol"]
+__all__ = [
+    "expand_tla_folders",
+    "has_protocol_without_models",
+    "models_of_target",
+    "resolve_targets",
+]
 
 T = TypeVar("T", FoundModel, FoundProof)
 
@@ -63,7 +68,7 @@ def _tla_modules_in(target: str) -> list[Path]:
     return list(filter(is_specification, files_in(target, ".tla")))
 
 
-def skips_a_protocol(targets: Sequence[str]) -> bool:
+def has_protocol_without_models(targets: Sequence[str]) -> bool:
     """Return whether a folder among the targets has a file with a protocol and no models."""
     return bool(files_without_models(*_folders_and_checked_files(targets)))
 

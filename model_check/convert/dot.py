@@ -13,7 +13,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.counterexample import notation_of
 from ..engine import load_with_properties
-from ..explore.reachable import ReachableStates, Visit, without_cut_steps
+from ..explore.reachable import DiscoveredState, ReachableStates, filter_by_step_constraint
 from ..explore.system import State, Transition
 from ..models import AnyModel
 
@@ -42,14 +42,14 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
         return system.within(state) and states.visit_of(state).depth != steps
 
     def successors(state: State) -> Sequence[Transition]:
-        return without_cut_steps(system, state, system.successors(state))
+        return filter_by_step_constraint(system, state, system.successors(state))
 
     states: ReachableStates = ReachableStates(
         system.initial(), successors, within=is_expanded, key=system.key
     )
     declared = 0
 
-    def declare(visit: Visit, label: list[str]) -> None:
+    def declare(visit: DiscoveredState, label: list[str]) -> None:
         nonlocal declared
         if declared == most:
             raise UsageError(

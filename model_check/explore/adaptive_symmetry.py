@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ...spec.lang.errors import Unsupported
-from .search import Exploration, Limits, Report, Stopped, StopReason
+from .search import Exploration, LimitReached, Limits, Report, StopReason
 
 __all__ = ["search_with_symmetry_if_large"]
 
@@ -37,7 +37,7 @@ def search_with_symmetry_if_large(
 
     def stop_if_large(found: Exploration) -> None:  # a state limit would serialise the threads
         if needs_symmetry(found):
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
         if report is not None:
             report(found)
 

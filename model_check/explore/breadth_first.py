@@ -18,11 +18,11 @@ from .property_checks import PropertyChecker, ViolatedProperty
 from .search import (
     NO_LIMITS,
     Exploration,
+    LimitReached,
     Limits,
     Path,
     Report,
     Search,
-    Stopped,
     StopReason,
     path_of,
 )
@@ -83,7 +83,7 @@ class BreadthFirst(Search):
     def explore(self) -> None:
         self._store = Store()
         self._outside: set[State] = set()
-        self._judged: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
+        self._checked_steps: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         system = self.system
         self._steps = (
             system.successor_tuples if isinstance(system, FastSuccessors) else system.successors
@@ -191,15 +191,15 @@ class BreadthFirst(Search):
         for number, its in enumerate(steps, self._expanded):
             state = states[number]
             read = state if view is None else view(state)
-            judged: set[Hashable] = set() if view is None else self._judged[read]
-            idle = state if not of_steps or read in judged else None
+            checked: set[Hashable] = set() if view is None else self._checked_steps[read]
+            idle = state if not of_steps or read in checked else None
             for action, _, target in its:
                 if target is idle:
                     continue
-                if of_steps and (read := target if view is None else view(target)) not in judged:
+                if of_steps and (read := target if view is None else view(target)) not in checked:
                     if broken(state, target):
                         return None
-                    judged.add(read)
+                    checked.add(read)
                 if target not in seen:
                     new.setdefault(target, (number, action))
         return new
@@ -215,7 +215,7 @@ class BreadthFirst(Search):
             stuck = self.claims.check_deadlock(state, 0)
             self.record_violations(stuck, partial(self._path_to, number))
         if self._plain:
-            self._take_plain_steps(number, state, steps)
+            self._take_steps_fast_path(number, state, steps)
         else:
             self._take_steps(number, state, steps)
         self._trim_caches()
@@ -243,38 +243,38 @@ class BreadthFirst(Search):
         self,
         state: State,
         parent: int,
-        judge: Callable[[State], list[ViolatedProperty]],
+        check_state: Callable[[State], list[ViolatedProperty]],
         action: str | None = None,
     ) -> None:
         key = self._key(state)
         if key not in self._store and key not in self._outside:
-            self._visit_new_state(state, key, parent, judge, action)
+            self._visit_new_state(state, key, parent, check_state, action)
 
-    def _take_plain_steps(self, number: int, state: State, steps: Steps) -> None:
+    def _take_steps_fast_path(self, number: int, state: State, steps: Steps) -> None:
         """Take the steps out of a state faster, in a system without keys or step constraints."""
         seen, outside = self._store.numbers, self._outside
         of_steps, view = self.claims.of_steps, self.claims.view
         read = state if view is None else view(state)
-        judged: set[Hashable] = set() if view is None else self._judged[read]
-        idles = not of_steps or (view is not None and read in judged)
+        checked: set[Hashable] = set() if view is None else self._checked_steps[read]
+        idles = not of_steps or (view is not None and read in checked)
         for action, arguments, target in steps:
             if idles and target == state:  # far quicker than a hash: equal cells are one object
                 continue
-            if of_steps and (read := target if view is None else view(target)) not in judged:
+            if of_steps and (read := target if view is None else view(target)) not in checked:
                 self._looking_at = target
                 if broken := self.claims.check_step(state, target):
                     self._report_step_violation(
                         number, Transition(action, arguments, target), broken
                     )
                 else:
-                    judged.add(read)
+                    checked.add(read)
             if target not in seen and not (outside and target in outside):
                 self._looking_at = target
                 self._visit_new_state(target, target, number, self.claims.check_state, action)
 
     def _trim_caches(self) -> None:
-        if len(self._judged) > MOST_CACHED_PROJECTIONS:
-            self._judged.clear()
+        if len(self._checked_steps) > MOST_CACHED_PROJECTIONS:
+            self._checked_steps.clear()
         if len(self._taken) > MOST_CACHED_PROJECTIONS:
             self._flush_action_counts()
 
@@ -291,16 +291,16 @@ class BreadthFirst(Search):
         state: State,
         key: Hashable,
         parent: int,
-        judge: Callable[[State], list[ViolatedProperty]],
+        check_state: Callable[[State], list[ViolatedProperty]],
         action: str | None = None,
     ) -> None:
         """Check a new state, and store it if it satisfies the constraint."""
         if self.system.within(state):
             self._enforce_limits()
-            broken = judge(state)
+            broken = check_state(state)
             number = self._store.add(state, parent, key)
             if self.orbit is not None:
-                self._store.alias(number, self.orbit(state))
+                self._store.mark_symmetric_states_visited(number, self.orbit(state))
             result = self.result
             result.states = number + 1
             if result.depth == len(result.levels):  # the first state one deeper
@@ -309,7 +309,7 @@ class BreadthFirst(Search):
             if action is not None:
                 result.actions[action].discovered += 1
         else:
-            broken = judge(state)
+            broken = check_state(state)
             self._outside.add(key)
             self._met_outside += 1
             if self.orbit is not None:
@@ -324,10 +324,10 @@ class BreadthFirst(Search):
         """Enforce the state and depth limits, just before one more state is stored.
 
         So the limits are exact, and none is reported if there is no further state. **Errors**
-        Stopped.
+        LimitReached.
         """
         states, depth = self.limits.states, self.limits.depth
         if depth is not None and self.result.depth >= depth:
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         if states is not None and len(self._store) >= states:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)

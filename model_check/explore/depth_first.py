@@ -14,11 +14,11 @@ from .property_checks import PropertyChecker, ViolatedProperty
 from .search import (
     NO_LIMITS,
     Exploration,
+    LimitReached,
     Limits,
     Path,
     Report,
     Search,
-    Stopped,
     StopReason,
     path_of,
 )
@@ -67,7 +67,7 @@ class DepthFirst(Search):
         for state in dict.fromkeys(self.system.initial()):
             self._explore_from(state)
         if any(self._has_unvisited_successor(self._store.states[number]) for number in self._cut):
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
 
     def finish(self) -> None:
         result = self.result
@@ -105,9 +105,9 @@ class DepthFirst(Search):
         """Check the target of a step, and return whether it is new or now has a shorter path."""
         target = step.target
         self._looking_at = target
-        if not self._allows(self._trail[-1], target):
+        if not self._satisfies_step_constraint(self._trail[-1], target):
             self.result.cut |= target != self._trail[-1]
-            self._report_at_step(step, self.claims.check_state(target))
+            self._report_violations_at_step(step, self.claims.check_state(target))
             return False
         key = self._key(target)
         number = self._store.number(key)
@@ -120,12 +120,12 @@ class DepthFirst(Search):
             self.result.actions[step.action].discovered += 1
         return within
 
-    def _allows(self, state: State, target: State) -> bool:
+    def _satisfies_step_constraint(self, state: State, target: State) -> bool:
         return self._step_constraint is None or self._step_constraint.allows(state, target)
 
     def _is_in_bounds(self, state: State, target: State) -> bool:
         """Whether a step and its target satisfy all constraints."""
-        return self._allows(state, target) and self.system.within(target)
+        return self._satisfies_step_constraint(state, target) and self.system.within(target)
 
     def _expand(self, state: State) -> Iterator[Transition]:
         """Push a state on the stack, check its steps, and return those that may be followed."""
@@ -163,26 +163,28 @@ class DepthFirst(Search):
         )
         if not self.claims.of_steps:
             return
-        judged: set[State] = set()
+        checked: set[State] = set()
         for step in steps:
-            if step.target not in judged:
-                judged.add(step.target)
+            if step.target not in checked:
+                checked.add(step.target)
                 self._looking_at = step.target
-                self._report_at_step(step, self.claims.check_step(state, step.target))
+                self._report_violations_at_step(step, self.claims.check_step(state, step.target))
         self._looking_at = None
 
-    def _report_at_step(self, step: Transition, broken: Sequence[ViolatedProperty]) -> None:
+    def _report_violations_at_step(
+        self, step: Transition, broken: Sequence[ViolatedProperty]
+    ) -> None:
         self.record_violations(broken, lambda: path_of(self.system, self._trail).extended_by(step))
 
     def _visit_new_state(
-        self, state: State, judge: Callable[[State], list[ViolatedProperty]]
+        self, state: State, check_state: Callable[[State], list[ViolatedProperty]]
     ) -> bool:
         """Check a new state. Store it and return True if it satisfies the constraint."""
         within = self.system.within(state)
         states = self.limits.states
         if within and states is not None and len(self._store) >= states:
-            raise Stopped(StopReason.STATES)
-        broken = judge(state)
+            raise LimitReached(StopReason.STATES)
+        broken = check_state(state)
         if within:
             self._store.add(state, key=self._key(state))
             self._shortest.append(NEVER)

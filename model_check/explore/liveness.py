@@ -29,12 +29,12 @@ from .property_checks import PropertyKind
 from .search import (
     Exploration,
     Finding,
+    LimitReached,
     Limits,
     NativeLivenessCheck,
     Path,
     Report,
     RuntimeErrorFound,
-    Stopped,
     StopReason,
     path_of,
 )
@@ -109,7 +109,7 @@ def check_liveness(
                     break
         if (found.outside or found.cut) and not found.findings:
             found.stopped = StopReason.CONSTRAINT
-    except Stopped as stop:
+    except LimitReached as stop:
         found.stopped, found.stopped_by = stop.why, stop.by
     except KeyboardInterrupt:
         found.stopped = StopReason.INTERRUPTED
@@ -120,25 +120,25 @@ def check_liveness(
     found.seconds = checker.elapsed_s()
 
 
-class _CommonShape(NamedTuple):
+class _SimpleLivenessPattern(NamedTuple):
     """A violation from the table above: ``atoms`` are ``~P``, or ``~Q`` and the premise ``P``."""
 
     form: TemporalOperator
     atoms: tuple[Atom, ...]
 
 
-def _match_common_shape(violation: frozenset[Ltl]) -> _CommonShape | None:
+def _match_simple_pattern(violation: frozenset[Ltl]) -> _SimpleLivenessPattern | None:
     match tuple(violation):
         case (Always(Atom(of_step=False) as bad),):
-            return _CommonShape(TemporalOperator.EVENTUALLY, (bad,))
+            return _SimpleLivenessPattern(TemporalOperator.EVENTUALLY, (bad,))
         case (
             Eventually(Conjunction((Atom(of_step=False) as p, Always(Atom(of_step=False) as bad)))),
         ):
-            return _CommonShape(TemporalOperator.LEADS_TO, (bad, p))
+            return _SimpleLivenessPattern(TemporalOperator.LEADS_TO, (bad, p))
         case (Eventually(Always(Atom(of_step=False) as bad)),):
-            return _CommonShape(TemporalOperator.ALWAYS_EVENTUALLY, (bad,))
+            return _SimpleLivenessPattern(TemporalOperator.ALWAYS_EVENTUALLY, (bad,))
         case (Always(Eventually(Atom(of_step=False) as bad)),):
-            return _CommonShape(TemporalOperator.EVENTUALLY_ALWAYS, (bad,))
+            return _SimpleLivenessPattern(TemporalOperator.EVENTUALLY_ALWAYS, (bad,))
         case _:
             return None
 
@@ -166,12 +166,12 @@ class _LivenessChecker:
         return time.monotonic() - self._start_s
 
     def poll(self) -> None:
-        """Report progress and enforce the time limit. **Errors** Stopped."""
+        """Report progress and enforce the time limit. **Errors** LimitReached."""
         self.found.seconds = self.elapsed_s()
         if self._report is not None:
             self._report(self.found)
         if self._limit_s is not None and self.found.seconds >= self._limit_s:
-            raise Stopped(StopReason.TIME)
+            raise LimitReached(StopReason.TIME)
 
     @property
     def graph(self) -> Graph:
@@ -215,7 +215,7 @@ class _LivenessChecker:
             yield suspects.otherwise
 
     def find_violation(self, obligation: Obligation) -> Lasso | None:
-        shape = _match_common_shape(obligation.violation)
+        shape = _match_simple_pattern(obligation.violation)
         if shape is not None:
             try:
                 marks = self.mark_states(obligation, shape.atoms)
@@ -237,7 +237,7 @@ class _LivenessChecker:
     def mark_states(self, obligation: Obligation, atoms: Sequence[Atom]) -> list[bytearray]:
         """Return, for each atom, one byte per state that is 1 where the atom holds.
 
-        **Errors** RuntimeErrorFound, Stopped.
+        **Errors** RuntimeErrorFound, LimitReached.
         """
         numbers, evaluate = [atom.number for atom in atoms], self.properties.evaluate
         values = bytearray()

@@ -13,7 +13,7 @@ from .temporal import Always, Atom, Conjunction, Eventually, Ltl
 
 __all__ = ["PredicateProperties", "index_of_violating_state", "lasso_violates"]
 
-# Atoms are numbered by their position in the result of `PredicateLiveness.judge`.
+# Atoms are numbered by their position in the result of `PredicateLiveness.evaluate_liveness`.
 PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
 VIOLATIONS: dict[TemporalOperator, Ltl] = {
     TemporalOperator.EVENTUALLY: Always(NOT_CONCLUSION),

@@ -86,23 +86,23 @@ class _ProductBuilder:
 
     def add_edges(self, number: int, v: int, formulas: frozenset[Ltl]) -> None:
         graph, product = self.graph, self.product
-        eventualities, all_moves = self.moves_from(formulas)
+        eventualities, all_moves = self.automaton_moves_from(formulas)
         possible = [
             (move, fulfilled)
             for move, fulfilled in all_moves
-            if all(self.holds(a, v, v) for a in move.atoms if not a.of_step)
+            if all(self.atom_holds_on_edge(a, v, v) for a in move.atoms if not a.of_step)
         ]
         edges = [(graph.targets[e], graph.sets[graph.taken[e]]) for e in graph.steps(v)]
         pending = {*eventualities, self.must_move}  # what stuttering here does not fulfil
         targets: dict[int, set[int]] = {}
         for w, taken in ((v, frozenset[int]()), *edges):
             for move, fulfilled in possible:
-                if not all(self.holds(a, v, w) for a in move.atoms if a.of_step):
+                if not all(self.atom_holds_on_edge(a, v, w) for a in move.atoms if a.of_step):
                     continue
                 if w == v and move.after == formulas:
                     pending -= {*fulfilled, self.must_move}
                 else:
-                    target = self.number_of((w, move.after), number)
+                    target = self.intern_node((w, move.after), number)
                     targets.setdefault(target, set()).update(taken, fulfilled, (self.must_move,))
         if self._recurrences and possible:
             self.mark_recurrences(v, pending, targets)
@@ -116,7 +116,9 @@ class _ProductBuilder:
         those that its edges take. A goal that stuttering there meets counts for all its edges."""
 
         def is_true(f: Ltl, w: int) -> bool:
-            return evaluate_proposition(f, lambda a: self.holds(a, v, w if a.of_step else v))
+            return evaluate_proposition(
+                f, lambda a: self.atom_holds_on_edge(a, v, w if a.of_step else v)
+            )
 
         stutters = self.must_move not in pending
         for number, (goal, trigger) in self._recurrences.items():
@@ -127,7 +129,7 @@ class _ProductBuilder:
                 if is_met or is_true(goal, self.nodes[target][0]):
                     taken.add(number)
 
-    def number_of(self, node: Node, parent: int) -> int:
+    def intern_node(self, node: Node, parent: int) -> int:
         number = self.numbers.get(node)
         if number is None:
             number = self.numbers[node] = len(self.nodes)
@@ -136,14 +138,14 @@ class _ProductBuilder:
             self.product.parent.append(parent)
         return number
 
-    def holds(self, atom: Atom, v: int, w: int) -> bool:
+    def atom_holds_on_edge(self, atom: Atom, v: int, w: int) -> bool:
         key = atom.number, v, w
         value = self._values.get(key)
         if value is None:
             value = self._values[key] = self.evaluate(*key)
         return value is atom.true
 
-    def moves_from(
+    def automaton_moves_from(
         self, formulas: frozenset[Ltl]
     ) -> tuple[Concerns, list[tuple[AutomatonTransition, Concerns]]]:
         """Return the eventualities that can be postponed, and each move with those it fulfils."""

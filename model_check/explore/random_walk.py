@@ -11,7 +11,7 @@ import random
 from collections.abc import Sequence
 
 from .property_checks import PropertyChecker, ViolatedProperty
-from .search import NO_LIMITS, Exploration, Limits, Path, Report, Search, Stopped, StopReason
+from .search import NO_LIMITS, Exploration, LimitReached, Limits, Path, Report, Search, StopReason
 from .system import State, StepConstraint, System, Transition
 
 __all__ = ["random_walks", "walk"]
@@ -68,7 +68,7 @@ class RandomWalks(Search):
         self._taken: list[Transition] = []
         self._seen: dict[State, bool] = {}  # whether it lies within the constraint
         self._expanded: dict[State, None] = {}
-        self._judged: set[tuple[State, State]] = set()
+        self._checked_steps: set[tuple[State, State]] = set()
         self._greatest_depth = 0
         self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
         self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
@@ -80,7 +80,7 @@ class RandomWalks(Search):
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
             self._take_walk(chance, initial)
             self.result.walks += 1
-        raise Stopped(StopReason.SAMPLED)
+        raise LimitReached(StopReason.SAMPLED)
 
     def finish(self) -> None:
         self.result.expanded = tuple(self._expanded)
@@ -136,8 +136,10 @@ class RandomWalks(Search):
     def _check_step(self, source: State, step: Transition) -> bool:
         """Check a step and its target, and return whether both satisfy the constraints."""
         target = step.target
-        if self.claims.of_steps and (self._reevaluates or (source, target) not in self._judged):
-            self._judged.add((source, target))
+        if self.claims.of_steps and (
+            self._reevaluates or (source, target) not in self._checked_steps
+        ):
+            self._checked_steps.add((source, target))
             self._report_violations(self.claims.check_step(source, target))
         if self._step_constraint is not None and not self._step_constraint.allows(source, target):
             self.result.cut |= target != source
@@ -159,7 +161,7 @@ class RandomWalks(Search):
             self.result.states += 1
             limit = self.limits.states
             if limit is not None and self.result.states > limit:
-                raise Stopped(StopReason.STATES)
+                raise LimitReached(StopReason.STATES)
         else:
             self.result.outside += 1
         return within

@@ -12,10 +12,10 @@ from typing import NamedTuple
 from .search import Path
 from .system import State, StepConstraint, System, Transition
 
-__all__ = ["ReachableStates", "Visit", "without_cut_steps"]
+__all__ = ["DiscoveredState", "ReachableStates", "filter_by_step_constraint"]
 
 
-def without_cut_steps(
+def filter_by_step_constraint(
     system: System, state: State, steps: Sequence[Transition]
 ) -> Sequence[Transition]:
     """Drop the steps that the system's step constraint (ACTION_CONSTRAINT) excludes."""
@@ -24,7 +24,7 @@ def without_cut_steps(
     return [step for step in steps if system.allows(state, step.target)]
 
 
-class Visit(NamedTuple):
+class DiscoveredState(NamedTuple):
     """A discovered state, with the step that first led to it.
 
     ``number`` counts states from 0 in order of discovery, and ``depth`` counts the steps from an
@@ -67,22 +67,22 @@ class ReachableStates:
         self._key = key
         self._aliases = aliases
         self._numbers: dict[Hashable, int] = {}
-        self._expanded: Visit | None = None
-        self.visits: list[Visit] = []
+        self._expanded: DiscoveredState | None = None
+        self.visits: list[DiscoveredState] = []
         for state in initial:
             if self._key_of(state) not in self._numbers:
-                self._add(Visit(state, len(self.visits), 0))
+                self._add(DiscoveredState(state, len(self.visits), 0))
 
     def __len__(self) -> int:
         return len(self.visits)
 
-    def __iter__(self) -> Iterator[Visit]:
+    def __iter__(self) -> Iterator[DiscoveredState]:
         for visit in self.visits:  # expansion appends to the list
             yield visit
             if visit is not self._expanded:
                 self.expand(visit)
 
-    def expand(self, visit: Visit) -> Sequence[Transition]:
+    def expand(self, visit: DiscoveredState) -> Sequence[Transition]:
         """Return the steps out of the state being visited, and discover their targets."""
         self._expanded = visit
         if self._within is not None and not self._within(visit.state):
@@ -90,14 +90,18 @@ class ReachableStates:
         steps = self._successors(visit.state)
         for step in steps:
             if self._key_of(step.target) not in self._numbers:
-                self._add(Visit(step.target, len(self.visits), visit.depth + 1, visit.number, step))
+                self._add(
+                    DiscoveredState(
+                        step.target, len(self.visits), visit.depth + 1, visit.number, step
+                    )
+                )
         return steps
 
-    def visit_of(self, state: State) -> Visit:
+    def visit_of(self, state: State) -> DiscoveredState:
         """Look up a discovered state. **Errors** KeyError for any other."""
         return self.visits[self._numbers[self._key_of(state)]]
 
-    def path_to(self, visit: Visit) -> Path:
+    def path_to(self, visit: DiscoveredState) -> Path:
         """Return a shortest path from an initial state to a discovered one."""
         steps: list[Transition] = []
         while visit.parent is not None and visit.step is not None:
@@ -108,7 +112,7 @@ class ReachableStates:
     def _key_of(self, state: State) -> Hashable:
         return state if self._key is None else self._key(state)
 
-    def _add(self, visit: Visit) -> None:
+    def _add(self, visit: DiscoveredState) -> None:
         self.visits.append(visit)
         self._numbers[self._key_of(visit.state)] = visit.number
         for alias in () if self._aliases is None else self._aliases(visit.state):

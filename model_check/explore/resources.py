@@ -10,7 +10,7 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from .cgroup import read_processor_limit
 
-__all__ = ["NO_RESOURCES", "Resources", "bytes_in", "count_processors"]
+__all__ = ["NO_RESOURCES", "Resources", "count_processors", "parse_byte_size"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -56,7 +56,7 @@ class Resources:
 NO_RESOURCES = Resources()
 
 
-def bytes_in(text: str) -> int | None:
+def parse_byte_size(text: str) -> int | None:
     """Parse a size such as ``500MiB`` or ``4G``; None if it is malformed or less than 1 MiB."""
     text = text.strip().lower().removesuffix("b").removesuffix("i")
     power = {"k": 10, "m": 20, "g": 30, "t": 40}.get(text[-1:])

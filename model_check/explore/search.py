@@ -21,6 +21,7 @@ __all__ = [
     "CycleCandidates",
     "Exploration",
     "Finding",
+    "LimitReached",
     "Limits",
     "NativeLivenessCheck",
     "Path",
@@ -29,7 +30,6 @@ __all__ = [
     "Search",
     "SimulationSettings",
     "StopReason",
-    "Stopped",
     "path_of",
 ]
 
@@ -246,7 +246,7 @@ class RuntimeErrorFound(Exception):
         self.path = path
 
 
-class Stopped(Exception):
+class LimitReached(Exception):
     """A limit was reached. ``by`` has details, if there are any."""
 
     def __init__(self, why: StopReason, by: str = "") -> None:
@@ -255,7 +255,7 @@ class Stopped(Exception):
         self.by = by
 
 
-class _Halted(Exception):
+class _StopAtViolation(Exception):
     """A property is violated, and the search stops at the first violation."""
 
 
@@ -293,7 +293,7 @@ class Search(ABC):
 
     @abstractmethod
     def explore(self) -> None:
-        """Visit states until there are no more. **Errors** Stopped when a limit is met."""
+        """Visit states until there are no more. **Errors** LimitReached when a limit is met."""
 
     @abstractmethod
     def current_path(self) -> Path | None:
@@ -308,9 +308,9 @@ class Search(ABC):
         result = self.result
         try:
             self.explore()
-        except _Halted:
+        except _StopAtViolation:
             result.halted = True
-        except Stopped as stop:
+        except LimitReached as stop:
             result.stopped, result.stopped_by = stop.why, stop.by
         except KeyboardInterrupt:
             result.stopped = StopReason.INTERRUPTED
@@ -331,7 +331,7 @@ class Search(ABC):
 
     # --------------------------------------------------------------------------- on the way
     def report_progress(self) -> None:
-        """Report progress and enforce the time limit. **Errors** Stopped."""
+        """Report progress and enforce the time limit. **Errors** LimitReached."""
         elapsed = self.elapsed_s()
         if elapsed < self._next_look_s:
             return
@@ -340,7 +340,7 @@ class Search(ABC):
             self._report(self.result)
         limit = self.limits.seconds
         if limit is not None and elapsed >= limit:
-            raise Stopped(StopReason.TIME)
+            raise LimitReached(StopReason.TIME)
         self._next_look_s = elapsed + REPORT_EVERY_S
         if limit is not None:
             self._next_look_s = min(self._next_look_s, limit)
@@ -379,7 +379,7 @@ class Search(ABC):
         made = path()
         self.result.findings += [Finding(claim.kind, claim.name, made) for claim in new]
         if not self.keep_going:
-            raise _Halted
+            raise _StopAtViolation
 
 
 def path_of(system: System, states: Iterable[State]) -> Path:

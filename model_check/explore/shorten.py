@@ -64,7 +64,7 @@ class _Shortener:
     def is_out_of_time(self) -> bool:
         return time.monotonic() >= self.until_s
 
-    def allows(self, state: State, target: State) -> bool:
+    def satisfies_step_constraint(self, state: State, target: State) -> bool:
         return self.step_constraint is None or self.step_constraint.allows(state, target)
 
     def count_replaceable_steps(self, path: Path) -> int:
@@ -98,7 +98,7 @@ class _Shortener:
             best, furthest = path.steps[at], at + 1
             for step in () if self.is_out_of_time() else self.system.successors(states[at]):
                 place = places.get(step.target, -1)
-                if place > furthest and self.allows(states[at], step.target):
+                if place > furthest and self.satisfies_step_constraint(states[at], step.target):
                     best, furthest = step, place
             steps.append(best)
             at = furthest
@@ -137,7 +137,9 @@ class _Shortener:
                 found.target, self.claims.check_state(found.target)
             ):
                 return Path(initial, tuple(taken))
-            if not self.allows(state, found.target) or not self.system.within(found.target):
+            if not self.satisfies_step_constraint(state, found.target) or not self.system.within(
+                found.target
+            ):
                 return None
             state = found.target
         return None

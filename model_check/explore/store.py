@@ -40,7 +40,7 @@ class Store:
         self._parents.append(parent)
         return number
 
-    def alias(self, number: int, states: Iterable[State]) -> None:
+    def mark_symmetric_states_visited(self, number: int, states: Iterable[State]) -> None:
         """Mark states that are symmetric to a stored one as visited."""
         for state in states:
             self.numbers.setdefault(state, number)

@@ -19,9 +19,9 @@ from ...spec.lang.errors import Span
 __all__ = [
     "BatchInvariants",
     "FastSuccessors",
+    "GuardStatistics",
     "Liveness",
     "LivenessInstance",
-    "NoEffect",
     "Notation",
     "PredicateLiveness",
     "Premises",
@@ -29,7 +29,6 @@ __all__ = [
     "PythonSystem",
     "Reachability",
     "Refinements",
-    "RequireCount",
     "State",
     "StepConstraint",
     "StepProjection",
@@ -38,6 +37,7 @@ __all__ = [
     "TemporalOperator",
     "TerminalStates",
     "Transition",
+    "UnusedCodeWarning",
     "key_function",
 ]
 
@@ -71,7 +71,7 @@ class LivenessInstance:
 
 
 @dataclass(frozen=True, slots=True)
-class RequireCount:
+class GuardStatistics:
     """How often one ``require`` of an action was evaluated (``asked``) and how often it held.
 
     ``line`` and ``text`` identify the ``require``.
@@ -84,7 +84,7 @@ class RequireCount:
 
 
 @dataclass(frozen=True, slots=True)
-class NoEffect:
+class UnusedCodeWarning:
     """A warning about a part of the specification that had no effect, such as a branch that was
     never taken or a method that is never called. ``message`` begins with the name of that part."""
 
@@ -316,6 +316,6 @@ class PythonSystem(
 ):
     """The abilities that every engine for a specification in Python has."""
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
+    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
         """Count each ``require`` of an action that was never enabled, over the given states."""
         ...

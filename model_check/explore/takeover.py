@@ -23,7 +23,7 @@ from .system import System
 __all__ = [
     "FIRST_LOOK_STEPS",
     "WORTH_STEPS",
-    "TakenOver",
+    "FinishedByFasterEngine",
     "TakeoverResult",
     "estimate_steps_left",
     "search_if_small",
@@ -90,7 +90,7 @@ def estimate_steps_from_growth(found: Exploration) -> float:
     return CAUTION * times * levels[-1] * found.transitions / expanded
 
 
-class TakenOver(Exception):
+class FinishedByFasterEngine(Exception):
     """The faster engine has finished the search."""
 
     def __init__(self, result: Exploration) -> None:
@@ -133,7 +133,7 @@ def search_with_takeover(
     )
     try:
         result = search.run()
-    except TakenOver as taken:
+    except FinishedByFasterEngine as taken:
         return TakeoverResult(taken.result, taken_over=True, refused=None)
     return TakeoverResult(result, taken_over=False, refused=search.refused)
 
@@ -210,7 +210,7 @@ class _TakeoverSearch(BreadthFirst):
             )
 
     def _hand_over_if_worthwhile(self, worth_steps: float) -> None:
-        """**Errors** TakenOver."""
+        """**Errors** FinishedByFasterEngine."""
         expected, most = self.expected_states, self.limits.states
         if expected is not None and most is not None:
             expected = min(expected, most)
@@ -218,7 +218,7 @@ class _TakeoverSearch(BreadthFirst):
             self._hand_over()
 
     def _hand_over(self) -> None:
-        """**Errors** TakenOver."""
+        """**Errors** FinishedByFasterEngine."""
         if self.refused is not None:
             return
         elapsed = self.elapsed_s()
@@ -234,4 +234,4 @@ class _TakeoverSearch(BreadthFirst):
         if result.stopped is StopReason.TIME and result.states < self.result.states:
             return  # compiling used up the time; the next poll ends with the counts so far
         result.seconds += elapsed
-        raise TakenOver(result)
+        raise FinishedByFasterEngine(result)

@@ -24,7 +24,7 @@ from ...spec.lang.source import (
     span_of,
     tree_of,
 )
-from ..explore.system import NoEffect
+from ..explore.system import UnusedCodeWarning
 from .context import ProtocolContext
 from .declarations import check_methods, is_language_decorator
 
@@ -41,7 +41,7 @@ MAX_SIBLING_FILES = 200
 """How many files of a folder are searched for uses, in case the folder is very large."""
 
 
-def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[NoEffect]:
+def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWarning]:
     """Warn of decorated functions that are not checked, or are overridden in another role."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     modules = {class_ast(c)[0]: sys.modules[c.__module__] for c in classes}
@@ -50,7 +50,7 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[NoEffect]:
     yield from _warn_of_changed_roles(classes)
 
 
-def warn_of_lost_methods(model: Model) -> Iterator[NoEffect]:
+def warn_of_lost_methods(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield, as warnings, the method errors that can lose an action or property. This is for
     commands that run arbitrary Python without translating it."""
     declared = ProtocolContext(model.protocol, model)
@@ -58,7 +58,7 @@ def warn_of_lost_methods(model: Model) -> Iterator[NoEffect]:
         check_methods(declared)
         declared.errors.raise_if_any()
     except SpecError as errors:
-        yield from (NoEffect(x.message, x.span, x.advice) for x in errors.each)
+        yield from (UnusedCodeWarning(x.message, x.span, x.advice) for x in errors.each)
 
 
 def is_used_in_sibling_file(pattern: str, file: Path) -> bool:
@@ -75,7 +75,7 @@ def is_used_in_sibling_file(pattern: str, file: Path) -> bool:
 
 
 # ---------------------------------------------------------------------------------- decorators
-def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[NoEffect]:
+def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[UnusedCodeWarning]:
     tree = tree_of(file)
     for node, scope in _functions_with_scopes(tree, tree):
         marks = [x for x in node.decorator_list if is_language_decorator(x, module)]
@@ -96,7 +96,7 @@ def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[NoEffec
         else:
             where = "is outside the class"
         message = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
-        yield NoEffect(message, name_span(file, node), "make it a method of the protocol")
+        yield UnusedCodeWarning(message, name_span(file, node), "make it a method of the protocol")
 
 
 def _functions_with_scopes(
@@ -144,7 +144,7 @@ def _is_protocol_or_base(cls: type[Any]) -> bool:
     return is_class(cls, Protocol) or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
 
 
-def _warn_of_changed_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
+def _warn_of_changed_roles(classes: list[type[Any]]) -> Iterator[UnusedCodeWarning]:
     """Warn of overrides that remove an inherited action or property by having another decorator."""
     members: dict[str, list[tuple[type[Any], Any]]] = {}
     for cls in classes:
@@ -162,21 +162,23 @@ def _warn_of_changed_roles(classes: list[type[Any]]) -> Iterator[NoEffect]:
                     f"which removes the @{old} of that name in {base.__name__}"
                 )
                 advice = f"rename it; to remove the inherited one, write `{name} = None`"
-                yield NoEffect(message, span_of(method), advice)
+                yield UnusedCodeWarning(message, span_of(method), advice)
                 break
 
 
 # -------------------------------------------------------------------------------------- models
-def warn_of_unused_network(model: Model) -> Iterator[NoEffect]:
+def warn_of_unused_network(model: Model) -> Iterator[UnusedCodeWarning]:
     """Warn of a network model that nothing in the protocol depends on."""
     protocol, name = model.protocol, model.protocol.__name__
     kinds = [get_origin(persistence(x)[0]) for x in fields_of(protocol).values()]
     if model.network is not None and Network not in kinds and not methods_of(protocol, "refines"):
         message = f"network has no effect: no field of {name} is a Network"
-        yield NoEffect(message, model.at("network"), "keep the messages in a `Network[...]`")
+        yield UnusedCodeWarning(
+            message, model.at("network"), "keep the messages in a `Network[...]`"
+        )
 
 
-def warn_of_unlisted_models(file: str) -> Iterator[NoEffect]:
+def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
     """Warn of models that are created at the top level of a file but never added to MODELS."""
     tree = tree_of(file)
     if not any(_assigns_models(x) for x in ast.walk(tree) if isinstance(x, ast.stmt)):
@@ -186,7 +188,9 @@ def warn_of_unlisted_models(file: str) -> Iterator[NoEffect]:
         match statement:
             case ast.Expr(value) if _creates_model(value):
                 message = "this model is not added to MODELS, so it is not checked"
-                yield NoEffect(message, span_in(file, value), "write `MODELS += [Model(...)]`")
+                yield UnusedCodeWarning(
+                    message, span_in(file, value), "write `MODELS += [Model(...)]`"
+                )
             case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
                 ast.Name(name), _, ast.expr() as value
             ) if name != "MODELS" and _creates_model(value):
@@ -194,19 +198,23 @@ def warn_of_unlisted_models(file: str) -> Iterator[NoEffect]:
                     rf"\b{name}\b", Path(file)
                 ):
                     message = f"{name} is not in MODELS, so it is not checked"
-                    yield NoEffect(message, span_in(file, value), "add it to MODELS, or remove it")
+                    yield UnusedCodeWarning(
+                        message, span_in(file, value), "add it to MODELS, or remove it"
+                    )
             case ast.For(body=body) if not _is_name_read("MODELS", statement):
                 if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
                     for x in filter(_assigns_models, body):
                         message = (
                             "MODELS is replaced in each iteration, so only the last is checked"
                         )
-                        yield NoEffect(message, span_in(file, x), "write `MODELS += [...]`")
+                        yield UnusedCodeWarning(
+                            message, span_in(file, x), "write `MODELS += [...]`"
+                        )
             case _:
                 pass
 
 
-def warn_of_overwritten_list(file: str, name: str) -> Iterator[NoEffect]:
+def warn_of_overwritten_list(file: str, name: str) -> Iterator[UnusedCodeWarning]:
     """Warn of assignments that replace the entries of MODELS or PROOFS before they are read."""
     filled = 0
     for statement in tree_of(file).body:
@@ -218,7 +226,9 @@ def warn_of_overwritten_list(file: str, name: str) -> Iterator[NoEffect]:
             ) if given == name:
                 if filled and not reads:
                     message = f"{name} is replaced, so the entries of line {filled} are not checked"
-                    yield NoEffect(message, span_in(file, target), f"write `{name} += [...]`")
+                    yield UnusedCodeWarning(
+                        message, span_in(file, target), f"write `{name} += [...]`"
+                    )
                 empty = isinstance(value, ast.List | ast.Tuple) and not value.elts
                 filled = 0 if empty else statement.lineno
             case ast.AugAssign(ast.Name(given)) | ast.Expr(

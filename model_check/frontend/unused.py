@@ -25,7 +25,7 @@ from ...spec.lang.source import (
     span_of,
     tree_of,
 )
-from ..explore.system import NoEffect
+from ..explore.system import UnusedCodeWarning
 from .unchecked import (
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
@@ -39,7 +39,7 @@ Function = Callable[..., Any]
 Part = tuple[str, list[ast.Attribute]]
 
 
-def warn_of_unused(model: Model) -> Iterator[NoEffect]:
+def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _protocol_warnings(model.protocol)
     yield from warn_of_unused_network(model)
@@ -51,15 +51,15 @@ def warn_of_unused(model: Model) -> Iterator[NoEffect]:
             if sort not in sorts:
                 name = sort.__name__
                 message = f"{model.protocol.__name__} does not use the sort {name}"
-                yield NoEffect(
+                yield UnusedCodeWarning(
                     message, model.at(argument, name), f"remove {name} from `{argument}`"
                 )
 
 
-_found: dict[type[Protocol], tuple[NoEffect, ...]] = {}
+_found: dict[type[Protocol], tuple[UnusedCodeWarning, ...]] = {}
 
 
-def _protocol_warnings(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
+def _protocol_warnings(protocol: type[Protocol]) -> tuple[UnusedCodeWarning, ...]:
     if protocol not in _found:
         files = {class_ast(c)[0] for c in protocol.__mro__ if c not in (Protocol, object)}
         parts = [p for file in files for p in _attribute_uses(tree_of(file))]
@@ -73,7 +73,7 @@ def _protocol_warnings(protocol: type[Protocol]) -> tuple[NoEffect, ...]:
     return _found[protocol]
 
 
-def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[NoEffect]:
+def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[UnusedCodeWarning]:
     """Warn of methods that are defined outside their class by wrong indentation."""
     tree = tree_of(file)
     for node in tree.body:
@@ -81,10 +81,10 @@ def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[N
             if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
                 message = f"{node.name}() is outside the class, so it is not part of the protocol"
                 advice = f"indent it like the methods of {protocol.__name__}"
-                yield NoEffect(message, name_span(file, node), advice)
+                yield UnusedCodeWarning(message, name_span(file, node), advice)
 
 
-def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[NoEffect]:
+def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[UnusedCodeWarning]:
     """Warn of assignments that lack ``self.``: to an unread local with the name of a field."""
     fields = set(field_names(protocol))
     for cls in [c for c in protocol.__mro__ if c not in (Protocol, object)]:
@@ -98,10 +98,12 @@ def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[NoEffect]:
                     if isinstance(x, ast.Name) and x.id in alike:
                         at = span_in(method.__code__.co_filename, x)
                         message = f"{x.id} is a local here, and is never read"
-                        yield NoEffect(message, at, f"write `self.{x.id}` for the field")
+                        yield UnusedCodeWarning(message, at, f"write `self.{x.id}` for the field")
 
 
-def _warn_of_unread_fields(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
+def _warn_of_unread_fields(
+    protocol: type[Protocol], parts: list[Part]
+) -> Iterator[UnusedCodeWarning]:
     """Warn of fields and constants that are never read."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
@@ -109,12 +111,14 @@ def _warn_of_unread_fields(protocol: type[Protocol], parts: list[Part]) -> Itera
         owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
         if name not in read and not _is_attribute_used_in_sibling(name, Path(class_ast(owner)[0])):
             at = member_span(protocol, name)
-            yield NoEffect(
+            yield UnusedCodeWarning(
                 f"{name} is never read", at, "use it in a guard or a property, or remove it"
             )
 
 
-def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> Iterator[NoEffect]:
+def _warn_of_uncalled_helpers(
+    protocol: type[Protocol], parts: list[Part]
+) -> Iterator[UnusedCodeWarning]:
     """Warn of helpers that no property, action or ``init`` reaches, and suggest the base class
     method that each may be meant to override."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
@@ -139,7 +143,7 @@ def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> It
                 if meant
                 else _suggest_decorator(method)
             )
-            yield NoEffect(f"{name}() is never called", span_of(method), advice)
+            yield UnusedCodeWarning(f"{name}() is never called", span_of(method), advice)
 
 
 def _is_helper(name: str, member: object) -> bool:

@@ -17,7 +17,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import bounds_of
-from ..answers.paint import PLAIN, Paint
+from ..answers.paint import PLAIN, Colouriser
 from ..answers.phrases import count
 from ..backends.z3.solver import SolverName
 from .conditions import ProofObligation, VerificationConditions
@@ -73,7 +73,7 @@ class BoundedProof:
 
     model: Model
     matrix: ObligationMatrix
-    judged: list[DiagnosedCti] = field(default_factory=list)
+    diagnosed: list[DiagnosedCti] = field(default_factory=list)
     vacuity: VacuityReport | None = None
     seen: InstanceExploration | None = None
     gates: int = 0
@@ -85,12 +85,12 @@ class BoundedProof:
     @property
     def ctis(self) -> list[Cti]:
         """The counterexamples to induction, without their diagnoses."""
-        return [j.cti for j in self.judged]
+        return [j.cti for j in self.diagnosed]
 
     @property
     def omitted_failures(self) -> list[ProofObligation]:
         """The failing obligations whose counterexamples are not shown."""
-        shown = {j.cti.cell for j in self.judged}
+        shown = {j.cti.cell for j in self.diagnosed}
         return [c for c in self.matrix.with_status(ObligationStatus.FAILS) if c not in shown]
 
     @property
@@ -99,7 +99,7 @@ class BoundedProof:
             return InstanceOutcome.MISTAKEN
         if self.seen is not None and self.seen.broken is not None:
             return InstanceOutcome.REFUTED
-        if any(j.reach is not None and j.reach.way is not None for j in self.judged):
+        if any(j.reach is not None and j.reach.way is not None for j in self.diagnosed):
             return InstanceOutcome.REFUTED
         if self.matrix.with_status(ObligationStatus.FAILS):
             return InstanceOutcome.NOT_INDUCTIVE
@@ -121,11 +121,11 @@ class BoundedProof:
         limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 
-    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Colouriser = PLAIN) -> list[str]:
         """Format the matrix, the counterexamples and the verdict as lines."""
         lines = [f"  {bounds_of(self.model, self.model.universe())}", ""]
         lines += [*self.matrix.report_lines(paint), "", f"  {paint('dim', LEGEND)}", ""]
-        for j in self.judged:
+        for j in self.diagnosed:
             lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.report_lines(paint)]
             lines += [*self._describe_reachability(j, paint), ""]
         more = self.omitted_failures
@@ -155,7 +155,7 @@ class BoundedProof:
             )
         return lines
 
-    def _describe_reachability(self, j: DiagnosedCti, paint: Paint) -> Iterator[str]:
+    def _describe_reachability(self, j: DiagnosedCti, paint: Colouriser) -> Iterator[str]:
         """Say whether the first state is reachable, and which candidates exclude it."""
         if j.reach is None:
             return
@@ -204,7 +204,7 @@ class BoundedProof:
             names = ", ".join(f"`{x}`" for x in self.seen.candidates)
             yield f"No candidate excludes it: {names}."
 
-    def _describe_exploration(self, seen: InstanceExploration, paint: Paint) -> list[str]:
+    def _describe_exploration(self, seen: InstanceExploration, paint: Colouriser) -> list[str]:
         if seen.mistake is not None:
             lines = [
                 paint("bad", "an error is raised in a reachable state"),
@@ -222,7 +222,7 @@ class BoundedProof:
                 f"  All {seen.states:,} states of the instance were explored, "
                 "and the failing properties hold in all of them."
             ]
-            if all(j.reach is not None and j.reach.never for j in self.judged):
+            if all(j.reach is not None and j.reach.never for j in self.diagnosed):
                 lines.append(
                     "  A lemma is missing: one that holds in them, but not in the state shown."
                 )
@@ -257,7 +257,7 @@ def check_proof_on_instance(
     matrix = check_obligations(finite, cells)
     made = BoundedProof(finite.model, matrix, partial=cells is not None)
     failing = matrix.with_status(ObligationStatus.FAILS)
-    made.judged = [
+    made.diagnosed = [
         DiagnosedCti(replay_cti(finite, shrink_counterexample(finite, cell)))
         for cell in _order_for_display(failing)[:ctis]
         if finite.check_obligation(cell) is ObligationStatus.FAILS
@@ -280,13 +280,13 @@ def diagnose_failures(
     """Search for reachable violations of the failing properties, and for each CTI's first state."""
     failing = made.matrix.with_status(ObligationStatus.FAILS)
     reaching = ReachabilityChecker(conditions, made.model, effort)
-    states = {i: j.cti.state for i, j in enumerate(made.judged) if j.cti.state is not None}
+    states = {i: j.cti.state for i, j in enumerate(made.diagnosed) if j.cti.state is not None}
     claims = [c.property_name for c in failing if c.property_name]
     found = reaching.check_states([*claims, *conditions.goals], list(states.values()))
     made.seen = found.seen
     for (i, state), reach in zip(states.items(), found.reach, strict=True):
         excluded = reaching.candidates_excluding(state)
-        made.judged[i] = DiagnosedCti(made.judged[i].cti, reach, excluded)
+        made.diagnosed[i] = DiagnosedCti(made.diagnosed[i].cti, reach, excluded)
 
 
 def _order_for_display(failing: Sequence[ProofObligation]) -> list[ProofObligation]:

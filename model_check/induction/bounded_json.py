@@ -212,7 +212,7 @@ def instance_answer(
         verdict=made.outcome.value,
         exit_code=int(code),
         conditions=list(_obligation_answers(made.matrix)),
-        ctis=[encoder.cti_answer(j) for j in made.judged],
+        ctis=[encoder.cti_answer(j) for j in made.diagnosed],
         not_shown=[c.name for c in made.omitted_failures],
         vacuity=None if made.vacuity is None else _vacuity_answer(made.vacuity),
         seen=None if made.seen is None else encoder.exploration_answer(made.seen),

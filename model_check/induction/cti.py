@@ -17,7 +17,7 @@ from ...spec.lang.execute import Snapshot
 from ..answers.counterexample import Behaviour, Step, ViolatedProperty
 from ..answers.difference import differences, initial_lines
 from ..answers.explanation import describe_violated_property
-from ..answers.paint import PLAIN, Paint
+from ..answers.paint import PLAIN, Colouriser
 from ..backends.codec import State, Value
 from ..backends.plain_python import PlainPythonSystem
 from ..backends.z3.circuit import FALSE, TRUE, Literal
@@ -46,7 +46,7 @@ class Cti:
     claim: ViolatedProperty | None
     mistake: SpecError | None = None
 
-    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Colouriser = PLAIN) -> list[str]:
         """Format the state, the action, the changes and the violated property as lines."""
         steps = self.behaviour.steps
         start = "an initial state" if self.state is None else "a state with the invariant"

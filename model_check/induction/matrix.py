@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import field
 
 from ...spec.lang.classes import dataclass
-from ..answers.paint import PLAIN, Paint
+from ..answers.paint import PLAIN, Colouriser
 from .conditions import ObligationKind, ProofObligation
 from .finite_instance import FiniteInstance, ObligationStatus
 
@@ -39,7 +39,7 @@ class ObligationMatrix:
     def count_by_status(self) -> Mapping[ObligationStatus, int]:
         return Counter(self.standing.values())
 
-    def report_lines(self, paint: Paint = PLAIN) -> list[str]:
+    def report_lines(self, paint: Colouriser = PLAIN) -> list[str]:
         """Format the matrix with a row for each property and a numbered column for each action."""
         rows = list(
             dict.fromkeys(c.property_label for c in self.cells if c.action_label != "any state")

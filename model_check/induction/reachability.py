@@ -204,7 +204,7 @@ class ReachabilityChecker:
             broken = self._build_counterexample(system, min(false, key=lambda f: lengths[f.name]))
         return InstanceExploration(
             found.states,
-            _steps_covered(found),
+            _fully_searched_depth(found),
             found.complete,
             broken,
             {name: lengths.get(name) for name in candidates},
@@ -239,9 +239,13 @@ class ReachabilityChecker:
             )
         if found.complete:
             return Reachability(
-                None, _steps_covered(found), never=True, states=found.states, apart=bool(fewer)
+                None,
+                _fully_searched_depth(found),
+                never=True,
+                states=found.states,
+                apart=bool(fewer),
             )
-        steps = max(_steps_covered(found), seen.steps)
+        steps = max(_fully_searched_depth(found), seen.steps)
         open_ = Reachability(None, steps, states=found.states, apart=bool(fewer))
         return self._search_bounded(system, state, open_)
 
@@ -302,7 +306,7 @@ class ReachabilityChecker:
         return Reachability(behaviour, len(behaviour.steps), states=states, apart=apart)
 
 
-def _steps_covered(found: Exploration) -> int:
+def _fully_searched_depth(found: Exploration) -> int:
     """Return the length up to which all behaviours were searched."""
     if found.complete:
         return max(found.depth - 1, 0)

@@ -71,7 +71,7 @@ class LoadedModel(ABC, Generic[S]):
         """Build the transition system, and select its properties. **Errors** SpecError."""
 
     def enforce_time_limit(self) -> AbstractContextManager[None]:
-        """Return a context in which even one long evaluation raises Stopped at the time limit."""
+        """Return a context in which even one long evaluation stops at the time limit."""
         return nullcontext()
 
     def assumption_false(self, name: str, doc: str) -> Verdict:

@@ -16,13 +16,13 @@ from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span, span_of
 from ..answers.bounds import bounds_of, liveness_property_names
 from ..answers.counterexample import Counterexample, behaviour_of
-from ..answers.evidence import DeadAction, Evidence, versions
+from ..answers.evidence import DeadAction, Evidence, software_versions
 from ..answers.explanation import describe_violated_property, docstring_summary
 from ..answers.verdict import Verdict, Violation
 from ..engine import Engine, system_of, universe_of
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, StopReason
-from ..explore.system import NoEffect, PythonSystem, State
+from ..explore.system import PythonSystem, State, UnusedCodeWarning
 from ..frontend.unused import warn_of_unused
 from ..plan import Plan, refuse_fingerprints_for_liveness
 from .base import ABORTED
@@ -169,7 +169,7 @@ class LoadedProtocol(SearchableProtocol):
             images = [
                 system.abstract_state(finding.name, state) for state in finding.path.states()[-2:]
             ]
-            claim = claim.with_images(*images)
+            claim = claim.with_abstract_states_as_reason(*images)
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
     def describe_instance(self) -> Evidence:
@@ -183,7 +183,7 @@ class LoadedProtocol(SearchableProtocol):
             search=self.search_name + self._describe_reduction(),
             permutations=self.permutations,
             seed=None if walks is None else walks.seed,
-            versions=versions(),
+            versions=software_versions(),
         )
 
     def _describe_reduction(self) -> str:
@@ -222,14 +222,14 @@ class LoadedProtocol(SearchableProtocol):
 
         return describe_unbounded_growth(self.system) if self._growing is None else self._growing
 
-    def warn_of_blocking_constraints(self, found: Exploration) -> Iterator[NoEffect]:
+    def warn_of_blocking_constraints(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
         """Warn of constraints that exclude every successor of the initial states."""
         if found.complete and found.outside and found.states == found.initial:
             for name, method in methods_of(self.model.protocol, "constraint").items():
                 message = f"{name} cuts off every step: only initial states were explored"
-                yield NoEffect(message, span_of(method), "widen it, or no step is checked")
+                yield UnusedCodeWarning(message, span_of(method), "widen it, or no step is checked")
 
-    def _find_blind_spots(self, found: Exploration) -> list[NoEffect]:
+    def _find_blind_spots(self, found: Exploration) -> list[UnusedCodeWarning]:
         """Warn where "holds" covers less than it seems to. This is a part of coverage."""
         if not self.plan.coverage or not found.complete or found.findings or not found.states:
             return []
@@ -244,16 +244,16 @@ class LoadedProtocol(SearchableProtocol):
             found = replace(found, expanded=[system.encode(state) for state in states])
         return list(find_blind_spots(system, self.claims, found))
 
-    def _warn_of_impossible_fault(self, fault: DeadAction) -> NoEffect:
+    def _warn_of_impossible_fault(self, fault: DeadAction) -> UnusedCodeWarning:
         """Warn of a fault that the model allows and that never happens."""
         network, at = self.model.network, self.model.at("network")
         small = isinstance(network, BagNetwork) and network.capacity == 1
         if small and fault.name.startswith("duplicate"):
             message = "no message is repeated: the network holds 1 at most"
-            return NoEffect(message, at, "let it hold 2")
-        return NoEffect(f"{fault.name} never happens", at)
+            return UnusedCodeWarning(message, at, "let it hold 2")
+        return UnusedCodeWarning(f"{fault.name} never happens", at)
 
-    def _find_unreached_lines(self, found: Exploration) -> tuple[int, list[NoEffect]]:
+    def _find_unreached_lines(self, found: Exploration) -> tuple[int, list[UnusedCodeWarning]]:
         """Return a warning for each block that is never reached. If only a sample of the states was
         examined, return the number of blocks that it did not reach, and no warnings."""
         if not self.plan.coverage or not found.complete or not found.states:
@@ -263,7 +263,7 @@ class LoadedProtocol(SearchableProtocol):
         coverage = self.measure_coverage(self.system, found)
         if coverage is None:
             message = "the text nests too deeply to tell which lines are reached"
-            return 0, [NoEffect(message, class_span(self.model.protocol))]
+            return 0, [UnusedCodeWarning(message, class_span(self.model.protocol))]
         if coverage.whole:
             return 0, unreached_line_warnings(self.model, coverage)
         return len(uncovered_in_own_file(self.model, coverage)), []

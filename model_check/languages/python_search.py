@@ -224,13 +224,13 @@ def search_natively(
     """Search breadth first in native code. **Errors** Unsupported if it cannot run the model."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
     from ..native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
-    from ..native.machine.runtime import Compiled  # noqa: PLC0415  # likewise
+    from ..native.machine.runtime import CompiledProgram  # noqa: PLC0415  # likewise
     from ..native.search.search import native  # noqa: PLC0415  # likewise
 
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
     quick = resources.memory_bytes is None
-    code = partial(Compiled, cache=cache, checked=checked, quick=quick)
+    code = partial(CompiledProgram, cache=cache, checked=checked, quick=quick)
     make = None
     if resources.cluster is not None:
         from ..native.search.distributed import ClusterOptions, DistributedSearch  # noqa: PLC0415  # only when it is asked for

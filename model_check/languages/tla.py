@@ -9,13 +9,13 @@ from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
-from ..answers.evidence import DeadAction, Evidence, Property, Remarks, versions
+from ..answers.evidence import DeadAction, Evidence, Property, ReportOnlyDetails, software_versions
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
 from ..engine import Engine
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
-from ..explore.search import Exploration, Finding, Limits, Path, Stopped, StopReason
-from ..explore.system import NoEffect, State
+from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
+from ..explore.system import State, UnusedCodeWarning
 from ..explore.takeover import search_if_small
 from ..models import TlaModel
 from ..plan import Order, Plan, refuse_fingerprints_for_liveness
@@ -48,7 +48,7 @@ VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
 more."""
 
 EVALUATOR = "evaluate"
-NO_SYMMETRY = NoEffect(
+NO_SYMMETRY = UnusedCodeWarning(
     "--symmetry has no effect, as the configuration has no SYMMETRY",
     advice="for a set S of model values, define `Perms == Permutations(S)` (EXTENDS TLC) and add "
     "`SYMMETRY Perms` to the .cfg",
@@ -131,7 +131,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             with limit_time(self.limits.seconds):
                 yield
         except DeadlineReached:
-            raise Stopped(StopReason.TIME) from None
+            raise LimitReached(StopReason.TIME) from None
 
     def compile(self) -> None:
         self.system = self._build_system(symmetry=self.plan.walks is None)
@@ -269,7 +269,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                     found = self._search_automatically(system, claims, resources, limits)
                 else:
                     found = self._search_with_evaluator(system, claims, limits)
-            except (DeadlineReached, Stopped):  # while compiling, or while rebuilding a path
+            except (DeadlineReached, LimitReached):  # while compiling, or while rebuilding a path
                 found = Exploration(stopped=StopReason.TIME)
         found.seconds = max(found.seconds, time.monotonic() - start_s)
         return found
@@ -353,7 +353,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                     found = self._check_liveness(found)
                 if not found.findings or (self.plan.keep_going and not uses_counterexample):
                     found.findings += self._check_postconditions(found)
-        except (DeadlineReached, Stopped):
+        except (DeadlineReached, LimitReached):
             found.stopped = StopReason.TIME
         except MemoryError:
             found.stopped = StopReason.MEMORY
@@ -461,7 +461,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             system, PropertyChecker(system, ()), self.limits, duplicates=True
         )
         if again.stopped is not None:
-            raise Stopped(again.stopped)
+            raise LimitReached(again.stopped)
         return list(check_postconditions(self.machine, again))
 
     # ---------------------------------------------------------------------------------- report
@@ -489,7 +489,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         unproved = {"SYMMETRY": trusted, "VIEW": self._rests_on_view}
         provisos = [f"if {what} is sound" for what, applies in unproved.items() if applies]
         provisos += ['until TLCSet("exit") ends the search'] * self._exited
-        remarks = Remarks(
+        remarks = ReportOnlyDetails(
             reference="the evaluator",
             proviso=" and ".join(provisos),
             notes=(*self._describe_symmetry(), *[NOTHING_CACHED] * (not self.plan.cache)),
@@ -503,7 +503,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             search=self.search_name,
             seed=None if walks is None else walks.seed,
             warnings=tuple(self._warn_of_configuration()),
-            versions=versions(),
+            versions=software_versions(),
             remarks=remarks,
         )
 
@@ -514,12 +514,12 @@ class LoadedModule(LoadedModel[TlaSystem]):
             states = self.unreduced[1].states
             yield f"so {states:,} states were searched without it; --symmetry takes it on trust"
 
-    def _warn_of_configuration(self) -> Iterator[NoEffect]:
+    def _warn_of_configuration(self) -> Iterator[UnusedCodeWarning]:
         if self.settings.symmetry and not self.model.symmetry:
             yield NO_SYMMETRY
         if unused := ", ".join(self.model.unused):
-            yield NoEffect(f"in the configuration, and not in the module: {unused}")
-        yield from map(NoEffect, self.model.root.library.warnings)
+            yield UnusedCodeWarning(f"in the configuration, and not in the module: {unused}")
+        yield from map(UnusedCodeWarning, self.model.root.library.warnings)
 
     def describe_search(self, found: Exploration) -> Evidence:
         evidence = super().describe_search(found)
@@ -534,11 +534,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
             remarks=replace(evidence.remarks, notes=notes, steps_cut=found.cut),
         )
 
-    def _warn_of_blocking_constraints(self, found: Exploration) -> Iterator[NoEffect]:
+    def _warn_of_blocking_constraints(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
         if found.complete and found.outside and 0 < found.states == found.initial:
             for claim in self.model.constraints:
                 message = f"{claim.name} cuts off every step: only initial states were explored"
-                yield NoEffect(message, claim.at, "widen it, or no step is checked")
+                yield UnusedCodeWarning(message, claim.at, "widen it, or no step is checked")
 
     def list_checked_properties(self, *, with_liveness: bool) -> tuple[Property, ...]:
         checked = [Property(PropertyKind.INVARIANT, claim.name) for claim in self.model.invariants]

@@ -23,7 +23,7 @@ from . import standalone_main
 from .kernels import intrinsics
 from .lower.bounds import Bounds
 from .lower.int_flow import find_int_flow_groups
-from .machine.runtime import Compiled
+from .machine.runtime import CompiledProgram
 from .program.programs import ProgramCache
 from .program.source import Source
 from .search.bound_estimation import cells_of, estimate_bounds
@@ -52,12 +52,14 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     claims = PropertyChecker(system, selected, deadlock=model.deadlock)
     symmetry = system.symmetry() if symmetric else None
     with suppress(RuntimeErrorFound):  # widens the bounds to the values that occur
-        search_with_widening(system, claims, FIRST, None, Compiled, bounds, symmetry, programs)
+        search_with_widening(
+            system, claims, FIRST, None, CompiledProgram, bounds, symmetry, programs
+        )
     source = programs.program(claims.fresh_copy(), bounds, symmetry)
     states = []
     for state in system.initial():
         whole = system.cells.cells_to_fields(cells_of(state))
-        states.append(source.layout.pack(whole))
+        states.append(source.layout.state_to_words(whole))
     return "\n".join(
         [
             '"""The program of the native engine for',

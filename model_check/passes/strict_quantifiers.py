@@ -256,16 +256,17 @@ def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:
             for part in e.parts:
                 if _may_raise(part, known):
                     return True
-                known = known.union(_facts(part, isinstance(e, n.And)))
+                known = known.union(_facts_implied_by(part, isinstance(e, n.And)))
             return False
         case n.Implies():
             return _may_raise(e.left, known) or _may_raise(
-                e.right, known.union(_facts(e.left, True))
+                e.right, known.union(_facts_implied_by(e.left, True))
             )
         case n.If():
             branches = ((e.then, True), (e.orelse, False))
             return _may_raise(e.test, known) or any(
-                _may_raise(x, known.union(_facts(e.test, value))) for x, value in branches
+                _may_raise(x, known.union(_facts_implied_by(e.test, value)))
+                for x, value in branches
             )
         case n.Fold():
             if e.default is not None and _may_raise(e.default, known):
@@ -273,21 +274,21 @@ def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:
             for g in e.generators:
                 if any(_may_raise(x, known) for x in (g.domain, g.where) if x is not None):
                     return True
-                known = known.union(() if g.where is None else _facts(g.where, True))
+                known = known.union(() if g.where is None else _facts_implied_by(g.where, True))
             return _may_raise(e.body, known)
         case _:
             return any(_may_raise(x, known) for x in walk.children(e))
 
 
-def _facts(test: n.Expr, value: bool) -> Iterator[Fact]:
+def _facts_implied_by(test: n.Expr, value: bool) -> Iterator[Fact]:
     """Yield what is known where a test has this value. Names are bound once, so it stays true."""
     match test:
         case n.IsNone() | n.IsRecord():
             yield test, value
         case n.Not():
-            yield from _facts(test.of, not value)
+            yield from _facts_implied_by(test.of, not value)
         case n.And() | n.Or() if value is isinstance(test, n.And):
             for part in test.parts:
-                yield from _facts(part, value)
+                yield from _facts_implied_by(part, value)
         case _:
             pass

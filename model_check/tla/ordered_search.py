@@ -13,7 +13,16 @@ from collections.abc import Callable, Hashable
 from functools import partial
 
 from ..explore.property_checks import PropertyChecker
-from ..explore.search import ActionCount, Limits, Path, Report, Search, Stopped, StopReason, path_of
+from ..explore.search import (
+    ActionCount,
+    LimitReached,
+    Limits,
+    Path,
+    Report,
+    Search,
+    StopReason,
+    path_of,
+)
 from ..explore.store import NO_PARENT, Store
 from ..explore.system import State, Transition, key_function
 from .evaluate.levels import NEXT
@@ -165,15 +174,15 @@ class OrderedSearch(Search):
         return TlaState((self.system.evaluate(view, state.level, least),))
 
     def _store_if_new(self, state: TlaState) -> bool:
-        """Store a state unless it is known, and return whether it was new. **Errors** Stopped."""
+        """Store a state unless it is known; return whether it was new. **Errors** LimitReached."""
         result, store, limits, key = self.result, self._store, self.limits, self._key(state)
         if (known := store.number(key)) is not None:
             self._targets.append(known)
             return False
         if limits.depth is not None and state.level > limits.depth:
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         if limits.states is not None and len(store) >= limits.states:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
         self._targets.append(store.add(state, self._expanding, key))
         result.levels += [0] * (state.level - len(result.levels))
         result.levels[-1] += 1

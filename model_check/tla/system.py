@@ -8,7 +8,7 @@ from itertools import pairwise
 from typing import Any
 
 from ...spec.lang.errors import Span, SpecError
-from ..explore.search import Path, Stopped, StopReason
+from ..explore.search import LimitReached, Path, StopReason
 from ..explore.system import Notation, State, Transition
 from ..explore.temporal import Ltl
 from . import syntax as s
@@ -168,12 +168,12 @@ class TlaSystem:
         return self.reader.split_fairness([*model.behaviours, *conditions])
 
     def evaluate(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
-        """Call a compiled formula at a level. **Errors** TlaError; Stopped at the time limit."""
+        """Call a compiled formula at a level. **Errors** TlaError, LimitReached."""
         REGISTERS["level"] = level
         try:
             return function(*arguments)
         except DeadlineReached:
-            raise Stopped(StopReason.TIME) from None
+            raise LimitReached(StopReason.TIME) from None
         except Exception:
             with self.machine.translating_errors():
                 raise

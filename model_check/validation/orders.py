@@ -27,7 +27,7 @@ def find_errors_in_other_orders(
     """
     if strict_quantifiers(system.inlined, symmetric=symmetry is not None) is None:
         return
-    exact = PropertyChecker(system, _selected(claims), deadlock=claims.deadlock)
+    exact = PropertyChecker(system, _safety_property_names(claims), deadlock=claims.deadlock)
     for state in system.initial():
         system.within(state)
         exact.check_initial_state(state)
@@ -47,7 +47,7 @@ def find_errors_in_sets(
     """Raise an error that some order of a set leads to in one of these states, or in a step from
     it. **Errors** SpecError."""
     for _ in _failing_states(system, claims, states, symmetric=False):
-        system.blame_order_of_sets()
+        system.raise_set_order_error()
 
 
 def _failing_states(
@@ -60,7 +60,7 @@ def _failing_states(
     changed = {p.name for p in spec.properties if p not in system.inlined.properties}
     strict = PropertyChecker(
         Interpreter(spec, system.model, protocol=system.protocol),
-        changed.union(claims.refinements).intersection(_selected(claims)),
+        changed.union(claims.refinements).intersection(_safety_property_names(claims)),
         deadlock=claims.deadlock,
     )
     for state in states:
@@ -70,5 +70,5 @@ def _failing_states(
             yield state
 
 
-def _selected(claims: PropertyChecker) -> tuple[str, ...]:
+def _safety_property_names(claims: PropertyChecker) -> tuple[str, ...]:
     return (*claims.invariants, *claims.step_invariants, *claims.refinements)

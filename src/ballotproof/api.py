@@ -277,11 +277,11 @@ def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
 
 def _parse_resources(threads: object, memory: object, forget_outside: bool) -> Resources:
     """Validate the resource arguments as the command line does. **Errors** UsageError."""
-    from .model_check.explore.resources import Resources, bytes_in  # noqa: PLC0415  # light
+    from .model_check.explore.resources import Resources, parse_byte_size  # noqa: PLC0415  # light
 
     if threads is not None and not (isinstance(threads, int) and 1 <= threads <= 256):
         raise UsageError(f"threads={threads!r} is no number from 1 to 256; write threads=2")
-    size = bytes_in(str(memory))
+    size = parse_byte_size(str(memory))
     if memory is not None and size is None:
         raise UsageError(f'memory={memory!r} is no amount of memory; write memory="4GiB"')
     return Resources(threads=threads, memory_bytes=size, forget_outside=forget_outside)

@@ -1,4 +1,4 @@
-"""What clients of a running system saw, judged from Python."""
+"""Check from Python what the clients of a running system observed."""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.search import (
     StopReason,
 )
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import Model
@@ -129,7 +129,7 @@ def shortest(found: Exploration) -> int | None:
 def _natively(system: Interpreter, left: set[str], limits: Limits, length: int | None) -> None:
     with suppress(RuntimeErrorFound):  # within a level it may be met before a claim falls
         assert (
-            shortest(native(system, PropertyChecker(system, left), limits, code=Interpreted))
+            shortest(native(system, PropertyChecker(system, left), limits, code=InterpretedProgram))
             == length
         )
 

@@ -26,7 +26,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction import witnesses
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.prove import prove
 from ballotproof.spec import lang
 from ballotproof.spec.lang import Model, Proof
@@ -115,7 +115,7 @@ def outcomes(seed: int) -> Iterator[str]:
             return
         if seed % NATIVELY == 0:
             with quickly(seed):
-                agree(model, Limits(states=2 * STATES), Interpreted)
+                agree(model, Limits(states=2 * STATES), InterpretedProgram)
         if provable and not explored.broken and not explored.codes:
             yield from _proved(model, Random(seed))
 

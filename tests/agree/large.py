@@ -19,7 +19,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason, path_of
 from ballotproof.model_check.native.machine.object_code import Tier
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search import search, store
 from ballotproof.model_check.native.search.program_search import ProgramSearch
 
@@ -29,7 +29,7 @@ from .test_native import counted, outcome, shortest
 __all__ = ["IMPROVING", "agree"]
 
 
-class Improving(Compiled):
+class Improving(CompiledProgram):
     """Each tier of code has its turn, whatever the clock says, unless the program is long."""
 
     rounds = 0

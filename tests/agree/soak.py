@@ -35,7 +35,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import Unsupported
 
 from . import from_text, large, random_expanded
@@ -86,7 +86,7 @@ def compare(
     **Errors** AssertionError, with the seed, where the engines differ or one of them fails;
     Unsupported where the native engine refuses.
     """
-    code = CHECKED if seed % BY_MACHINE == 0 else Interpreted
+    code = CHECKED if seed % BY_MACHINE == 0 else InterpretedProgram
     drawn = random_expanded.from_seed(seed) if expanded else from_seed(seed)
     with loaded(drawn.text) as (model,), quickly(seed):
         try:

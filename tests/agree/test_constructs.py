@@ -24,7 +24,7 @@ from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import statements_in, subexpressions
 from ballotproof.model_check.native.lower import code_writer
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
@@ -148,10 +148,10 @@ def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
         system = formulas.system
         compare(model, lambda *_: system, spec=system.read, states=20)
         formulas.compare(chosen(explored(system, 30), 10))
-        code = CHECKED if "self.long" in example else Interpreted
+        code = CHECKED if "self.long" in example else InterpretedProgram
         agree(model, Limits(states=40), code, checked=True, system=system)
         monkeypatch.setattr(code_writer, "WRITTEN_OUT", 0)
-        agree(model, Limits(states=40), Interpreted, checked=True, system=system)
+        agree(model, Limits(states=40), InterpretedProgram, checked=True, system=system)
         assert has_formulas(model) == (proved == "yes")
 
 

@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.spec.lang.errors import Unsupported
 
 from .test_native import agree
@@ -62,7 +62,7 @@ MODEL = Model(name="x", protocol=Drawn, sizes={{}}, integers=(-3, 3))
 def test_all_engines_divide_alike() -> None:
     with loaded(module(DIVIDED.format(guard="self.right != 0"))) as (model,):
         assert compare(model).states == 53
-        for code in (Interpreted, partial(Compiled, cache=False)):
+        for code in (InterpretedProgram, partial(CompiledProgram, cache=False)):
             agree(model, Limits(), code)
         spec = read(model.protocol, model)
         found = bounded_model_check(spec, model, Interpreter(spec, model), 2)
@@ -72,7 +72,7 @@ def test_all_engines_divide_alike() -> None:
 def test_a_division_by_zero_is_the_same_mistake_everywhere() -> None:
     with loaded(module(DIVIDED.format(guard="self.rest == 0"))) as (model,):
         assert compare(model).codes == {"BP515"}
-        agree(model, Limits(), Interpreted)
+        agree(model, Limits(), InterpretedProgram)
 
 
 def test_proofs_divide_by_numbers() -> None:

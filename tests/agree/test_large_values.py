@@ -9,7 +9,7 @@ from ballotproof.model_check.check import SimulationSettings, check, simulate
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.lower import layout
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 from .random_specs import from_seed
@@ -22,7 +22,9 @@ MOST = 2**62 - 1
 THIRD = MOST // 3
 
 
-@pytest.mark.parametrize("code", [Interpreted, pytest.param(CHECKED, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(
+    "code", [InterpretedProgram, pytest.param(CHECKED, marks=pytest.mark.slow)]
+)
 @pytest.mark.parametrize(("value", "fits"), [
     (f"(self.n + 1) * {THIRD}", True),
     (f"(self.n + 1) * {THIRD + 1}", False),
@@ -48,13 +50,13 @@ def test_an_int_is_exact_or_refused_where_it_arises(value, fits, code):
 
 def test_an_int_that_only_a_sample_meets_is_no_reason_to_refuse():
     with loaded(text_of("self.pair = (1000 * self.pair[0] + 1, True)")) as (model,):
-        agree(model, Limits(states=5), Interpreted)
+        agree(model, Limits(states=5), InterpretedProgram)
 
 
 def test_the_largest_ints_are_stored():
     both = f"x = {MOST} if self.up[a] else {-MOST}; self.pair = (x, True); self.logs |= {{(x,)}}"
     with loaded(text_of(both + "; self.log = (x,)")) as (model,):
-        agree(model, Limits(states=60), Interpreted, checked=True)
+        agree(model, Limits(states=60), InterpretedProgram, checked=True)
 
 
 @pytest.mark.parametrize("seeds", [2, pytest.param(300, marks=pytest.mark.slow)])
@@ -65,7 +67,7 @@ def test_bounds_of_random_models(seeds):
         pick = random.Random(seed).randrange
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             bounded = replace(model, integers=(-pick(3), 1 + pick(4)), lengths=1 + pick(3))
-            agree(bounded, Limits(states=60), Interpreted, ())
+            agree(bounded, Limits(states=60), InterpretedProgram, ())
 
 
 def test_a_field_of_any_name_is_bounded_in_searches_and_walks():
@@ -84,4 +86,4 @@ def test_quorums_of_a_sort_whose_sets_are_lists(monkeypatch):
     text = text.replace("init(self) -> None:", "init(self, q: Quorum) -> None:\n        self.q = q")
     text = text.replace("    limit =", "    q: Quorum\n    limit =").replace("Node: 2", "Node: 3")
     with loaded(text) as (model,):
-        agree(model, Limits(), Interpreted, checked=True)
+        agree(model, Limits(), InterpretedProgram, checked=True)

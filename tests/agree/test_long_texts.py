@@ -3,7 +3,7 @@
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.spec.lang.errors import Unsupported
 
 from .test_constructs import text_of
@@ -40,7 +40,7 @@ TEXTS = {
 @pytest.mark.parametrize("name", TEXTS)
 def test_it_agrees_with_the_interpreter(name):
     with loaded(TEXTS[name].replace("class Quorum(QuorumOf[Node]): pass", "")) as (model,):
-        agree(model, Limits(states=400), Compiled)
+        agree(model, Limits(states=400), CompiledProgram)
 
 
 @pytest.mark.slow
@@ -53,6 +53,6 @@ def test_255_actions_and_no_more():
         for k in (255, 256)
     )
     with loaded(most) as (model,):
-        agree(model, Limits(), Compiled)
+        agree(model, Limits(), CompiledProgram)
     with loaded(more) as (model,), pytest.raises(Unsupported, match="more than 255 actions"):
-        agree(model, Limits(), Compiled)
+        agree(model, Limits(), CompiledProgram)

@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import SpecError
 
 from .formulas import by_formulas
@@ -116,7 +116,7 @@ def by_all_engines(text):
         spec = read(model.protocol, model)
         system = Interpreter(spec, model)
         explored = compare(model, lambda *_: system, spec=spec)
-        agree(model, Limits(), Interpreted, (), checked=True, system=system)
+        agree(model, Limits(), InterpretedProgram, (), checked=True, system=system)
         assert by_formulas(spec, model, system) != "no formula"
     return explored
 

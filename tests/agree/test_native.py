@@ -26,7 +26,7 @@ from ballotproof.model_check.explore.resources import NO_RESOURCES, Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -62,7 +62,7 @@ BY_MACHINE = (
 SEEDS = range(40)
 
 Outcome = Exploration | str
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True, cache=False)
+CHECKED: Callable[[str], Code] = partial(CompiledProgram, checked=True, cache=False)
 
 _BY_INTERPRETER = {id(f.model): {} for f in MODELS + CONSTRUCTS}
 """What the interpreter has found in the models with which many tests compare."""
@@ -181,7 +181,7 @@ def agree(
 
 @pytest.mark.parametrize("found", cases(MODELS) + CONSTRUCTS, ids=lambda f: f.identity)
 def test_generated_source_agrees_with_the_interpreter(found: FoundModel) -> None:
-    agree(found.model, Limits(states=MOST), Interpreted, checked=True)
+    agree(found.model, Limits(states=MOST), InterpretedProgram, checked=True)
 
 
 @pytest.mark.parametrize("identity", BY_MACHINE)
@@ -204,7 +204,7 @@ def test_of_two_mistakes_in_one_level_either_may_be_told() -> None:
     with loaded(module(text)) as (model,):
         system = Interpreter(read(model.protocol, model), model)
         assert first_mistakes(system, ()) == {"BP511", "BP515"}
-        agree(model, Limits(), Interpreted, system=system)
+        agree(model, Limits(), InterpretedProgram, system=system)
 
 
 def test_random_specifications_agree() -> None:
@@ -213,8 +213,10 @@ def test_random_specifications_agree() -> None:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             system = Interpreter(read(model.protocol, model), model)
             try:
-                agree(model, Limits(states=200), Interpreted, None, checked=True, system=system)
-                agree(model, Limits(states=200), Interpreted, (), system=system)
+                agree(
+                    model, Limits(states=200), InterpretedProgram, None, checked=True, system=system
+                )
+                agree(model, Limits(states=200), InterpretedProgram, (), system=system)
             except (AssertionError, SpecError) as error:
                 raise AssertionError(f"seed {seed}: {error}") from error
 
@@ -223,7 +225,7 @@ def test_random_specifications_agree() -> None:
 def test_specifications_on_which_engines_once_disagreed(name: str) -> None:
     with loaded(module(AGREE[name])) as (model,):
         for selected in (None, ()):
-            agree(model, Limits(states=200), Interpreted, selected)
+            agree(model, Limits(states=200), InterpretedProgram, selected)
 
 
 @pytest.mark.slow

@@ -19,7 +19,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer, lowering
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import Unsupported
 
 from . import large
@@ -46,7 +46,7 @@ def test_shipped_models_as_if_they_were_large(module: str) -> None:
     models = [f.model for f in shipped_models() if f.module == module and not f.model.slow]
     for seed, model in zip(range(15), cycle(models)):
         print("seed", seed)
-        large.agree(Interpreter(read(model.protocol, model), model), seed, 600, Interpreted)
+        large.agree(Interpreter(read(model.protocol, model), model), seed, 600, InterpretedProgram)
 
 
 def test_the_soak_counts_and_goes_on(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -26,8 +26,11 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.lower.bounds import Bounds, OutOfBounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
-from ballotproof.model_check.native.lower.permutation_orders import plain_changes, tour_of_group
-from ballotproof.model_check.native.machine.runtime import Code, Interpreted
+from ballotproof.model_check.native.lower.permutation_orders import (
+    adjacent_swaps_through_all_orders,
+    generator_walk_through_group,
+)
+from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
 from ballotproof.model_check.native.program.builder import generate_program
 from ballotproof.model_check.native.search.bound_estimation import (
     cells_of,
@@ -108,7 +111,7 @@ def agree(
 
 @pytest.mark.parametrize("found", ONE_OF_EACH[::3] + CONSTRUCTS, ids=lambda f: f.identity)
 def test_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
-    agree(found.model, Limits(states=MOST), Interpreted)
+    agree(found.model, Limits(states=MOST), InterpretedProgram)
 
 
 @pytest.mark.slow
@@ -160,7 +163,7 @@ def test_random_specifications_agree() -> None:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
                 for selected in (None, ()):
-                    agree(model, Limits(states=60), Interpreted, selected)
+                    agree(model, Limits(states=60), InterpretedProgram, selected)
             except Unsupported:
                 refused.append(seed)
             except (AssertionError, SpecError) as error:
@@ -180,7 +183,7 @@ def test_more_random_specifications_agree(start: int, monkeypatch: pytest.Monkey
     for seed in range(start, start + 25):
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             try:
-                agree(model, Limits(states=1_000), Interpreted, ())
+                agree(model, Limits(states=1_000), InterpretedProgram, ())
                 lawful(model, 300)
             except (RuntimeErrorFound, SpecError):
                 pass
@@ -203,11 +206,11 @@ def lawful(model: Model, states: int) -> None:
     bounds.equalise_related_ints()
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
     source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
-    code = Interpreted(source.text)
+    code = InterpretedProgram(source.text)
     memory, scratch = code.allocate(source.words), code.allocate(max(1, source.scratch))
 
     def words_of(state: Any) -> list[int]:
-        return source.layout.pack(system.cells.cells_to_fields(cells_of(state)))
+        return source.layout.state_to_words(system.cells.cells_to_fields(cells_of(state)))
 
     def representative(words: list[int]) -> list[int]:
         for i, word in enumerate(words):
@@ -259,7 +262,7 @@ def test_one_representative_for_each_orbit_of_random_specifications() -> None:
 def test_plain_changes_bring_things_into_every_order_once(count: int) -> None:
     things = list(range(count))
     met = {tuple(things)}
-    for k in plain_changes(count):
+    for k in adjacent_swaps_through_all_orders(count):
         things[k], things[k + 1] = things[k + 1], things[k]
         assert tuple(things) not in met
         met.add(tuple(things))
@@ -270,7 +273,7 @@ def test_a_tour_meets_every_member_of_a_group() -> None:
     name = next(i for i in BY_IDENTITY if i.startswith("paxos.flexible/grid"))
     system = system_of(BY_IDENTITY[name].model)
     (grid,) = [f for f in system.symmetry().factors if f.members]
-    generators, steps = tour_of_group(grid.members)
+    generators, steps = generator_walk_through_group(grid.members)
     here: Permutation = grid.members[0]
     met = [here]
     for k in steps:

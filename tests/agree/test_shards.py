@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import program_search
 from ballotproof.model_check.native.search.memory import process_bytes
 from ballotproof.model_check.native.search.search import native
@@ -41,14 +41,14 @@ CONSTRAINED = next(
     for m in every_construct.MODELS
     if methods_of(m.protocol, "constraint")
 )
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True, cache=False)
+CHECKED: Callable[[str], Code] = partial(CompiledProgram, checked=True, cache=False)
 
 
 def explored(
     model: Model,
     threads: int | None,
     limits: Limits | None = None,
-    code: Callable[[str], Code] = Interpreted,
+    code: Callable[[str], Code] = InterpretedProgram,
 ) -> Exploration:
     system = Interpreter(read(model.protocol, model), model)
     claims = PropertyChecker(system, deadlock=model.deadlock)
@@ -79,7 +79,7 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_figures_do_not_depend_on_the_number_of_shards(identity: str) -> None:
     (model,) = [f.model for f in [*shipped_models(), CONSTRAINED] if f.identity == identity]
-    one, *others = (figures(explored(model, t, code=Compiled)) for t in (1, 2, 3, 5))
+    one, *others = (figures(explored(model, t, code=CompiledProgram)) for t in (1, 2, 3, 5))
     for other in others:
         assert other == one
 
@@ -98,7 +98,7 @@ def test_random_specifications_agree_with_the_interpreter() -> None:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             for selected in (None, ()):
                 resources = Resources(threads=2 + seed % 3)
-                agree(model, Limits(states=200), Interpreted, selected, resources)
+                agree(model, Limits(states=200), InterpretedProgram, selected, resources)
 
 
 @pytest.mark.usefixtures("in_small_steps")
@@ -132,8 +132,8 @@ def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -
     """Without a number of threads, one at first."""
     monkeypatch.setattr(program_search, "count_processors", lambda: 2)
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 20_000)
-    found = explored(paxos(3), None, code=Compiled)
-    one = explored(paxos(3), 1, code=Compiled)
+    found = explored(paxos(3), None, code=CompiledProgram)
+    one = explored(paxos(3), 1, code=CompiledProgram)
     assert (found.states, found.depth) == (185_369, 25)
     assert figures(found) == figures(one)
 
@@ -143,6 +143,6 @@ def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -
 @pytest.mark.nightly
 def test_large_models(threads: int) -> None:
     held_by_other_tests = max(0, process_bytes() - (100 << 20))  # beyond a fresh process
-    found = explored(paxos(4), threads, code=Compiled)
+    found = explored(paxos(4), threads, code=CompiledProgram)
     assert (found.states, found.depth) == (8_220_065, 33)
     assert found.memory_bytes - held_by_other_tests < 50 * found.states

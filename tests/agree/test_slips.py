@@ -13,7 +13,7 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import SpecError
 
 from .random_specs import from_seed
@@ -65,5 +65,5 @@ def test_a_slip_is_refused_or_means_the_same_to_all_engines(count):
                 continue
             taken += 1
             compare(model, lambda *_, made=system: made, spec=spec, states=10, steps=60)
-            agree(model, Limits(states=20), Interpreted, (), system=system)
+            agree(model, Limits(states=20), InterpretedProgram, (), system=system)
     assert taken >= count // 10

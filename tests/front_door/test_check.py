@@ -16,7 +16,7 @@ from ballotproof import Deadlocks, Holds, Model, Violated, api, check, verify
 from ballotproof.model_check.answers import verdict as verdicts
 from ballotproof.model_check.check import check as check_model
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.explore.system import NoEffect
+from ballotproof.model_check.explore.system import UnusedCodeWarning
 from ballotproof.model_check.languages import python
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.voting import MODELS
@@ -97,7 +97,7 @@ def test_it_prints_what_the_command_prints(tmp_path: Path) -> None:
 
 def test_what_had_no_effect_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
     """The front end tells; an answer shows it, and ``--strict`` ends with 15."""
-    idle = NoEffect("believed is called by nobody", None, "leave it out")
+    idle = UnusedCodeWarning("believed is called by nobody", None, "leave it out")
     monkeypatch.setattr(python, "warn_of_unused", lambda _: [idle])
     assert check(Repaired, {Client: 2}).verdict.evidence.warnings == (idle,)
     target = ["check", f"{LOCKS}::Repaired", "--size", "Client=2"]

@@ -7,8 +7,8 @@ from collections.abc import Callable, Collection, Container, Iterable, Mapping, 
 from typing import Any, cast
 
 from ballotproof.model_check.explore.system import (
+    GuardStatistics,
     LivenessInstance,
-    RequireCount,
     State,
     TemporalOperator,
     Transition,
@@ -137,7 +137,7 @@ class Graph:
     def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         return {"there": state}
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[RequireCount]:
+    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
         return []
 
 

@@ -1,7 +1,7 @@
 """A bounded check is no answer where no property is stated that it can judge."""
 
 from ballotproof.model_check.answers.summary import format_warnings
-from ballotproof.model_check.answers.verdict import ExitCode, Unknown, code_of
+from ballotproof.model_check.answers.verdict import ExitCode, Unknown, exit_code_of_verdict
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.explore.search import StopReason
 from ballotproof.spec.lang import Model, Protocol, action, eventually, invariant
@@ -34,7 +34,10 @@ NOTE = "note: not checked: green; `ballotproof check` checks all properties"
 def test_only_claims_about_the_long_run() -> None:
     verdict = check_bounded(Model(name="one light", protocol=Light), 2)
     assert isinstance(verdict, Unknown)
-    assert (verdict.why, code_of(verdict)) == (StopReason.NOTHING, ExitCode.INCONCLUSIVE)
+    assert (verdict.why, exit_code_of_verdict(verdict)) == (
+        StopReason.NOTHING,
+        ExitCode.INCONCLUSIVE,
+    )
     assert format_warnings(verdict) == [NOTE]
 
 

@@ -10,7 +10,13 @@ from typing import Any
 import pytest
 from click.testing import CliRunner, Result
 
-from ballotproof.model_check.answers.verdict import ExitCode, Holds, Unknown, Violated, code_of
+from ballotproof.model_check.answers.verdict import (
+    ExitCode,
+    Holds,
+    Unknown,
+    Violated,
+    exit_code_of_verdict,
+)
 from ballotproof.model_check.check import Order, check
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine, system_of
@@ -164,7 +170,10 @@ def test_a_constraint_leaves_open_what_it_does_not_break() -> None:
     held = replace(STRONGLY, protocol=OneWaits, expect=None)
     verdict = check(held)
     assert isinstance(verdict, Unknown)
-    assert (verdict.why, code_of(verdict)) == (StopReason.CONSTRAINT, ExitCode.INCONCLUSIVE)
+    assert (verdict.why, exit_code_of_verdict(verdict)) == (
+        StopReason.CONSTRAINT,
+        ExitCode.INCONCLUSIVE,
+    )
     assert verdict.evidence.unjudged == ()
     broken = replace(NOTHING, protocol=OneWaits, expect=None)
     assert shape(broken) == [("served", 1, 0)]

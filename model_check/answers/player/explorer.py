@@ -16,7 +16,7 @@ from ....spec.lang.protocol import methods_of
 from ....spec.lang.values import Sort
 from ...engine import load_with_properties
 from ...explore.property_checks import PropertyKind, ViolatedProperty
-from ...explore.reachable import without_cut_steps
+from ...explore.reachable import filter_by_step_constraint
 from ...explore.search import Path
 from ...explore.system import State
 from ...models import AnyModel
@@ -145,7 +145,7 @@ class Explorer:
         )
         broken += self.claims.check_deadlock(state, len(steps)) if inside else []
         choices: list[EnabledStep] = []
-        for step in without_cut_steps(self.system, state, steps):
+        for step in filter_by_step_constraint(self.system, state, steps):
             breaks = [
                 self.describe_violation(b) for b in self.claims.check_step(state, step.target)
             ]

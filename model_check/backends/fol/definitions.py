@@ -64,11 +64,11 @@ class NamedFormulas:
             self._known[key] = f
             self.meanings[f] = variables, found
             named = t.apply_function(f, variables)
-            laws = [t.implies(named, found), t.implies(found, named), _mention_atom(named)]
+            laws = [t.implies(named, found), t.implies(found, named), _trigger_atom(named)]
             if before is not None and _is_exists_forall(before):
                 earlier = self.name_formula(before)
                 if earlier.free <= set(variables):
-                    laws.append(_mention_atom(earlier))
+                    laws.append(_trigger_atom(earlier))
             self.axioms[f] = [t.forall(variables, t.TRUE, law, [(named,)]) for law in laws]
         return t.apply_function(f, variables)
 
@@ -149,7 +149,7 @@ class NamedFormulas:
             and len(set(x.args)) == len(x.args)
         ]
         for chosen in sorted(names, key=lambda x: -len(x.args)):
-            pattern = (_mention_atom(chosen),)
+            pattern = (_trigger_atom(chosen),)
             result = forall_with_triggers(
                 binders, guards, body, self.lookups, pattern, by_premises=self.by_premises
             )
@@ -158,7 +158,7 @@ class NamedFormulas:
         return self.unfold(f)
 
 
-def _mention_atom(named: Term) -> Term:
+def _trigger_atom(named: Term) -> Term:
     """Build the trigger atom that a named formula is mentioned with these arguments."""
     assert named.function is not None
     f = Function(f"mentioned.{named.name}", named.function.domain, t.BOOL)

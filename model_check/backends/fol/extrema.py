@@ -56,19 +56,29 @@ class Extrema:
         ``unfold`` replaces named formulas by their definitions."""
         pairs = [(unfold(f.guard), unfold(as_term(f.value))) for f in families]
         bound = {x for f in families for x in f.binders}
-        inputs = [x for pair in pairs for part in pair for x in _inputs(part) if x not in bound]
+        inputs = [
+            x
+            for pair in pairs
+            for part in pair
+            for x in _free_variables_and_parameters(part)
+            if x not in bound
+        ]
         variables = {
             x: t.variable(f"{RESULT}{i}", x.sort) for i, x in enumerate(dict.fromkeys(inputs))
         }
         lifted = tuple(
             ElementFamily(
                 f.binders,
-                _replace(guard, variables),
-                _replace(value, variables),
+                _replace_subterms(guard, variables),
+                _replace_subterms(value, variables),
                 tuple(
-                    tuple(_replace(p, variables) for p in ps)
+                    tuple(_replace_subterms(p, variables) for p in ps)
                     for ps in f.patterns
-                    if all(x in variables or x in bound for p in ps for x in _inputs(p))
+                    if all(
+                        x in variables or x in bound
+                        for p in ps
+                        for x in _free_variables_and_parameters(p)
+                    )
                 ),
             )
             for f, (guard, value) in zip(families, pairs, strict=True)
@@ -95,7 +105,9 @@ class Extrema:
             bounds.append(t.forall(f.binders, f.guard, within, f.patterns))
         tags = signature.tag_facts([(result, sort)])
         law = t.conjunction((t.disjunction(members), *bounds, *tags))
-        key = t.alpha_normalise(t.conjunction((law, *(_uses(x) for x in (*variables, result)))))
+        key = t.alpha_normalise(
+            t.conjunction((law, *(_variable_marker_atom(x) for x in (*variables, result))))
+        )
         if key not in self._known:
             # All styles must choose the same name, for a certificate to serve them all.
             text = format_term(t.alpha_normalise(_without_tags(law)))
@@ -111,7 +123,7 @@ class Extrema:
         return self._known[key]
 
 
-def _uses(x: Term) -> Term:
+def _variable_marker_atom(x: Term) -> Term:
     """Build an atom that keeps a variable and its sort in a key, whatever else is simplified."""
     return t.apply_function(Function("uses", (x.sort,), t.BOOL), (x,))
 
@@ -120,7 +132,7 @@ def _is_inhabited(families: Sequence[ElementFamily]) -> Term:
     return t.disjunction(t.exists(f.binders, f.guard, t.TRUE, f.patterns) for f in families)
 
 
-def _inputs(term: Term) -> list[Term]:
+def _free_variables_and_parameters(term: Term) -> list[Term]:
     """Return the free variables of a term, and the constants that stand for parameters."""
     return [
         x
@@ -129,7 +141,7 @@ def _inputs(term: Term) -> list[Term]:
     ]
 
 
-def _replace(term: Term, values: Mapping[Term, Term]) -> Term:
+def _replace_subterms(term: Term, values: Mapping[Term, Term]) -> Term:
     @cache
     def replace_in(x: Term) -> Term:
         return values.get(x) or (t.map_subterms(x, replace_in) if x.args else x)

@@ -22,10 +22,10 @@ from .values import (
 __all__ = [
     "FlatShape",
     "field_suffix",
+    "make_present_option_builder",
+    "make_present_option_matcher",
     "match_none",
     "product_shape",
-    "some_builder",
-    "some_matcher",
 ]
 
 
@@ -53,11 +53,13 @@ def match_none(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
     return None if v.some is t.TRUE else (t.negate(v.some), ())
 
 
-def some_builder(shape: FlatShape) -> Callable[[Sequence[Term]], Value]:
+def make_present_option_builder(shape: FlatShape) -> Callable[[Sequence[Term]], Value]:
     return lambda xs: OptionValue(t.TRUE, shape.build(xs))
 
 
-def some_matcher(shape: FlatShape) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
+def make_present_option_matcher(
+    shape: FlatShape,
+) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
         assert isinstance(v, OptionValue)
         if v.some is t.FALSE or v.value is None:

@@ -50,7 +50,14 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
-from .shapes import FlatShape, field_suffix, match_none, product_shape, some_builder, some_matcher
+from .shapes import (
+    FlatShape,
+    field_suffix,
+    make_present_option_builder,
+    make_present_option_matcher,
+    match_none,
+    product_shape,
+)
 from .smtlib import (
     format_declarations,
     format_with_sharing,
@@ -381,7 +388,12 @@ class Signature:
             case OptionSort():
                 yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), match_none)
                 for s in self.flat_shapes(sort.of):
-                    yield FlatShape("+" + s.suffix, s.sorts, some_builder(s), some_matcher(s))
+                    yield FlatShape(
+                        "+" + s.suffix,
+                        s.sorts,
+                        make_present_option_builder(s),
+                        make_present_option_matcher(s),
+                    )
             case RecordSort():
                 parts = [self.flat_shapes(x) for _, x in sort.fields]
                 names = [name for name, _ in sort.fields]

@@ -91,7 +91,7 @@ def _is_reusable_result(reply: SolverResult, most: int, resources: int) -> bool:
 
 
 @cache
-def keep_freed_memory() -> None:
+def disable_malloc_trimming() -> None:
     """Stop glibc from returning freed memory to the system after every query.
 
     Each query has its own Z3 context, so that its work does not depend on others. A context takes
@@ -102,7 +102,7 @@ def keep_freed_memory() -> None:
 
 
 def _run_z3(text: str, problem: Problem, resources: int, seed: int, models: bool) -> SolverResult:
-    keep_freed_memory()
+    disable_malloc_trimming()
     context = z3.Context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set(mbqi=models, random_seed=seed, rlimit=resources, **({} if models else BY_RELEVANCE))

@@ -47,9 +47,9 @@ class Threshold:
     condition: n.Expr
     sort: SubsetSort
 
-    def least_sets(self, total: int) -> list[tuple[int, ...]]:
+    def minimal_quorums(self, total: int) -> list[tuple[int, ...]]:
         """Return the smallest sets that reach the threshold, among ``total`` elements."""
-        size = next(k for k in range(total + 1) if _compute(self.condition, k, total))
+        size = next(k for k in range(total + 1) if _evaluate_linear(self.condition, k, total))
         return list(combinations(range(total), size))
 
 
@@ -86,7 +86,7 @@ class ThresholdQuorums:
         sorts = {x.sort for x in sets.values() if x is not None}
         if len(sorts) != 1 or not isinstance(counted.sort, SetSort):
             return e
-        condition = _replace({counts[0]: COUNT, **dict.fromkeys(totals, TOTAL)}, e)
+        condition = _replace_operands({counts[0]: COUNT, **dict.fromkeys(totals, TOTAL)}, e)
         if not isinstance(of := counted.sort.of, ElementSort) or not _is_linear(condition):
             return e
         for is_negated in (False, True):
@@ -140,18 +140,18 @@ def _is_total_count(e: n.Expr) -> bool:
     if e.sort != INT or not any(_sizes_in(e)):
         return False
     return not any(map(walk.may_fail, _sizes_in(e))) and _is_linear(
-        _replace(dict.fromkeys(_sizes_in(e), COUNT), e)
+        _replace_operands(dict.fromkeys(_sizes_in(e), COUNT), e)
     )
 
 
-def _replace(values: Mapping[n.Expr, n.Expr], e: n.Expr) -> n.Expr:
+def _replace_operands(values: Mapping[n.Expr, n.Expr], e: n.Expr) -> n.Expr:
     """Replace operands of an arithmetic expression. A variable of the protocol becomes a constant,
     which is not linear, so that it cannot be taken for ``count`` or ``total``."""
     if e in values:
         return values[e]
     if isinstance(e, n.Var):
         return n.Constant(e.name, e.sort)
-    return walk.map_children(partial(_replace, values), e)
+    return walk.map_children(partial(_replace_operands, values), e)
 
 
 def _free_names(e: n.Expr) -> set[str]:
@@ -199,9 +199,9 @@ def _is_linear(e: n.Expr) -> bool:
             return type(e) in OPERATORS and all(map(_is_linear, walk.children(e)))
 
 
-def _compute(e: n.Expr, count: Any, total: Any) -> Any:
+def _evaluate_linear(e: n.Expr, count: Any, total: Any) -> Any:
     """Evaluate a linear expression on ints, or on Z3's terms."""
-    parts = [_compute(x, count, total) for x in walk.children(e)]
+    parts = [_evaluate_linear(x, count, total) for x in walk.children(e)]
     is_symbolic = any(map(z3.is_expr, parts))
     match e:
         case n.Literal():
@@ -226,9 +226,11 @@ def _as_threshold(condition: n.Expr, of: ElementSort) -> Threshold | None:
         solver.add(total >= 1, count >= 0, count <= total, z3.Not(claim))
         return bool(solver.check() == z3.unsat)
 
-    reached, is_majority = _compute(condition, count, total), 2 * count > total
-    grows = z3.Implies(z3.And(reached, count < total), _compute(condition, count + 1, total))
-    if not is_valid(grows) or not is_valid(_compute(condition, total, total)):
+    reached, is_majority = _evaluate_linear(condition, count, total), 2 * count > total
+    grows = z3.Implies(
+        z3.And(reached, count < total), _evaluate_linear(condition, count + 1, total)
+    )
+    if not is_valid(grows) or not is_valid(_evaluate_linear(condition, total, total)):
         return None
     name = "majority" if is_valid(reached == is_majority) else show_expr(condition).replace(" ", "")
     sort = SubsetSort(f"{of.name}/{name}", of, is_valid(z3.Implies(reached, is_majority)))

@@ -152,7 +152,7 @@ def _confirm_finding(
     if not met:
         raise InternalError("engines disagree: a behaviour of the formula cannot be replayed")
     if not false:
-        system.blame_order_of_sets()
+        system.raise_set_order_error()
     what = f"breaks {false[0].name}" if false else "finds an error"
     raise InternalError(f"engines disagree: the formula {what}, and running it does not")
 

@@ -157,7 +157,7 @@ class ActionTranslator:
                 return [
                     x
                     for part in parts
-                    for x in self.translate_conjunct(part, scope, allow_renaming(m))
+                    for x in self.translate_conjunct(part, scope, allow_own_action_name(m))
                 ]
             case s.Quantified("\\E", bounds, body):
                 loops = Comprehension(t)
@@ -168,7 +168,7 @@ class ActionTranslator:
             case s.Case(arms, other):
                 if other is None:
                     t.narrowing.partial.add("CASE")
-                found, rest = list[PartialMethod](), [allow_renaming(m)]
+                found, rest = list[PartialMethod](), [allow_own_action_name(m)]
                 for test, then in arms:
                     found += self.translate_conjuncts([test, then], scope, rest)
                     rest = self.translate_conjuncts([s.Apply("~", (test,))], scope, rest)
@@ -214,7 +214,8 @@ class ActionTranslator:
             case "\\cdot", (one, other) if not m.nexts and not m.middle:
                 ways = self.translate_conjunct(one, scope, replace(m, unnamed=False))
                 ways = [
-                    replace(x, body=without_writes(x.body), nexts={}, middle=x.nexts) for x in ways
+                    replace(x, body=without_field_updates(x.body), nexts={}, middle=x.nexts)
+                    for x in ways
                 ]
                 return [
                     replace(x, middle={}) for x in self.translate_conjuncts([other], scope, ways)
@@ -332,9 +333,9 @@ def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     )
 
 
-def without_writes(parts: Sequence[Statement]) -> tuple[Statement, ...]:
+def without_field_updates(parts: Sequence[Statement]) -> tuple[Statement, ...]:
     return tuple(
-        Branch(x.test, without_writes(x.then), without_writes(x.orelse))
+        Branch(x.test, without_field_updates(x.then), without_field_updates(x.orelse))
         if isinstance(x, Branch)
         else x
         for x in parts
@@ -342,6 +343,6 @@ def without_writes(parts: Sequence[Statement]) -> tuple[Statement, ...]:
     )
 
 
-def allow_renaming(m: PartialMethod) -> PartialMethod:
+def allow_own_action_name(m: PartialMethod) -> PartialMethod:
     """Let one of several cases take its own name, provided it has assigned nothing yet."""
     return replace(m, unnamed=not m.nexts)

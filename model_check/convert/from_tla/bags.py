@@ -13,7 +13,7 @@ from functools import partial
 
 from .code import TRUE, Thing, TypedCode, add_constant, make_comparison, make_junction
 from .statements import Branch, FieldUpdate, Statement
-from .types import INT, NEVER, make_type, single_form
+from .types import INT, NEVER, make_type, only_alternative
 from .values import ValueBuilder
 
 __all__ = ["OPERATORS", "add_or_remove", "bag_update_statements", "singleton_bag"]
@@ -45,7 +45,7 @@ def bag_contains(t: ValueBuilder, x: TypedCode, bag: TypedCode) -> TypedCode:
 
 def bag_size(t: ValueBuilder, bag: TypedCode) -> TypedCode:
     match bag.how:
-        case ("field", _) if single_form(bag.type).kind == "bag":
+        case ("field", _) if only_alternative(bag.type).kind == "bag":
             return TypedCode(f"len({bag.text})", INT)
         case ("add", base, _):
             return add_constant(bag_size(t, base), 1)
@@ -90,7 +90,7 @@ def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[S
 
 
 def count_copies(t: ValueBuilder, x: Thing, bag: Thing) -> Thing:
-    if single_form(t.to_code(bag).type).kind != "bag":
+    if only_alternative(t.to_code(bag).type).kind != "bag":
         raise t.types.retry_without_bags()
     return t.read_entry(bag, t.to_code(x))
 

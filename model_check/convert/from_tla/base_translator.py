@@ -36,7 +36,7 @@ from .types import (
     is_incomplete,
     locate_errors,
     make_type,
-    single_form,
+    only_alternative,
     type_family,
 )
 from .values import ValueBuilder
@@ -59,7 +59,7 @@ class FieldTypes:
     types: dict[str, Type] = field(default_factory=dict)
     keys: dict[str, list[tuple[TypedCode, ...]]] = field(default_factory=dict)
 
-    def signature(self, name: str, t: BaseTranslator) -> str:
+    def representation_key(self, name: str, t: BaseTranslator) -> str:
         """Return a text that is equal for fields with the same representation; empty if unknown."""
         overs = [x for xs in self.keys.get(name, ()) for x in xs]
         if name not in self.types or any(x.how != ("all",) for x in overs):
@@ -75,7 +75,7 @@ class FieldTypes:
     def is_set(self, name: str, types: TypeInference) -> bool:
         """Whether a variable becomes a ``Set``: it holds records that are added and removed
         singly."""
-        form = single_form(self.types.get(name, NEVER))
+        form = only_alternative(self.types.get(name, NEVER))
         if form.kind != "set" or self.keys.get(name) or name in types.lessons.whole:
             return False
         return {f.kind for f in form.of} == {"record"}
@@ -125,17 +125,19 @@ class BaseTranslator(ValueBuilder, ABC):
         self.notes: set[str] = set()
         self.narrowing = Restrictions(machine)
 
-    def relies_on(self, *codes: TypedCode) -> None:
+    def record_constant_dependence(self, *codes: TypedCode) -> None:
         for code in codes:
             self.narrowing.fix_constants_of_text(code.text)
 
-    def same_values(self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]) -> bool:
+    def assume_equal_constant_sets(
+        self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
+    ) -> bool:
         """Whether constant sets are equal in this model, which the translation then relies on."""
         if [x.value for x in ours] != [x.value for x in theirs]:
             return False
         for a, b in zip(ours, theirs, strict=True):
             if a.text != b.text:
-                self.relies_on(a, b)
+                self.record_constant_dependence(a, b)
         return True
 
     @contextmanager
@@ -267,10 +269,10 @@ class BaseTranslator(ValueBuilder, ABC):
         if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
             self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
             self.narrowing.fix_constants(e, scope)
-            return (self.mixed_enumeration(value),)
+            return (self.enumeration_of_names_and_numbers(value),)
         return (self.translate_set_or_condition(e, scope),)
 
-    def mixed_enumeration(self, values: frozenset[Value]) -> TypedCode:
+    def enumeration_of_names_and_numbers(self, values: frozenset[Value]) -> TypedCode:
         """Translate a set of names and numbers, such as PlusCal's processes, to an enumeration."""
         lessons = self.types.lessons
         sorts = [sort for sort in map(self.types.sort_of, values) if sort]
@@ -330,7 +332,7 @@ class BaseTranslator(ValueBuilder, ABC):
     def map_key_texts(self, key: TypedCode, domains: Sequence[TypedCode]) -> Iterator[str]:
         for part, over in zip(self.split_key(key, len(domains)), domains, strict=True):
             of = self.element_type(over)
-            inner = self.unbox(self.to_code(part), type_family(single_form(of)))
+            inner = self.unbox(self.to_code(part), type_family(only_alternative(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
                 raise UnreachableCode
             yield self.convert_to(inner, of).text

@@ -18,7 +18,16 @@ from .base_translator import BaseTranslator
 from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
 from .context import HelperMethod
 from .sets import Comprehension
-from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, make_type, single_form
+from .types import (
+    BOOL,
+    INT,
+    NEVER,
+    Type,
+    UnreachableCode,
+    cannot_import,
+    make_type,
+    only_alternative,
+)
 
 __all__ = ["translate_choose", "translate_extremum"]
 
@@ -33,7 +42,7 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
         inside, item = loops.bind([e.bound], scope)
         loops.add_condition(t.translate_set_or_condition(e.body, inside))
         made = t.to_storable(item)
-        form, x = single_form(made.type), t.declare_local("x", made.type).text
+        form, x = only_alternative(made.type), t.declare_local("x", made.type).text
         if not loops.names:
             return t.read_field(made, field) if field else made
         if form.kind == "label":
@@ -73,7 +82,7 @@ def minimum_helper(t: BaseTranslator, of: Type) -> str:
 
 def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Build the test that ``a`` precedes ``b`` in the order that CHOOSE uses."""
-    form = single_form(a.type)
+    form = only_alternative(a.type)
     if a.text == b.text:
         return FALSE
     sizes = TypedCode(f"len({a.text})", INT), TypedCode(f"len({b.text})", INT)
@@ -187,9 +196,9 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
 
 def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Order optional values. The value that stands for None must be the first or the last."""
-    nothing = single_form(frozenset(f for f in a.type if f.kind == "none"))
+    nothing = only_alternative(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
-    others = t.types.members(rest) or [SAMPLES.get(single_form(rest).kind, (0,))]
+    others = t.types.members(rest) or [SAMPLES.get(only_alternative(rest).kind, (0,))]
     place = sort_values([nothing.of, *others]).index(nothing.of) if nothing.kind == "none" else -1
     if place not in (0, len(others)):
         raise cannot_import("CHOOSE among values of several kinds")
@@ -212,7 +221,7 @@ def translate_extremum(
             raise UnreachableCode
         return int_literal(default)
     inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.as_operand(OR)}"
-    if single_form(of).kind not in ("int", "sort"):
+    if only_alternative(of).kind not in ("int", "sort"):
         with t.nested_scope():
             x, loop = t.iterate_product([over], "x")
             inner, of, over = f"{t.expect_integer(x).text} {loop}", INT, replace(over, how=())

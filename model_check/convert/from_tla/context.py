@@ -23,7 +23,7 @@ from .types import (
     cannot_import,
     is_assignable,
     make_type,
-    single_form,
+    only_alternative,
     type_family,
 )
 
@@ -63,7 +63,7 @@ class TranslationContext(ABC):
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
 
     @abstractmethod
-    def relies_on(self, *codes: TypedCode) -> None:
+    def record_constant_dependence(self, *codes: TypedCode) -> None:
         """Record that the translation depends on the values of these expressions in this model."""
 
     # ------------------------------------------------------------------------------- names
@@ -111,9 +111,9 @@ class TranslationContext(ABC):
         wanted = code.type.intersection(forms)
         if wanted in (NEVER, code.type):
             return TRUE if wanted else FALSE
-        if single_form(wanted).kind == "none":
+        if only_alternative(wanted).kind == "none":
             made = make_comparison(code, "is", TypedCode("None", wanted))
-        elif single_form(code.type - wanted).kind == "none":
+        elif only_alternative(code.type - wanted).kind == "none":
             made = make_comparison(code, "is not", TypedCode("None", wanted))
         else:
             tests = [
@@ -153,7 +153,7 @@ class TranslationContext(ABC):
     def unbox(self, code: TypedCode, *kinds: object) -> TypedCode:
         """Cast a value to not None, and unwrap it if it is in a box of one of these kinds."""
         for kind in kinds:
-            if (box := self.types.find_box(code.type, kind)) is not None:
+            if (box := self.types.find_wrapper_record(code.type, kind)) is not None:
                 inner = self.downcast(code, frozenset({box}))
                 return TypedCode(
                     f"{inner.as_operand(ATOM)}.value", self.types.join(box.of.fields["value"])
@@ -169,7 +169,7 @@ class TranslationContext(ABC):
     def convert_to(self, code: TypedCode, to: Type, *, declared: bool = False) -> TypedCode:
         """Convert a value to a type that was joined with its own. If the target type is
         ``declared``, a tuple is accepted as a sequence."""
-        if single_form(code.type).kind == "none":
+        if only_alternative(code.type).kind == "none":
             return replace(code, text="None", level=ATOM)
         if is_assignable(code.type, to):
             empty = {EMPTY: "()", make_type("set", NEVER): "frozenset()"}.get(code.type)
@@ -191,13 +191,13 @@ class TranslationContext(ABC):
             with self.nested_scope(test.no):
                 inner = self.convert_to(self.unbox(self.apply_narrowing(code)), to)
             return TypedCode(f"None if {test.text} else {inner.text}", to, IF)
-        form = single_form(code.type)
+        form = only_alternative(code.type)
         if code.type == EMPTY and TypeForm("none", ()) in to:
             return TypedCode("None", make_type("none", ()))
-        if (box := self.types.find_box(to, type_family(form))) is not None:
+        if (box := self.types.find_wrapper_record(to, type_family(form))) is not None:
             inner, type_ = self.convert_to(code, box.of.fields["value"]), frozenset({box})
             return TypedCode(f"{self.types.annotation(type_)}({inner.text})", type_)
-        wanted = single_form(frozenset(f for f in to if f.kind != "none"))
+        wanted = only_alternative(frozenset(f for f in to if f.kind != "none"))
         if wanted.kind == "label":
             return self.convert_enum_number(code, frozenset({wanted}))
         with self.nested_scope():
@@ -265,9 +265,9 @@ class TranslationContext(ABC):
     def convert_enum_number(self, code: TypedCode, to: Type) -> TypedCode:
         """Convert between a number and a member of an enumeration of names and numbers."""
         labels = code.type if to == INT else to
-        numbers = self.types.numeric_members(single_form(labels))
+        numbers = self.types.numeric_members(only_alternative(labels))
         if code.value in numbers and to != INT:
-            self.relies_on(code)
+            self.record_constant_dependence(code)
             return self.enum_member(code.value)
         self.risks += 1
         if (key := ("numbered", code.type, to)) not in self.helpers:

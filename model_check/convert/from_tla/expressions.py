@@ -27,7 +27,7 @@ from .types import (
     INT,
     cannot_import,
     make_type,
-    single_form,
+    only_alternative,
 )
 
 __all__ = ["ExpressionTranslator"]
@@ -232,7 +232,7 @@ class ExpressionTranslator(BaseTranslator):
         made = self.literal(value)
         kind = ""
         if isinstance(made, TypedCode) and made.how[:1] == ("set",):
-            kind = single_form(self.element_type(made)).kind
+            kind = only_alternative(self.element_type(made)).kind
         if kind not in ("int", "sort"):  # labels are an Enum of the configured ones
             self.record_fixed_value(e, scope, value)
         if isinstance(made, TypedCode) and kind in ("int", "sort", "label"):

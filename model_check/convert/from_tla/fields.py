@@ -22,7 +22,7 @@ from .code import (
     mentions_name,
 )
 from .statements import Branch, FieldUpdate, Statement
-from .types import RetryTranslation, Type, single_form
+from .types import RetryTranslation, Type, only_alternative
 
 __all__ = ["FieldWriter"]
 
@@ -51,7 +51,7 @@ class FieldWriter:
                 ):
                     raise self.retry_without_map(name, depth)
             for ours, theirs in zip(shape, before, strict=False):
-                self.t.same_values(ours, theirs)
+                self.t.assume_equal_constant_sets(ours, theirs)
             self.fields.keys[name] = shape
         made = self.write_differences(name, (), 0, value)
         return (
@@ -80,7 +80,11 @@ class FieldWriter:
         """Generate statements that update only what differs; None if a map must be rebuilt."""
         t, shape = self.t, self.fields.keys[name]
         here = partial(self.write_differences, name, keys, depth)
-        if isinstance(value, TypedCode) and single_form(value.type).kind == "bag" and not shape:
+        if (
+            isinstance(value, TypedCode)
+            and only_alternative(value.type).kind == "bag"
+            and not shape
+        ):
             t.types.widen(self.fields.types, name, value.type)
             return list(bags.bag_update_statements(t, name, value))
         match value.how:
@@ -108,7 +112,7 @@ class FieldWriter:
                 self.fields.is_set(name, t.types) and not self.first
             ):
                 t.types.widen(self.fields.types, name, t.to_storable(value).type)
-                of = single_form(self.fields.types[name]).of
+                of = only_alternative(self.fields.types[name]).of
                 items = [t.convert_to(x, of) for x in items]
                 how = "add" if sign == "|" else "discard"
                 return [*(here(base) or ()), *[FieldUpdate(name, (), how, x.text) for x in items]]
@@ -127,7 +131,7 @@ class FieldWriter:
     ) -> list[Statement] | None:
         """Generate a loop that resets the entries with these leading keys."""
         t, (over, *more) = self.t, self.fields.keys[name][-1]
-        if more or not t.same_values(value.domains, [over]):
+        if more or not t.assume_equal_constant_sets(value.domains, [over]):
             return None
         with t.nested_scope():
             key, loop = t.iterate_product(value.domains, "other")
@@ -140,7 +144,7 @@ class FieldWriter:
 
     def stored_text(self, name: str, value: Thing) -> str:
         t, code = self.t, self.t.to_storable(value)
-        if single_form(code.type).kind == "bag" and (
+        if only_alternative(code.type).kind == "bag" and (
             self.fields.keys[name] or code.how[:1] != ("field",)
         ):
             raise t.types.retry_without_bags()
@@ -154,7 +158,7 @@ class FieldWriter:
 
     def default_value(self, type_: Type) -> TypedCode | None:
         """Return some value of a type that is the same in every state."""
-        t, form = self.t, single_form(type_)
+        t, form = self.t, only_alternative(type_)
         if nothing := frozenset(f for f in type_ if f.kind == "none"):
             return TypedCode("None", nothing)
         if form.kind == "label":
@@ -176,7 +180,7 @@ class FieldWriter:
             return self.stored_text(name, value)
         with t.nested_scope():
             for depth, domains in enumerate(self.fields.keys[name]):
-                if not isinstance(value, SymbolicFunction) or not t.same_values(
+                if not isinstance(value, SymbolicFunction) or not t.assume_equal_constant_sets(
                     value.domains, domains
                 ):
                     raise self.retry_without_map(name, depth)

@@ -39,7 +39,7 @@ from .types import (
     cannot_import,
     locate_errors,
     make_type,
-    reason_of,
+    short_error_message,
 )
 
 __all__ = ["ImportResult", "Omission", "import_as_text", "import_model"]
@@ -157,7 +157,7 @@ class _ModuleTranslator:
                     self.claims.add_property("invariant" * (claim in model.invariants), claim)
                     self.t.raise_deferred_errors()
             except TlaError as error:
-                lessons.left[claim.name] = reason_of(error)
+                lessons.left[claim.name] = short_error_message(error)
                 raise RetryTranslation from error
         if self.protocol.asserts and "Assert" not in lessons.left:
             self.claims.add_assertions(step)
@@ -167,7 +167,7 @@ class _ModuleTranslator:
             self.fairness.translate()
         except TlaError as error:
             if needed:
-                lessons.unfair = reason_of(error)
+                lessons.unfair = short_error_message(error)
                 raise RetryTranslation from error
             self.fairness.texts = []
             self.t.notes.add("The fairness is not carried over; no property here depends on it.")

@@ -35,7 +35,7 @@ from .types import (
     UnreachableCode,
     cannot_import,
     make_type,
-    single_form,
+    only_alternative,
 )
 
 __all__ = ["translate_operator", "translate_unchanged"]
@@ -191,7 +191,7 @@ def translate_size(t: BaseTranslator, of: Thing) -> TypedCode:
         if TypeForm("none", ()) in code.type
         else t.expect_family(code, "set", "seq")
     )
-    form = single_form(code.type)
+    form = only_alternative(code.type)
     if code.how[:1] == ("range",):
         difference = translate_arithmetic("-", ADD, t, code.how[2], code.how[1])
         return TypedCode(f"max({add_constant(difference, 1).text}, 0)", INT)

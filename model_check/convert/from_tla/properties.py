@@ -29,7 +29,7 @@ from .code import TRUE, TypedCode, make_junction, make_not
 from .protocol import ProtocolWriter
 from .sets import Comprehension
 from .statements import reachability_condition
-from .types import BOOL, UnreachableCode, cannot_import, single_form
+from .types import BOOL, UnreachableCode, cannot_import, only_alternative
 
 __all__ = ["PropertyMethod", "PropertyTranslator"]
 
@@ -381,7 +381,7 @@ class PropertyTranslator:
 
 
 def can_be_parameters(around: FormulaContext) -> bool:
-    return all(single_form(x.type).kind in ("sort", "label", "bool") for x, _ in around.loops)
+    return all(only_alternative(x.type).kind in ("sort", "label", "bool") for x, _ in around.loops)
 
 
 def negate(e: s.Expr) -> s.Expr:

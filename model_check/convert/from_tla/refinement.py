@@ -107,7 +107,9 @@ def add_refinement(
         text = store.whole_value_text(field, value)
         if (
             value.how[:1] == ("field",)
-            and t.fields.signature(value.how[1][5:], t) == abstract.fields.signature(field, t) != ""
+            and t.fields.representation_key(value.how[1][5:], t)
+            == abstract.fields.representation_key(field, t)
+            != ""
         ):
             text = value.how[1]
         given.append(f"{field}={text}")

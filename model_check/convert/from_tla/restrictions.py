@@ -61,7 +61,7 @@ class Restrictions:
             meaning, inside = self.levels.resolve_name(e, scope)
             if name := self.names.get(id(inside.find(e.name))):
                 return name
-            if (inner := body_of(meaning)) is None:
+            if (inner := definition_body_and_scope(meaning)) is None:
                 break
             e, scope = inner
         return None
@@ -78,7 +78,7 @@ class Restrictions:
                     meaning, inside = self.levels.resolve_name(part, around)
                     if name := self.names.get(id(inside.find(part.name))):
                         yield name
-                    if id(meaning) not in seen and (body := body_of(meaning)):
+                    if id(meaning) not in seen and (body := definition_body_and_scope(meaning)):
                         seen.add(id(meaning))
                         waiting.append(body)
             inner = (
@@ -133,7 +133,7 @@ class Restrictions:
         return body.bound.domain is None and bool(known and isinstance(known[0], ModelValue))
 
 
-def body_of(meaning: Meaning | None) -> Formula | None:
+def definition_body_and_scope(meaning: Meaning | None) -> Formula | None:
     if isinstance(meaning, Substitution):
         return meaning.expression, meaning.scope
     if isinstance(meaning, DefinedOperator) and not isinstance(meaning.definition.body, s.Instance):

@@ -32,7 +32,7 @@ from .types import (
     cannot_import,
     is_incomplete,
     make_type,
-    single_form,
+    only_alternative,
     type_family,
 )
 
@@ -144,12 +144,12 @@ class Comprehension:
         over, places = t.domain(shape), t.domain_as_range(shape)
         if not t.element_type(over):
             return t.make_tuple([])
-        if (form := single_form(t.element_type(over))).kind == "sort" and type(
+        if (form := only_alternative(t.element_type(over))).kind == "sort" and type(
             form.of.members[0]
         ) is int:
             raise t.types.retry_without_sort(form.of)
         if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
-            t.relies_on(over)
+            t.record_constant_dependence(over)
             entries = {
                 k: self.iterate_over(f"{name}_{k}", e.range, scope) for k in sort_values(over.value)
             }
@@ -169,7 +169,7 @@ class Comprehension:
 
     def as_storable(self, over: TypedCode) -> TypedCode:
         """Convert a set so that its elements can be stored."""
-        form = single_form(self.t.element_type(over))
+        form = only_alternative(self.t.element_type(over))
         return self.t.to_storable(over) if form.kind == "sort" and form.of.base else over
 
     def iterate_over_subsets(self, name: str, of: TypedCode) -> TypedCode:
@@ -177,7 +177,9 @@ class Comprehension:
         element, sort = t.element_type(of), None
         if not element:
             return t.make_set([])
-        if (form := single_form(element)).kind == "sort" and len(form.of.members) <= MOST_CHOICES:
+        if (form := only_alternative(element)).kind == "sort" and len(
+            form.of.members
+        ) <= MOST_CHOICES:
             sort = t.types.declare_sort(
                 f"{t.types.annotation(element)}Set", Subsets(frozenset(form.of.members)).force()
             )
@@ -254,7 +256,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
     match inner:
         case s.Apply("\\cup", parts):
             if is_optional(t, x):
-                return optional_in_union(t, parts, around, t.to_code(x))
+                return optional_value_membership(t, parts, around, t.to_code(x))
             return t.short_circuit(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
@@ -265,7 +267,9 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             ]
             return t.short_circuit("and", tests)
         case s.Apply("SUBSET", (of,)):
-            return guard_by_family(t, x, "set", lambda y: translate_subset(t, y, of, around))
+            return make_typed_membership_test(
+                t, x, "set", lambda y: translate_subset(t, y, of, around)
+            )
         case s.Apply("\\cap", parts):
             return t.short_circuit(
                 "and", [partial(translate_membership, t, part, around, x) for part in parts]
@@ -288,21 +292,25 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         case s.Apply("Seq", (of,)) if isinstance(
             t.levels.resolve_name(inner, around)[0], BuiltInOperator
         ):
-            return guard_by_family(t, x, "seq", partial(sequence_membership, t, of, around))
+            return make_typed_membership_test(
+                t, x, "seq", partial(sequence_membership, t, of, around)
+            )
         case s.Apply("\\X", parts):
-            return guard_by_family(t, x, "seq", partial(product_membership, t, parts, around))
+            return make_typed_membership_test(
+                t, x, "seq", partial(product_membership, t, parts, around)
+            )
         case s.FunctionSet():
             test = partial(function_set_membership, t, inner, around)
             return (
                 test(x)
                 if isinstance(x, SymbolicFunction) or t.record_classes(x)
-                else guard_by_family(t, x, "seq", test)
+                else make_typed_membership_test(t, x, "seq", test)
             )
         case s.RecordSet(fields):
             return record_set_membership(t, dict(fields), around, t.to_code(x))
         case s.Apply("BOOLEAN"):
-            return guard_by_family(t, x, "bool", lambda _: TRUE)
-        case s.Apply("STRING") if single_form((code := t.to_code(x)).type).kind == "label":
+            return make_typed_membership_test(t, x, "bool", lambda _: TRUE)
+        case s.Apply("STRING") if only_alternative((code := t.to_code(x)).type).kind == "label":
             members = t.types.members(code.type) or ()
             return t.make_membership(
                 x, t.make_set([t.enum_member(m) for m in members if isinstance(m, str)])
@@ -314,7 +322,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
     if isinstance(known := t.constant_value(e, scope), Integers):
         t.narrowing.fix_constants(e, scope)
         natural = known.low == 0
-        return guard_by_family(
+        return make_typed_membership_test(
             t,
             x,
             "int",
@@ -331,7 +339,7 @@ def is_optional(t: BaseTranslator, x: Thing) -> bool:
     return isinstance(x, TypedCode) and any(form.kind == "none" for form in t.to_code(x).type)
 
 
-def optional_in_union(
+def optional_value_membership(
     t: BaseTranslator, parts: Sequence[s.Expr], scope: Scope, x: TypedCode
 ) -> TypedCode:
     """Test whether an optional value is in a union; TRUE if it is, whether None or not."""
@@ -361,7 +369,7 @@ def is_symbolic_set(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
             return False
 
 
-def guard_by_family(
+def make_typed_membership_test(
     t: BaseTranslator, x: Thing, kind: str, test: Callable[[TypedCode], TypedCode]
 ) -> TypedCode:
     """Build the test that a value belongs to a type family and passes ``test``."""
@@ -374,10 +382,10 @@ def guard_by_family(
             return kind == ("set" if form.of.base else type(form.of.members[0]).__name__)
         return kind == (
             "seq" if form.kind == "bag" else type_family(form)
-        ) or form == t.types.find_box(code.type, kind)
+        ) or form == t.types.find_wrapper_record(code.type, kind)
 
     there = t.type_test(code, filter(is_in_family, code.type))
-    if kind == "int" and (numbers := t.types.numeric_members(single_form(code.type))):
+    if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
     return t.short_circuit("and", [lambda: there, lambda: test(t.expect_family(code, kind))])
 
@@ -388,30 +396,30 @@ def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scop
 
 def sequence_membership(t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode) -> TypedCode:
     """Build the test that a function has the domain ``1..n`` and its values in a set."""
-    form = single_form(f.type)
+    form = only_alternative(f.type)
     if form.low != 1 or (form.kind == "fun" and t.types.join(form.of[0]) != INT):
-        return make_comparison(length(f), "==", int_literal(0))
+        return make_comparison(length_of_sequence(f), "==", int_literal(0))
     if form.kind != "fun":
         return translate_subset(t, t.expect_sequence(f), of, scope)
-    domain = t.make_equality(t.domain(f), t.make_range(int_literal(1), length(f)))
+    domain = t.make_equality(t.domain(f), t.make_range(int_literal(1), length_of_sequence(f)))
     return make_junction("and", [domain, translate_subset(t, t.expect_sequence(f), of, scope)])
 
 
-def length(f: TypedCode) -> TypedCode:
+def length_of_sequence(f: TypedCode) -> TypedCode:
     return TypedCode(f"len({f.text})", INT)
 
 
 def product_membership(
     t: BaseTranslator, factors: Sequence[s.Expr], scope: Scope, f: TypedCode
 ) -> TypedCode:
-    form, count = single_form(f.type), len(factors)
+    form, count = only_alternative(f.type), len(factors)
 
     def has_domain() -> TypedCode:
         if form.kind == "tuple":
             return TRUE if len(form.of) == count else FALSE
         if form.kind == "seq":
             return (
-                make_comparison(length(f), "==", int_literal(count))
+                make_comparison(length_of_sequence(f), "==", int_literal(count))
                 if form.of and form.low == 1
                 else FALSE
             )
@@ -437,7 +445,7 @@ def function_set_membership(
         same = [
             t.make_equality(a, b)
             for a, b in pairs
-            if a.value is None or not t.same_values([a], [b])
+            if a.value is None or not t.assume_equal_constant_sets([a], [b])
         ]
         return make_junction(
             "and",
@@ -484,8 +492,8 @@ def record_set_membership(
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records
     ]
-    if any(f.kind == "fun" and single_form(f.of[0]).kind == "label" for f in x.type):
+    if any(f.kind == "fun" and only_alternative(f.of[0]).kind == "label" for f in x.type):
         ways.append(
-            partial(guard_by_family, t, x, "seq", pairs_membership)
+            partial(make_typed_membership_test, t, x, "seq", pairs_membership)
         )  # a function of strings
     return t.short_circuit("or", ways)

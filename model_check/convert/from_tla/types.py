@@ -36,8 +36,8 @@ __all__ = [
     "is_incomplete",
     "locate_errors",
     "make_type",
-    "reason_of",
-    "single_form",
+    "only_alternative",
+    "short_error_message",
     "type_family",
 ]  # fmt: skip
 
@@ -81,7 +81,7 @@ def cannot_import(what: str) -> TlaError:
     return unsupported_construct(f"{what}, for a specification with types,", advice)
 
 
-def reason_of(error: TlaError) -> str:
+def short_error_message(error: TlaError) -> str:
     return error.message.partition(", for a spec")[0]
 
 
@@ -118,7 +118,7 @@ def is_assignable(a: Type, b: Type, *, exactly: bool = False) -> bool:
     return a <= b or all(any(is_form_assignable(f, g) for g in b) for f in a)
 
 
-def single_form(type_: Type) -> TypeForm:
+def only_alternative(type_: Type) -> TypeForm:
     return next(iter(type_)) if len(type_) == 1 else TypeForm("several")
 
 
@@ -238,12 +238,12 @@ class TypeInference:
         self.lessons.no_bags = True
         return RetryTranslation()
 
-    def find_box(self, type_: Type, kind: object) -> TypeForm | None:
+    def find_wrapper_record(self, type_: Type, kind: object) -> TypeForm | None:
         return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
 
     def members(self, type_: Type) -> list[Value] | None:
         """List all values of a sort or an enumeration."""
-        form = single_form(type_)
+        form = only_alternative(type_)
         if form.kind == "label":
             return sort_values(self.enumeration_of(form.of))
         return form.of.members if form.kind == "sort" else None

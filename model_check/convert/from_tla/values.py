@@ -41,7 +41,7 @@ from .types import (
     cannot_import,
     is_assignable,
     make_type,
-    single_form,
+    only_alternative,
     type_family,
 )
 
@@ -117,7 +117,7 @@ class ValueBuilder(TranslationContext):
             return self.to_code(thing.how[1])
         over = self.domain_as_range(thing)
         if over is None:
-            of = single_form(self.element_type(thing.domains[0]))
+            of = only_alternative(self.element_type(thing.domains[0]))
             if of.kind == "sort" and type(of.of.members[0]) is int:
                 raise self.types.retry_without_sort(of.of)
             return self.function_as_pairs(thing)
@@ -149,7 +149,7 @@ class ValueBuilder(TranslationContext):
                 return self.make_tuple([])
         text = f"{pair.text} {loops}" if loops else f"{{{pair.text}}}"
         return TypedCode(
-            f"frozenset({text})", make_type("fun", single_form(pair.type).of), how=entries
+            f"frozenset({text})", make_type("fun", only_alternative(pair.type).of), how=entries
         )
 
     def iterate_product(self, overs: Sequence[TypedCode], name: str) -> tuple[TypedCode, str]:
@@ -164,7 +164,7 @@ class ValueBuilder(TranslationContext):
 
     def iterate_pairs(self, f: TypedCode) -> tuple[TypedCode, TypedCode, str]:
         """Return a key and a value of a set of pairs, and the loop that produces them."""
-        k, v = map(self.declare_local, "kv", map(self.types.join, single_form(f.type).of))
+        k, v = map(self.declare_local, "kv", map(self.types.join, only_alternative(f.type).of))
         return k, v, f"for {k.text}, {v.text} in {f.as_operand(OR)}"
 
     def domain_as_range(self, table: SymbolicFunction) -> TypedCode | None:
@@ -173,21 +173,21 @@ class ValueBuilder(TranslationContext):
         if more or self.element_type(over) != INT:
             return None
         if over.how[:1] == ("range",) and over.how[1].value is not None:
-            self.relies_on(over.how[1])
+            self.record_constant_dependence(over.how[1])
             return over
         if (
             over.value
             and all(type(x) is int for x in over.value)
             and len(over.value) == max(over.value) - min(over.value) + 1
         ):
-            self.relies_on(over)
+            self.record_constant_dependence(over)
             return self.make_range(int_literal(min(over.value)), int_literal(max(over.value)))
         return None
 
     def to_storable(self, thing: Thing) -> TypedCode:
         """Convert to a value that can be stored and compared."""
         code = self.to_code(thing)
-        form = single_form(code.type)
+        form = only_alternative(code.type)
         if not code.loose and not (form.kind == "sort" and form.of.base):
             return code
         with self.nested_scope():
@@ -233,7 +233,9 @@ class ValueBuilder(TranslationContext):
         types = self.types
         fields = {name: self.to_storable(x) for name, x in things.items()}
         name = next((n for n in TAGS if n in fields and n not in types.lessons.no_tags), None)
-        if name and (fields[name].value is None or single_form(fields[name].type).kind != "label"):
+        if name and (
+            fields[name].value is None or only_alternative(fields[name].type).kind != "label"
+        ):
             types.lessons.no_tags.add(name)
             raise RetryTranslation
         tag = (name, fields[name].value) if name else None
@@ -300,14 +302,14 @@ class ValueBuilder(TranslationContext):
     def expect_family(self, thing: Thing, *kinds: str) -> TypedCode:
         """Cast a value to one of these type families, by default a Boolean or a set."""
         code, kinds = self.to_code(thing), kinds or ("bool", "set")
-        if "int" in kinds and self.types.numeric_members(single_form(code.type)):
+        if "int" in kinds and self.types.numeric_members(only_alternative(code.type)):
             return self.convert_enum_number(code, INT)
         code = self.unbox(code, *kinds)
         if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
             self.spelling |= (
                 "seq" in kinds
-                and isinstance(single_form(code.type).of, str)
-                and single_form(code.type).kind == "label"
+                and isinstance(only_alternative(code.type).of, str)
+                and only_alternative(code.type).kind == "label"
             )
             raise UnreachableCode  # the type has yet to be widened to such values
         return code
@@ -323,7 +325,7 @@ class ValueBuilder(TranslationContext):
             self.types.lessons.no_nones.add(())
             raise RetryTranslation
         code = self.expect_family(code, "seq")
-        form = single_form(code.type)
+        form = only_alternative(code.type)
         if form.kind == "fun":
             places = self.make_range(int_literal(1), TypedCode(f"len({code.text})", INT))
             return self.to_code(SymbolicFunction((places,), partial(self.read_entry, code)))
@@ -332,7 +334,7 @@ class ValueBuilder(TranslationContext):
         return self.convert_to(code, make_type("seq", self.types.join(*form.of)))
 
     def element_type(self, code: TypedCode) -> Type:
-        form = single_form(code.type)
+        form = only_alternative(code.type)
         if form.kind == "sort" and form.of.base:
             return make_type("sort", form.of.base)
         if form.kind not in ("set", "seq"):
@@ -396,7 +398,7 @@ class ValueBuilder(TranslationContext):
             return self.read_entry(f.how[1], self.expect_integer(key))
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
             return self.to_code(f.how[3])
-        if self.record_classes(f) and single_form(key.type).kind != "int":
+        if self.record_classes(f) and only_alternative(key.type).kind != "int":
             if isinstance(key.value, str):
                 return self.read_field(f, key.value)
             return self.dispatch_on_class(
@@ -406,7 +408,7 @@ class ValueBuilder(TranslationContext):
                 ).entry(key),
             )
         f = self.expect_family(f, "seq")
-        form = single_form(f.type)
+        form = only_alternative(f.type)
         if form.kind == "bag":
             return TypedCode(f"{self.domain(f).text}.count({self.to_storable(key).text})", INT)
         if form.kind == "fun":
@@ -442,10 +444,10 @@ class ValueBuilder(TranslationContext):
                     key, loops = self.iterate_product(f.domains, "k")
                 return TypedCode(f"frozenset({key.text} {loops})", make_type("set", key.type))
             return f.domains[0]
-        if single_form(f.type).kind == "bag":
+        if only_alternative(f.type).kind == "bag":
             if f.how[:1] != ("field",):
                 raise self.types.retry_without_bags()
-            return TypedCode(f.text, make_type("set", single_form(f.type).of), loose=True)
+            return TypedCode(f.text, make_type("set", only_alternative(f.type).of), loose=True)
         if self.record_classes(f):
             return self.dispatch_on_class(f, lambda _, names: self.literal(frozenset(names)))
         if f.type == EMPTY:
@@ -457,7 +459,7 @@ class ValueBuilder(TranslationContext):
                 f"frozenset({k.text} {loop})", make_type("set", k.type), how=("keys", f)
             )
         f = self.expect_sequence(f)
-        low = single_form(f.type).low
+        low = only_alternative(f.type).low
         return self.make_range(
             int_literal(low), add_constant(TypedCode(f"len({f.text})", INT), low - 1)
         )
@@ -501,19 +503,19 @@ class ValueBuilder(TranslationContext):
                 return self.type_test(
                     one.how[1], [f for f, x in one.how[2].items() if x == other.value]
                 )
-            if single_form(other.type).kind == "none":
+            if only_alternative(other.type).kind == "none":
                 return self.type_test(one, other.type)
-            if other.how in (("set",), ("tuple",)) and single_form(one.type).kind in (
+            if other.how in (("set",), ("tuple",)) and only_alternative(one.type).kind in (
                 "set",
                 "seq",
                 "fun",
             ):
                 empty = make_comparison(TypedCode(f"len({one.text})", INT), "==", int_literal(0))
-                return empty if single_form(one.type).of else TRUE
+                return empty if only_alternative(one.type).of else TRUE
             if one.type == BOOL and (other is TRUE or other is FALSE):
                 return one if other is TRUE else make_not(one)
         a, b = self.to_storable(a), self.to_storable(b)
-        one_form, other_form = single_form(a.type), single_form(b.type)
+        one_form, other_form = only_alternative(a.type), only_alternative(b.type)
         if one_form.kind == other_form.kind == "tuple" and self.types.join(
             a.type
         ) != self.types.join(b.type):
@@ -547,7 +549,9 @@ class ValueBuilder(TranslationContext):
                 k, _, loop = self.iterate_pairs(over.how[1])
                 same = self.make_equality(k, x)
             return same if same is FALSE else TypedCode(f"any({same.text} {loop})", BOOL)
-        if (box := self.types.find_box(x.type, kind := type_family(single_form(of)))) is not None:
+        if (
+            box := self.types.find_wrapper_record(x.type, kind := type_family(only_alternative(of)))
+        ) is not None:
             return self.short_circuit(
                 "and",
                 [
@@ -556,7 +560,10 @@ class ValueBuilder(TranslationContext):
                 ],
             )
         if over.how[:1] == ("set",):
-            labels = single_form(x.type).kind == single_form(of).kind == "label" and x.value is None
+            labels = (
+                only_alternative(x.type).kind == only_alternative(of).kind == "label"
+                and x.value is None
+            )
             if labels and len(over.how) > 2 and x.how[:1] != ("tag",):
                 self.types.join(x.type, of)
                 return make_comparison(
@@ -566,7 +573,7 @@ class ValueBuilder(TranslationContext):
                 "or", [partial(self.make_equality, x, item) for item in over.how[1:]]
             )
         x = self.to_storable(x)
-        if single_form(of).kind == "sort" and single_form(of).of.base:
+        if only_alternative(of).kind == "sort" and only_alternative(of).of.base:
             over = self.to_storable(over)
             of = self.element_type(over)
         both = self.types.join(x.type, of)
@@ -622,10 +629,10 @@ class ValueBuilder(TranslationContext):
                 ),
                 ("put", f, key, new),
             )
-        if self.record_classes(f) and single_form(key.type).kind != "int":
+        if self.record_classes(f) and only_alternative(key.type).kind != "int":
             return self.dispatch_on_class(f, partial(self.update_field, key, new))
         f = self.expect_family(f, "seq")
-        form = single_form(f.type)
+        form = only_alternative(f.type)
         if form.kind == "bag":
             raise self.types.retry_without_bags()
         if form.kind == "fun":
@@ -636,7 +643,7 @@ class ValueBuilder(TranslationContext):
                 )
             return TypedCode(
                 f"frozenset({pair.text} {loop})",
-                make_type("fun", single_form(pair.type).of),
+                make_type("fun", only_alternative(pair.type).of),
                 how=("put", f, key, new),
             )
         if f.type == EMPTY:
@@ -652,9 +659,9 @@ class ValueBuilder(TranslationContext):
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
             f = self.to_code(f.how[1])
         type_ = self.types.join(f.type, make_type("seq", item.type, form.low))
-        whole, item = self.convert_to(f, type_), self.convert_to(item, single_form(type_).of)
+        whole, item = self.convert_to(f, type_), self.convert_to(item, only_alternative(type_).of)
         if (which := ("replaced", type_)) not in self.helpers:
-            given = {"items": type_, "i": INT, "new": single_form(type_).of}
+            given = {"items": type_, "i": INT, "new": only_alternative(type_).of}
             lines = ["return tuple(new if j == i else items[j] for j in range(len(items)))"]
             self.helpers[which] = HelperMethod(self.declare_member("replaced"), given, type_, lines)
         text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"

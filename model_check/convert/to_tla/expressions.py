@@ -274,7 +274,7 @@ class ExpressionWriter:
             case n.All(of):
                 return self.write_sort(of)
             case n.Range(low, high):
-                return f"({self.write(low, scope)}..{self.less_one(high, scope)})"
+                return f"({self.write(low, scope)}..{self.minus_one(high, scope)})"
             case n.Of(collection, record):
                 name = self.fresh_name("m", scope)
                 over = self.write_element_set(collection, scope)
@@ -353,7 +353,7 @@ class ExpressionWriter:
             return str(index.value + 1)
         return f"{self.write(index, scope)} + 1"
 
-    def less_one(self, index: n.Expr, scope: Scope) -> str:
+    def minus_one(self, index: n.Expr, scope: Scope) -> str:
         if isinstance(index, n.Literal) and isinstance(index.value, int):
             return str(index.value - 1)
         return f"({self.write(index, scope)} - 1)"

@@ -107,7 +107,7 @@ class _Exporter:
         rest = [*constants, *self.used_definitions(functions, "\n".join(rest)), *rest]
         helpers = [line for h in HELPERS if h in self.writer.used for line in [*HELPERS[h], ""]]
         declared = [*self.names.sorts.values(), *self.names.constants.values()]
-        declared += [*self.elements, *([NOTHING] if self.mentions(NOTHING, rest) else [])]
+        declared += [*self.elements, *([NOTHING] if self.text_contains_word(NOTHING, rest) else [])]
         variables = [f.name for f in self.spec.fields]
         head = f" MODULE {self.name} "
         dashes = "-" * max(4, (WIDTH - len(head)) // 2)
@@ -137,7 +137,7 @@ class _Exporter:
             self.abstract,
         )
 
-    def mentions(self, word: str, lines: list[str]) -> bool:
+    def text_contains_word(self, word: str, lines: list[str]) -> bool:
         return re.search(rf"\b{re.escape(word)}\b", "\n".join(lines)) is not None
 
     def required_modules(self, lines: list[str]) -> list[str]:

@@ -20,7 +20,7 @@ from ...backends.fol import terms as t
 from ...backends.fol.opaque import abstract_shared_subformulas
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
-from ...backends.fol.solver import BY_RELEVANCE, keep_freed_memory
+from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming
 from ...backends.fol.terms import BOOL, Function, Term
 from ...backends.fol.triggers import mark_goal_lookups, split_quantifier_prefix
 from ..queries import Query
@@ -384,7 +384,7 @@ def _global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
 
 def _ask_z3_for_proof(text: str, resources: int, seed: int, *, models: bool) -> Any:
     """Z3's proof that the formulas are contradictory, or None."""
-    keep_freed_memory()
+    disable_malloc_trimming()
     arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
     # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
     with _global_z3_options({"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}):

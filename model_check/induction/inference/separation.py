@@ -23,7 +23,7 @@ from typing import Any
 from ....spec.lang.classes import dataclass
 from ...ir.sorts import Sort, is_ordered
 from ...native.kernels import kernel_text
-from ...native.machine.runtime import Code, Compiled
+from ...native.machine.runtime import Code, CompiledProgram
 from .bit_parallel import Cone
 from .instance import Instance
 from .lemma import Constraint, Lemma, Literal
@@ -44,7 +44,7 @@ Memory = Any
 @cache
 def native_kernel() -> Code:
     """Compile the kernel, or load it from the cache."""
-    return Compiled(kernel_text("hitting_set"), exported=FUNCTIONS, quick=False)
+    return CompiledProgram(kernel_text("hitting_set"), exported=FUNCTIONS, quick=False)
 
 
 @dataclass(slots=True)

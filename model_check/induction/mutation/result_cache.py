@@ -21,17 +21,17 @@ class CachingClassifier:
     """Classifies mutants, reusing cached results."""
 
     def __init__(
-        self, judge: MutantClassifier, settings: ProverSettings, *, enabled: bool = True
+        self, classifier: MutantClassifier, settings: ProverSettings, *, enabled: bool = True
     ) -> None:
-        self._judge = judge
+        self._classifier = classifier
         self._kept = JsonCache("mutants", MutantResult, enabled=enabled and bool(source_digest()))
-        models = (*judge.models, *judge.larger, *judge.finite_models)
+        models = (*classifier.models, *classifier.larger, *classifier.finite_models)
         self._common = [
             "mutant 2",
             source_digest(),
             z3_version(),
-            repr(judge.effort),
-            repr((settings.resources, settings.solver, judge.induction.solver)),
+            repr(classifier.effort),
+            repr((settings.resources, settings.solver, classifier.induction.solver)),
             *(repr((m.name, universe_key(m), m.lengths, m.integers)) for m in models),
         ]
 
@@ -40,8 +40,8 @@ class CachingClassifier:
         c = mutant.conditions
         claims = (c.invariants, c.steps, c.assumptions, c.goals, sorted(c.proof.lemmas.items()))
         name = key([*self._common, mutant.kind.value, mutant.place, repr(c.spec), repr(claims)])
-        judged = self._kept.get(name)
-        if judged is None:
-            judged = self._judge.classify(mutant)
-            self._kept.put(name, judged)
-        return judged
+        classified = self._kept.get(name)
+        if classified is None:
+            classified = self._classifier.classify(mutant)
+            self._kept.put(name, classified)
+        return classified

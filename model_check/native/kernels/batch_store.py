@@ -2,8 +2,8 @@
 
 A state is stored as a *row* of HASH words. Its first KEY_WORDS words are the key, which alone is
 hashed and compared; the rest is carried along. Every new state is first a candidate, as in
-:mod:`.disk`: the successor generator checks many of them at once, and ``admit_checked`` then counts
-them in the order in which they were found.
+:mod:`.disk`: the successor generator checks many of them at once, and ``admit_checked_candidates``
+then counts them in the order in which they were found.
 """
 
 from __future__ import annotations
@@ -58,13 +58,13 @@ if TYPE_CHECKING:
     from .intrinsics import ctz, equal, ld, ld8, ld32, prefetch, sto, sto32, transfer
 
 
-def credited_action(actions: Memory, i: int) -> int:
+def discovering_action(actions: Memory, i: int) -> int:
     """Return the action that discovered state ``i`` of the level being built. It takes half a word,
     because a module can have any number of actions."""
     return ld32(actions, i)
 
 
-def credit_action(actions: Memory, i: int, a: int) -> int:
+def set_discovering_action(actions: Memory, i: int, a: int) -> int:
     """Record the action that discovered state ``i`` of the level being built."""
     return sto32(actions, i, a)
 
@@ -150,15 +150,15 @@ def insert_batch(
                 n = count
                 count = count + 1
                 store_key(records, k, keys, n, extra, fresh)
-                credit_action(actions, n + shift, a)
+                set_discovering_action(actions, n + shift, a)
                 sto32(parents, n, ld(records, k + HASH + 1) & LOW_HALF)
                 insert_number(table, size, h, n)
-            elif (n >= fresh) & (a < credited_action(actions, max(n, fresh) + shift)):
+            elif (n >= fresh) & (a < discovering_action(actions, max(n, fresh) + shift)):
                 if n < ld(meta, SETTLED) and ld32(parents, n) >= 0:
-                    o = 2 * NA + credited_action(actions, n + shift)
+                    o = 2 * NA + discovering_action(actions, n + shift)
                     sto(counts, o, ld(counts, o) - 1)
                     sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
-                credit_action(actions, n + shift, a)
+                set_discovering_action(actions, n + shift, a)
             sto(records, k + HASH, n)
         k = k + R
     return sto(meta, COUNT, count)
@@ -196,7 +196,7 @@ def locate_records(
     return 0
 
 
-def admit_checked(
+def admit_checked_candidates(
     parents: Memory, actions: Memory, meta: Memory, counts: Memory, verdicts: Memory, total: int
 ) -> int:
     """Count the next ``total`` candidates, each of which has one byte in ``verdicts``, and return
@@ -218,7 +218,7 @@ def admit_checked(
                 sto(meta, SOURCE, ld32(parents, n))
                 break
             inside = inside + 1
-            a = 2 * NA + credited_action(actions, n + shift)
+            a = 2 * NA + discovering_action(actions, n + shift)
             sto(counts, a, ld(counts, a) + 1)
         else:
             sto32(parents, n, ld32(parents, n) - 2147483648)
@@ -228,7 +228,7 @@ def admit_checked(
     return status
 
 
-def takes_new_action(counts: Memory, batch_counts: Memory, total: int) -> int:
+def has_first_step_of_an_action(counts: Memory, batch_counts: Memory, total: int) -> int:
     """Test whether a batch has the first step of one of ``total`` actions."""
     a = 0
     while a < total:
@@ -262,7 +262,7 @@ def expand_thin_levels(
         total = call_hook(ld(hooks, HOOK_EXPAND), context, keys, parents, first, end)
         if total < 0 or total > MOST_VERDICTS or end + total > ld(meta, ROOM):
             break
-        if takes_new_action(counts, batch_counts, ld(hooks, HOOK_ACTIONS)):
+        if has_first_step_of_an_action(counts, batch_counts, ld(hooks, HOOK_ACTIONS)):
             break
         insert_batch(keys, parents, actions, table, meta, counts, records, total, 0, extra, tmp)
         add_step_counts(counts, batch_counts, ld(hooks, HOOK_ACTIONS), 1)
@@ -271,7 +271,7 @@ def expand_thin_levels(
             call_hook(ld(hooks, HOOK_INSERTED), context, keys, total, first, end)
         total = ld(meta, COUNT) - end
         call_hook(ld(hooks, HOOK_CHECK), context, keys, end, total, verdicts)
-        if admit_checked(parents, actions, meta, counts, verdicts, total) != IS_EDGE:
+        if admit_checked_candidates(parents, actions, meta, counts, verdicts, total) != IS_EDGE:
             break
         if not start_thin_level(meta):
             break
@@ -288,13 +288,13 @@ def drop_duplicates(keys: Memory, parents: Memory, actions: Memory, meta: Memory
             if n < x:
                 transfer(keys, x * HASH, keys, n * HASH, HASH)
                 sto32(parents, n, ld32(parents, x))
-                credit_action(actions, n + shift, credited_action(actions, x + shift))
+                set_discovering_action(actions, n + shift, discovering_action(actions, x + shift))
             n = n + 1
         x = x + 1
     return sto(meta, COUNT, n)
 
 
-def match_rows(
+def find_wanted_keys(
     rows: Memory,
     total: int,
     first: int,

@@ -3,8 +3,8 @@
 Once a shard has states on disk, a successor that is not in memory may still be one of them. It is
 stored as a *candidate*: it has a number, but is neither checked nor counted. Periodically, and at
 the end of each level at the latest, all keys on disk are read sequentially, and the candidates
-found among them are struck out (``strike_duplicates``): their parent becomes DUPLICATE. The other
-candidates are new. They are compacted, checked and counted as if they had just been found
+found among them are marked (``mark_duplicates_of_disk_states``): their parent becomes DUPLICATE.
+The other candidates are new. They are compacted, checked and counted as if they had just been found
 (``admit_candidates``).
 
 So no result depends on what is in memory: a state is still identified by its whole key, and its
@@ -52,12 +52,12 @@ if TYPE_CHECKING:
     from .intrinsics import ld, ld8, ld32, prefetch, st8, sto, sto32
 
 
-def credited_action(actions: Memory, i: int) -> int:
+def discovering_action(actions: Memory, i: int) -> int:
     """Return the action that discovered state ``i`` of the level being built."""
     return ld8(actions, i)
 
 
-def credit_action(actions: Memory, i: int, a: int) -> int:
+def set_discovering_action(actions: Memory, i: int, a: int) -> int:
     """Record the action that discovered state ``i`` of the level being built."""
     return st8(actions, i, a)
 
@@ -73,7 +73,7 @@ def mark_candidates(keys: Memory, bits: Memory, bit_count: int, meta: Memory, tm
     return 0
 
 
-def strike_duplicates(
+def mark_duplicates_of_disk_states(
     disk_keys: Memory,
     disk_parents: Memory,
     first_place: int,
@@ -122,10 +122,10 @@ def strike_duplicates(
             n = find_state(keys, parents, extra, table, size, tmp, KEY, h)
             if n >= settled:
                 if first_place >= 0:
-                    a = credited_action(actions, n + shift)
-                    o = credited_action(actions, first_place + j)
+                    a = discovering_action(actions, n + shift)
+                    o = discovering_action(actions, first_place + j)
                     if a < o:
-                        credit_action(actions, first_place + j, a)
+                        set_discovering_action(actions, first_place + j, a)
                         if ld32(disk_parents, j) >= 0:
                             sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
                             sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)

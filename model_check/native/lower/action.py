@@ -41,7 +41,7 @@ from .value_access import (
     split_set_by_class,
     value_from_lanes,
 )
-from .values import MapValue, RuntimeValue, Scan, StaticValue, Val, tabulate
+from .values import ConstantLoopVariable, MapValue, RuntimeValue, StaticValue, Val, tabulate
 
 __all__ = ["StepTestWriter", "SuccessorWriter"]
 
@@ -165,7 +165,7 @@ class SuccessorWriter(ExpressionWriter):
             case n.Choose():
                 self.write_choice(s, rest, done)
             case n.Let():
-                value = self.name_large_parts(self.lower_expression(s.value))
+                value = self.assign_large_parts_to_locals(self.lower_expression(s.value))
                 self.env = {**self.env, s.name: value}
                 self.write_statements(rest, done)
             case n.Assign():
@@ -200,7 +200,7 @@ class SuccessorWriter(ExpressionWriter):
         if v is old:
             return v
         made = coerce(self, v, shape)
-        return self.name_large_parts(made)
+        return self.assign_large_parts_to_locals(made)
 
     def write_choice(self, s: n.Choose, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write one step for each element of the domain that has the chosen variable's sort."""
@@ -279,7 +279,7 @@ class SuccessorWriter(ExpressionWriter):
                 self.facts = facts
             return
         for mask in self.group_by_map_keys(s, rest, part, scan):
-            scan = Scan(self.fresh_name("i"), scan.domain)
+            scan = ConstantLoopVariable(self.fresh_name("i"), scan.domain)
             inside = tabulate(
                 part.element.sort,
                 (scan,),
@@ -290,7 +290,7 @@ class SuccessorWriter(ExpressionWriter):
             self.facts = facts
 
     def group_by_map_keys(
-        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: Scan
+        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: ConstantLoopVariable
     ) -> list[int]:
         """Return masks that group a lane's elements by the fields that the statements use as map
         keys."""
@@ -410,7 +410,9 @@ class SuccessorWriter(ExpressionWriter):
         """Select between two values. A large result is assigned to a local: the following code may
         be written in both arms of the next branch, and the text would double at each branch."""
         return (
-            a if a is b or a == b else self.name_large_parts(select_value(self, test, a, b), MERGED)
+            a
+            if a is b or a == b
+            else self.assign_large_parts_to_locals(select_value(self, test, a, b), MERGED)
         )
 
     def write_for_loop(self, s: n.Loop, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
@@ -666,7 +668,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
     return found
 
 
-def _scanned_element(scan: Scan, places: dict[Scan, int]) -> Value:
+def _scanned_element(scan: ConstantLoopVariable, places: dict[ConstantLoopVariable, int]) -> Value:
     """Return the element of a scan's domain at these loop positions."""
     return scan.domain[places[scan]]
 

@@ -114,7 +114,7 @@ class Bounds:
         None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
 
-    def create_own_place(self, kind: str, sort: Sort) -> str:
+    def add_place_for_computed_values(self, kind: str, sort: Sort) -> str:
         """Give the computed values of a sort their own place, and return its name."""
         self.capacity(f"{kind} {sort}")
         return self.place_of(kind, sort)

@@ -31,7 +31,7 @@ from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
 from .layout import Layout
 from .permutation import Permuter
-from .permutation_orders import swaps_for_all_orders, tour_of_group
+from .permutation_orders import generator_walk_through_group, swaps_for_all_orders
 from .signature import SignatureWriter
 from .terms import Name
 
@@ -49,12 +49,12 @@ NONE = "def canonical(st, s, tmp):\n    return 0"
 def has_unique_representatives(symmetry: SymmetryGroup | None) -> bool:
     """Test whether all states of an orbit are certain to yield the same representative."""
     for f in () if symmetry is None else symmetry.factors:
-        if f.blocks and f.order > _max_orders_tried(sum(len(b) - 1 for b in f.blocks)):
+        if f.blocks and f.order > _max_permutations_tried(sum(len(b) - 1 for b in f.blocks)):
             return False
     return True
 
 
-def _max_orders_tried(pairs: int) -> int:
+def _max_permutations_tried(pairs: int) -> int:
     return 1 if pairs > MOST_TIED else MOST_TRIED if pairs < 6 else FEWER_TRIED
 
 
@@ -116,7 +116,7 @@ class _FactorWriter:
         if factor.blocks:
             self.write_signature_sort(factor.sorts[0], factor.blocks)
         else:
-            generators, steps = tour_of_group(factor.members)
+            generators, steps = generator_walk_through_group(factor.members)
             self.add_permutation_function(generators)
             lines = self.load_state_lines()
             lines += [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
@@ -222,7 +222,7 @@ class _FactorWriter:
     ) -> tuple[tuple[int, ...], tuple[int, ...]]:
         """Return two tables: for each set of tied neighbours, where its sequence of swaps begins;
         and the sequences, each of which visits all orders and ends with -1."""
-        most = _max_orders_tried(pairs)
+        most = _max_permutations_tried(pairs)
         first = list(itertools.accumulate((len(b) - 1 for b in blocks), initial=0))
         starts: list[int] = []
         steps: list[int] = []

@@ -309,7 +309,7 @@ class FunctionWriter:
         yield
         self.repeats = before
 
-    def name_if_large(self, term: Term, limit: int = 2) -> Term:
+    def assign_to_local_if_large(self, term: Term, limit: int = 2) -> Term:
         """Return a small term itself, and assign a larger one to a local."""
         if t.term_size(term) <= limit:
             return term
@@ -322,10 +322,10 @@ class FunctionWriter:
         self.add_line(f"{name.text} = {t.to_source(term)}")
         return name
 
-    def name_large_parts(self, v: Val, limit: int = 2) -> Val:
+    def assign_large_parts_to_locals(self, v: Val, limit: int = 2) -> Val:
         """Assign the parts of a value that are larger than the limit to locals."""
-        named = partial(self.name_if_large, limit=limit)
-        whole = partial(self.name_large_parts, limit=limit)
+        named = partial(self.assign_to_local_if_large, limit=limit)
+        whole = partial(self.assign_large_parts_to_locals, limit=limit)
         match v:
             case RuntimeValue():
                 return RuntimeValue(v.shape, tuple(map(named, v.lanes)))

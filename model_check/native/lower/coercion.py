@@ -149,12 +149,12 @@ def coerce_int(f: FunctionWriter, v: Val, shape: IntShape, when: Term) -> Runtim
     if low < shape.low:
         if shape.place is None:
             raise InternalError("an int outside its interval")
-        term = f.name_if_large(term)
+        term = f.assign_to_local_if_large(term)
         f.require_bound("low", shape.place, t.less_equal(Const(shape.low), term), when)
     if high > shape.high:
         if shape.place is None:
             raise InternalError("an int outside its interval")
-        term = f.name_if_large(term)
+        term = f.assign_to_local_if_large(term)
         f.require_bound("high", shape.place, t.less_equal(term, Const(shape.high)), when)
     return RuntimeValue(shape, (term,))
 
@@ -203,11 +203,11 @@ def coerce_sequence(f: FunctionWriter, v: Val, shape: SeqShape, when: Term) -> R
     assert isinstance(v.shape, SeqShape)
     length, *rows = v.lanes
     if v.shape.room > shape.room:
-        length = f.name_if_large(length)
+        length = f.assign_to_local_if_large(length)
         f.require_bound("room", shape.place, t.less_equal(length, Const(shape.room)), when)
     if v.shape.of == shape.of:
         return _pad_or_truncate_lanes(shape, (length, *rows))
-    old = RuntimeValue(v.shape, tuple(map(f.name_if_large, (length, *rows))))
+    old = RuntimeValue(v.shape, tuple(map(f.assign_to_local_if_large, (length, *rows))))
     codes = []
     for i in range(min(shape.room, v.shape.room)):
         there = t.less(Const(i), old.lanes[0])
@@ -259,7 +259,7 @@ def add_filtered_elements(
     """Add the ``wanted`` elements of ``source`` to the set or bag ``start``, if ``when`` holds."""
     in_bits = isinstance(start.shape, BitSetShape) and not f.program.compact
     if in_bits or collection_capacity(source) <= FEW or f.needed is not None:
-        source = RuntimeValue(source.shape, tuple(map(f.name_if_large, source.lanes)))
+        source = RuntimeValue(source.shape, tuple(map(f.assign_to_local_if_large, source.lanes)))
         for x, there in unroll_collection(f, source, copies=True):
             f.program.charge_unroll_budget(1)
             start = with_element(f, start, x, t.conjunction((when, there, wanted(x))))
@@ -335,7 +335,7 @@ def insert_into_sorted_list(
     code = encode_element(shape, coerce(f, x, shape.of, when))
     codes = list_slots(shape, old.lanes)
     if isinstance(shape.sort, SetSort):
-        code = tuple(map(f.name_if_large, code))
+        code = tuple(map(f.assign_to_local_if_large, code))
         when = t.conjunction((when, *(t.negation(are_codes_equal(here, code)) for here in codes)))
     new = tuple(map(f.assign_to_local, code_or_zeros(when, code)))
     lanes: list[Term] = []
@@ -343,7 +343,7 @@ def insert_into_sorted_list(
         lanes += max_code(f, here, min_code(f, new, codes[i - 1]) if i else new)
     fits = t.disjunction((t.equal(codes[-1][0], Const(0)), t.equal(new[0], Const(0))))
     f.require_bound("room", shape.place, fits)
-    return RuntimeValue(shape, tuple(map(f.name_if_large, lanes)))
+    return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
 def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> RuntimeValue:
@@ -370,7 +370,7 @@ def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Runt
         masks, _ = element_bit_masks(f, part, element, is_it)
         for lane, mask in masks:
             gone = t.select(is_it, mask, Const(0))
-            whole = f.name_if_large(lanes[lane], 4)
+            whole = f.assign_to_local_if_large(lanes[lane], 4)
             lanes[lane] = t.subtract(whole, t.bitwise_and(whole, gone))
     return RuntimeValue(shape, tuple(lanes))
 
@@ -384,12 +384,12 @@ def remove_from_sorted_list(
     if isinstance(shape.sort, BagSort):
         f.require(there)
         there = TRUE
-    absent = t.negation(f.name_if_large(there))
+    absent = t.negation(f.assign_to_local_if_large(there))
     lanes: list[Term] = []
     for here, below in zip(codes, (*codes[1:], code_or_zeros(FALSE, code)), strict=True):
         kept = t.disjunction((is_code_less(code, here), absent))
         lanes += [t.select(kept, y, z) for y, z in zip(here, below, strict=True)]
-    return RuntimeValue(shape, tuple(map(f.name_if_large, lanes)))
+    return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
 def is_member(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Term:
@@ -430,7 +430,7 @@ def try_encode_list_element(f: FunctionWriter, shape: SortedListShape, x: Val) -
         if belongs == FALSE:
             return (Const(0),) * len(shape.lanes_per_word), FALSE
     inner, placed = f.collect_bound_checks(lambda: coerce(f, x, shape.of))
-    return tuple(map(f.name_if_large, encode_element(shape, inner))), t.conjunction(
+    return tuple(map(f.assign_to_local_if_large, encode_element(shape, inner))), t.conjunction(
         (belongs, placed)
     )
 
@@ -481,7 +481,7 @@ def element_bit_masks(
     number, placed = enumeration_index(f, part.element, x)
     if placed == FALSE:
         return [], FALSE
-    number = f.name_if_large(number)
+    number = f.assign_to_local_if_large(number)
     if len(part.sizes) == 1:
         one = t.shift_left(Const(1), number)
         return [(part.first, one if placed == TRUE else t.select(placed, one, Const(0)))], placed
@@ -505,7 +505,7 @@ def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Te
             return scalar_term(f, v), TRUE
         case IntShape():
             low, high = interval_of(v)
-            term = f.name_if_large(scalar_term(f, v))
+            term = f.assign_to_local_if_large(scalar_term(f, v))
             inside = []
             if low < shape.low:
                 inside.append(t.less_equal(Const(shape.low), term))

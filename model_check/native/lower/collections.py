@@ -111,7 +111,9 @@ def is_in_known_collection(f: StateFunctionWriter, collection: StaticValue, x: V
         masks = table_lookup(f, [sum(1 << i for i in row) for row in rows], collection.scans)
         return t.bitwise_and(t.shift_right(masks, scalar_term(f, x)), Const(1))
     if element == INT and collection.is_constant:
-        return _is_in_int_ranges(f.name_if_large(scalar_term(f, x)), *interval_of(x), rows[0])
+        return _is_in_int_ranges(
+            f.assign_to_local_if_large(scalar_term(f, x)), *interval_of(x), rows[0]
+        )
     found = []
     for y in dict.fromkeys(y for row in rows for y in row):
         here = table_lookup(f, [int(y in row) for row in rows], collection.scans)
@@ -166,10 +168,10 @@ def lower_bag_count(f: StateFunctionWriter, e: n.Count) -> Val:
     bag = materialise(f, f.lower_expression(e.bag))
     assert isinstance(bag.shape, SortedListShape)
     code, placed = try_encode_list_element(f, bag.shape, f.lower_expression(e.element))
-    placed = f.name_if_large(placed)
+    placed = f.assign_to_local_if_large(placed)
     total: Term = Const(0)
     for here in list_slots(bag.shape, bag.lanes):
-        total = f.name_if_large(
+        total = f.assign_to_local_if_large(
             t.add(total, t.conjunction((placed, are_codes_equal(here, code)))), 100
         )
     return checked_int_value(f, total, 0, bag.shape.room)
@@ -227,7 +229,7 @@ def combine_same_shape_sets(
             case n.Intersect():
                 lanes.append(t.bitwise_and(one, other))
             case n.Minus():
-                whole = f.name_if_large(one, 4)
+                whole = f.assign_to_local_if_large(one, 4)
                 lanes.append(t.subtract(whole, t.bitwise_and(whole, other)))
     return RuntimeValue(shape, tuple(lanes))
 
@@ -279,7 +281,7 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
         else:
             counts = [t.popcount(lane) for lane in piece.lanes]
         for count in counts:
-            total = f.name_if_large(t.add(total, count), 100)
+            total = f.assign_to_local_if_large(t.add(total, count), 100)
     return checked_int_value(f, total, 0, collection_capacity(whole))
 
 
@@ -293,9 +295,11 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
         return v.items[i.value]
     sequence = materialise_sequence(f, v)
     if isinstance(e.of, n.Field | n.Var | n.Get):
-        sequence = RuntimeValue(sequence.shape, tuple(map(f.name_if_large, sequence.lanes)))
+        sequence = RuntimeValue(
+            sequence.shape, tuple(map(f.assign_to_local_if_large, sequence.lanes))
+        )
     assert isinstance(sequence.shape, SeqShape)
-    index = f.name_if_large(scalar_term(f, i))
+    index = f.assign_to_local_if_large(scalar_term(f, i))
     inside = [t.less(index, sequence.lanes[0])]
     if low < 0:
         inside.append(t.less_equal(Const(0), index))
@@ -307,7 +311,7 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
 
 def lower_slice(f: StateFunctionWriter, e: n.Slice) -> Val:
     v = materialise_sequence(f, f.lower_expression(e.of))
-    v = RuntimeValue(v.shape, tuple(map(f.name_if_large, v.lanes)))
+    v = RuntimeValue(v.shape, tuple(map(f.assign_to_local_if_large, v.lanes)))
     length = v.lanes[0]
     bounds: list[Term] = []
     for bound, default in ((e.low, Const(0)), (e.high, length)):
@@ -315,7 +319,7 @@ def lower_slice(f: StateFunctionWriter, e: n.Slice) -> Val:
             bounds.append(default)
             continue
         x = f.lower_expression(bound)
-        term = f.name_if_large(scalar_term(f, x))
+        term = f.assign_to_local_if_large(scalar_term(f, x))
         if interval_of(x)[0] < 0:
             f.require(t.less_equal(Const(0), term))
             term = t.maximum(Const(0), term)  # it is a shift distance even if the result is unused

@@ -20,11 +20,11 @@ from .terms import FALSE, TRUE, Const, Term
 from .value_access import interval_of, scalar_term, split_set_by_class, table_lookup
 from .values import (
     CollectionLiteral,
+    ConstantLoopVariable,
     MapValue,
     OptionalValue,
     ProductValue,
     RuntimeValue,
-    Scan,
     StaticValue,
     Val,
     tabulate,
@@ -130,7 +130,10 @@ def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Ter
     (a, _), (_, d) = interval_of(low), interval_of(high)
     if d - a > LONGEST_RANGE:
         return None
-    x, y = f.name_if_large(scalar_term(f, low)), f.name_if_large(scalar_term(f, high))
+    x, y = (
+        f.assign_to_local_if_large(scalar_term(f, low)),
+        f.assign_to_local_if_large(scalar_term(f, high)),
+    )
     made: list[tuple[Val, Term]] = []
     for i in range(a, d):
         condition = t.conjunction((t.less_equal(x, Const(i)), t.less(Const(i), y)))
@@ -141,16 +144,16 @@ def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Ter
 
 def new_lane_scan(
     f: StateFunctionWriter, part: BitSetPart, number: int
-) -> tuple[Scan, StaticValue]:
+) -> tuple[ConstantLoopVariable, StaticValue]:
     """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
     elements = part.domain[start : start + part.sizes[number]]
-    scan = Scan(f.fresh_name("i"), elements)
+    scan = ConstantLoopVariable(f.fresh_name("i"), elements)
     return scan, tabulate(part.element.sort, (scan,), lambda places: elements[places[scan]])
 
 
 def write_set_bit_loop(
-    f: StateFunctionWriter, word: Term, scan: Scan, visit: Callable[[], None]
+    f: StateFunctionWriter, word: Term, scan: ConstantLoopVariable, visit: Callable[[], None]
 ) -> None:
     """Write a loop over the bits that are set in a word."""
     left = f.fresh_name("x")
@@ -189,12 +192,15 @@ def write_domain_loop(
             if table:
                 with counting_loop(f, Const(0), Const(len(table)), len(table)) as i:
                     visit(
-                        f.name_large_parts(
-                            materialise(f, StaticValue(of, table, (Scan(i, table),))), 0
+                        f.assign_large_parts_to_locals(
+                            materialise(
+                                f, StaticValue(of, table, (ConstantLoopVariable(i, table),))
+                            ),
+                            0,
                         )
                     )
         case RuntimeValue(SeqShape() as shape):
-            whole = RuntimeValue(shape, tuple(map(f.name_if_large, domain.lanes)))
+            whole = RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, domain.lanes)))
             with counting_loop(f, Const(0), whole.lanes[0], shape.room) as i:
                 x = sequence_item(f, whole, i)
                 earlier = [

@@ -94,5 +94,5 @@ def min_code(f: FunctionWriter, a: Code, b: Code) -> Code:
 
 
 def _select_code(f: FunctionWriter, test: Term, a: Code, b: Code) -> Code:
-    test = f.name_if_large(test)
+    test = f.assign_to_local_if_large(test)
     return tuple(t.select(test, x, y) for x, y in zip(a, b, strict=True))

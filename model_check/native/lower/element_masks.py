@@ -19,7 +19,15 @@ from .state_function import Env, StateFunctionWriter
 from .static_evaluation import EVALUATION_ERRORS, can_fail
 from .terms import Term
 from .value_access import split_set_by_class
-from .values import RuntimeValue, Scan, StaticValue, Val, scans_of, static_from_table, tabulate
+from .values import (
+    ConstantLoopVariable,
+    RuntimeValue,
+    StaticValue,
+    Val,
+    loop_variables_of,
+    static_from_table,
+    tabulate,
+)
 
 __all__ = [
     "apply_membership_masks",
@@ -33,7 +41,7 @@ __all__ = [
 
 
 def split_static_conditions(
-    f: StateFunctionWriter, parts: list[n.Expr], scan: Scan
+    f: StateFunctionWriter, parts: list[n.Expr], scan: ConstantLoopVariable
 ) -> tuple[StaticValue, list[tuple[n.Expr, Env]]]:
     """Return which elements satisfy the parts known at compile time, and the remaining parts.
 
@@ -64,7 +72,7 @@ def try_apply_static_condition(
         if not isinstance(v, StaticValue):
             return None
         values[x] = v
-    scans = scans_of((alive, *values.values()))
+    scans = loop_variables_of((alive, *values.values()))
     if not f.reserve_table(scans):
         return None
     holds = f.static.as_function(e)
@@ -106,7 +114,7 @@ def conjuncts(f: StateFunctionWriter, parts: Iterable[n.Expr]) -> Iterator[tuple
                 yield e, env
 
 
-def element_masks_of(alive: StaticValue, scan: Scan) -> StaticValue:
+def element_masks_of(alive: StaticValue, scan: ConstantLoopVariable) -> StaticValue:
     """Return the mask of the elements that are alive, for each position of the other loops."""
     others = tuple(s for s in alive.scans if s is not scan)
     table, bits = alive.table_over((*others, scan)), [1 << i for i in range(len(scan.domain))]
@@ -135,7 +143,7 @@ def apply_membership_masks(
             continue
         common = t.bitwise_and(lane, other)
         lane = t.subtract(lane, common) if isinstance(e, n.Not) else common
-    return f.name_if_large(lane), rest
+    return f.assign_to_local_if_large(lane), rest
 
 
 def matching_field_lane(
@@ -177,7 +185,7 @@ def lower_condition_in_env(f: StateFunctionWriter, e: n.Expr, env: Env) -> Term:
         f.env = before
 
 
-def at_scan_position(v: Val, scan: Scan, place: int) -> Val:
+def at_scan_position(v: Val, scan: ConstantLoopVariable, place: int) -> Val:
     """Specialise a compile-time value to one position of a loop."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
@@ -185,7 +193,7 @@ def at_scan_position(v: Val, scan: Scan, place: int) -> Val:
     return tabulate(v.sort, rest, lambda places: v.value_at({**places, scan: place}))
 
 
-def restrict_to_positions(v: Val, scan: Scan, possible: int) -> Val:
+def restrict_to_positions(v: Val, scan: ConstantLoopVariable, possible: int) -> Val:
     """Simplify a compile-time value for a loop that visits only the ``possible`` positions."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
@@ -194,7 +202,7 @@ def restrict_to_positions(v: Val, scan: Scan, possible: int) -> Val:
         visited = [x if possible >> i & 1 else v.table[some] for i, x in enumerate(v.table)]
         return static_from_table(v.sort, v.scans, visited)
 
-    def value_at(places: dict[Scan, int]) -> object:
+    def value_at(places: dict[ConstantLoopVariable, int]) -> object:
         return v.value_at(places if possible >> places[scan] & 1 else {**places, scan: some})
 
     return tabulate(v.sort, v.scans, value_at)

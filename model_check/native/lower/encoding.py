@@ -180,26 +180,26 @@ def bit_position_of(shape: BitSetShape, x: Value) -> tuple[int, int]:
         if x in part.index_by_element:
             return part.bit_position(part.index_by_element[x])
     for part in shape.parts:
-        for place, value in nested_ints(part.element, x):
+        for place, value in iterate_int_components(part.element, x):
             if not place.low <= value <= place.high:
                 raise OutOfBounds("low" if value < place.low else "high", str(place.place))
     raise InternalError(f"{x} has no place in {shape.sort}")
 
 
-def nested_ints(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
+def iterate_int_components(shape: Shape, x: Value) -> Iterator[tuple[IntShape, int]]:
     """Yield the ints inside a value of an enumerable shape, each with its own shape."""
     match shape:
         case IntShape():
             yield shape, x
         case OptionShape() if x is not None:
-            yield from nested_ints(shape.of, x)
+            yield from iterate_int_components(shape.of, x)
         case ProductShape():
             given: Any = x[1:] if isinstance(shape.sort, RecordSort) and x is not None else x
             for part, v in zip(shape.parts, given, strict=False):
-                yield from nested_ints(part, v)
+                yield from iterate_int_components(part, v)
         case BitSetShape() if x is not None:
             for v in x:
-                yield from nested_ints(shape.parts[0].element, v)
+                yield from iterate_int_components(shape.parts[0].element, v)
         case _:
             pass
 

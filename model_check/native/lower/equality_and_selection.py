@@ -165,7 +165,7 @@ def map_entry_at(f: FunctionWriter, m: Val, number: Term) -> Val:
     entries = map_entries(f, m)
     if isinstance(number, Const):
         return entries[number.value]
-    number = f.name_if_large(number, 1)
+    number = f.assign_to_local_if_large(number, 1)
     if (shifted := _entry_by_shift(f, entries, number)) is not None:
         return shifted
     if (
@@ -177,7 +177,7 @@ def map_entry_at(f: FunctionWriter, m: Val, number: Term) -> Val:
     for i in range(len(entries) - 2, -1, -1):
         made = select_value(f, t.equal(number, Const(i)), entries[i], made)
         if i % 32 == 31:  # Python's parser allows at most 200 nested brackets
-            made = f.name_large_parts(made)
+            made = f.assign_large_parts_to_locals(made)
     return made
 
 
@@ -256,8 +256,8 @@ def with_map_entry(f: FunctionWriter, m: Val, number: Term, v: Val) -> Val:
     if isinstance(number, Const):
         entries[number.value] = v
     else:
-        number = f.name_if_large(number, 1)
-        v = f.name_large_parts(v)
+        number = f.assign_to_local_if_large(number, 1)
+        v = f.assign_large_parts_to_locals(v)
         for i, old in enumerate(entries):
             entries[i] = select_value(f, t.equal(number, Const(i)), v, old)
     return MapValue(m.sort, tuple(entries))

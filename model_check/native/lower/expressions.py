@@ -93,7 +93,9 @@ class ExpressionWriter(StateFunctionWriter):
             return found
         self.span = e.span
         made = self.lower_runtime_expression(e)
-        return self.name_large_parts(made, LARGEST_TERM) if self.program.compact else made
+        return (
+            self.assign_large_parts_to_locals(made, LARGEST_TERM) if self.program.compact else made
+        )
 
     def lower_runtime_expression(self, e: n.Expr) -> Val:
         e = cast("n.AnyExpr", e)
@@ -175,7 +177,7 @@ class ExpressionWriter(StateFunctionWriter):
                 return with_map_entry(self, m, number, self.lower_expression(e.value))
             case n.Fill():
                 assert isinstance(e.sort, MapSort)
-                v = self.name_large_parts(self.lower_expression(e.value))
+                v = self.assign_large_parts_to_locals(self.lower_expression(e.value))
                 return MapValue(e.sort, (v,) * self.codec.sort_size(e.sort.key))
             case n.MapOf():
                 return lower_map_comprehension(self, e)
@@ -235,13 +237,13 @@ def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> 
             return t.conjunction((t.less_equal(low, number), t.less(number, high)))
         case n.Of():
             record = collection.record
-            x = f.name_large_parts(f.lower_expression(of))
+            x = f.assign_large_parts_to_locals(f.lower_expression(of))
             inside = is_in_collection(f, f.lower_expression(collection.collection), x)
             return t.conjunction((is_record_class(f, x, record), inside))
         case n.Fold(op=n.Op.SET) if not can_fail(collection):  # as not all of it is evaluated
             name = f"{collection.generators[0].name}!"
             before = f.env
-            f.env = {**before, name: f.name_large_parts(f.lower_expression(of))}
+            f.env = {**before, name: f.assign_large_parts_to_locals(f.lower_expression(of))}
             var = n.Var(name, of.sort, span=of.span)
             body = n.Eq(collection.body, var, span=of.span)
             made = lower_exists(f, collection.generators, body)
@@ -281,7 +283,7 @@ def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
 
 def lower_let(f: StateFunctionWriter, e: n.Bind) -> Val:
     before = f.env
-    value = f.name_large_parts(f.lower_expression(e.value))
+    value = f.assign_large_parts_to_locals(f.lower_expression(e.value))
     f.env = {**before, e.name: value}
     made = f.lower_expression(e.body)
     f.env = before
@@ -327,7 +329,7 @@ def lower_unwrap(f: StateFunctionWriter, e: n.Unwrap) -> Val:
 
 
 def lower_conditional(f: StateFunctionWriter, e: n.If) -> Val:
-    test = f.name_if_large(f.lower_condition(e.test), 4)
+    test = f.assign_to_local_if_large(f.lower_condition(e.test), 4)
     if isinstance(test, Const):
         return f.lower_expression(e.then if test.value else e.orelse)
     then_lines, then = f.capture_lines(partial(f.lower_expression, e.then), test)
@@ -356,14 +358,17 @@ def lower_comparison_operands(f: StateFunctionWriter, e: n.Lt | n.Le) -> list[Te
             beyond = True
             sides.append(Const(LARGEST_INT + 1 if v.value > 0 else -LARGEST_INT - 1))
         else:
-            sides.append(f.name_if_large(scalar_term(f, v)))
+            sides.append(f.assign_to_local_if_large(scalar_term(f, v)))
     return sides
 
 
 def lower_arithmetic(f: StateFunctionWriter, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     (a, b), (c, d) = interval_of(left), interval_of(right)
-    x, y = f.name_if_large(scalar_term(f, left)), f.name_if_large(scalar_term(f, right))
+    x, y = (
+        f.assign_to_local_if_large(scalar_term(f, left)),
+        f.assign_to_local_if_large(scalar_term(f, right)),
+    )
     f.span = e.span
     match e:
         case n.Add():
@@ -389,7 +394,10 @@ def lower_arithmetic(f: StateFunctionWriter, e: n.Add | n.Sub | n.Mul | n.Min | 
 def lower_division(f: StateFunctionWriter, e: n.Div | n.Mod) -> Val:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     (a, b), (c, d) = interval_of(left), interval_of(right)
-    x, y = f.name_if_large(scalar_term(f, left)), f.name_if_large(scalar_term(f, right))
+    x, y = (
+        f.assign_to_local_if_large(scalar_term(f, left)),
+        f.assign_to_local_if_large(scalar_term(f, right)),
+    )
     if c <= 0 <= d:
         f.require(t.nonzero(y))
     if isinstance(e, n.Mod):

@@ -19,7 +19,14 @@ from collections.abc import Iterator
 from ..kernels import kernel_text
 from .packing import Packing
 
-__all__ = ["BITS", "LEAST", "MARK", "Fingerprinter", "count_factors", "fingerprint_text"]
+__all__ = [
+    "BITS",
+    "LEAST",
+    "MARK",
+    "Fingerprinter",
+    "count_hash_multipliers",
+    "generate_fingerprint_functions",
+]
 
 MARK = 16
 """The maximum size of a fingerprint in bytes."""
@@ -37,7 +44,7 @@ def count_half_words(packing: Packing) -> int:
     return -(-packing.size // 4)
 
 
-def count_factors(packing: Packing) -> int:
+def count_hash_multipliers(packing: Packing) -> int:
     """Return the number of random factors."""
     return SUMS * (1 + count_half_words(packing))
 
@@ -55,12 +62,12 @@ class Fingerprinter:
         self.size = mark
         self.bits = min(BITS, 8 * mark)
         self.seed = seed
-        size = 8 * count_factors(packing)
+        size = 8 * count_hash_multipliers(packing)
         drawn = hashlib.shake_128(seed.to_bytes(16, "little")).digest(size)
         self.factors = [int.from_bytes(drawn[i : i + 8], "little") for i in range(0, size, 8)]
         self._halves = count_half_words(packing)
 
-    def signed_factors(self) -> Iterator[int]:
+    def signed_hash_multipliers(self) -> Iterator[int]:
         """Yield the factors as signed 64-bit words."""
         return (x - (1 << 64) if x >> 63 else x for x in self.factors)
 
@@ -75,7 +82,7 @@ class Fingerprinter:
         return (made & (1 << self.bits) - 1).to_bytes(self.size, "little")
 
 
-def fingerprint_text(packing: Packing, mark: int = MARK) -> str:
+def generate_fingerprint_functions(packing: Packing, mark: int = MARK) -> str:
     """Return the functions of a program that stores fingerprints. In a record, the fingerprint
     follows the hash and the word after it. The hash is computed from the fingerprint, so that it
     can be recomputed without the key."""

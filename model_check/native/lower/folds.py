@@ -45,7 +45,14 @@ from .value_access import (
     table_lookup,
     value_from_lanes,
 )
-from .values import CollectionLiteral, OptionalValue, RuntimeValue, Scan, StaticValue, Val
+from .values import (
+    CollectionLiteral,
+    ConstantLoopVariable,
+    OptionalValue,
+    RuntimeValue,
+    StaticValue,
+    Val,
+)
 
 __all__ = [
     "for_each_binding",
@@ -194,7 +201,7 @@ def test_lane_element(
     g: n.Generator,
     part: BitSetPart,
     left: list[tuple[n.Expr, Env]],
-    scan: Scan,
+    scan: ConstantLoopVariable,
 ) -> Term:
     """Return the condition that one element of a lane is present and satisfies the remaining
     parts."""
@@ -348,8 +355,8 @@ def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
         present, value = split_option(f, v) if optional else (TRUE, v)
         if value is not None:
             ends.extend(interval_of(value))
-        x = f.name_if_large(scalar_term(f, value), 1) if value is not None else Const(0)
-        present = f.name_if_large(present)
+        x = f.assign_to_local_if_large(scalar_term(f, value), 1) if value is not None else Const(0)
+        present = f.assign_to_local_if_large(present)
         compared = t.conjunction((present, some)) if optional else TRUE
         facts = f.facts
         f.require(t.disjunction((t.negation(found), compared)))

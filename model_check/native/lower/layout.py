@@ -199,7 +199,7 @@ class Layout:
         return self._codes[part.element]
 
     # ------------------------------------------------------------------------------ states
-    def pack(self, state: State) -> list[int]:
+    def state_to_words(self, state: State) -> list[int]:
         """Convert an interpreter state to words. **Errors** OutOfBounds."""
         whole = sum(map(self._bits, self.fields, state))
         return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
@@ -218,7 +218,7 @@ class Layout:
         pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
         return sum(x - p.lane.low << 64 * p.word + p.offset for p, x in pairs)
 
-    def unpack(self, words: Iterable[int]) -> State:
+    def words_to_state(self, words: Iterable[int]) -> State:
         """Convert words to an interpreter state."""
         given = list(words)
         bits = sum([word << 64 * i for i, word in enumerate(given)])

@@ -53,7 +53,7 @@ class LoopCarriedValue:
 @contextmanager
 def counting_loop(f: FunctionWriter, low: Term, end: Term, most: int) -> Iterator[Name]:
     """Write a loop from ``low`` up to ``end``, exclusive, of at most ``most`` iterations."""
-    i, end = f.fresh_name("i"), f.name_if_large(end, 0)
+    i, end = f.fresh_name("i"), f.assign_to_local_if_large(end, 0)
     f.add_line(f"{i.text} = {t.to_source(t.subtract(low, Const(1)))}")
     with f.indented_block(f"while {i.text} + 1 < {t.to_source(end)}:"), f.with_repeat_count(most):
         f.add_line(f"{i.text} = {i.text} + 1")

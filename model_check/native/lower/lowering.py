@@ -49,7 +49,7 @@ class Lowering:
         self.static = StaticEvaluator(layout.spec, layout.codec)
 
     @_with_compact_fallback
-    def action(self, number: int) -> GeneratedFunction:
+    def generate_action(self, number: int) -> GeneratedFunction:
         """Generate ``act_k(st, s, out, o, tmp)``, which writes the successors of ``st[s:]`` under
         one action to ``out[o:]`` and returns their end."""
         action = self.spec.actions[number]
@@ -63,7 +63,7 @@ class Lowering:
         return self._finish_function(name, "st, s, out, o, tmp", function, function.successors)
 
     @_with_compact_fallback
-    def property(self, name: str, value: n.Expr) -> GeneratedFunction:
+    def generate_state_predicate(self, name: str, value: n.Expr) -> GeneratedFunction:
         """Generate ``name(st, s, tmp)``, which tests a property in a state."""
         function = ExpressionWriter(self.program, self.layout, self.static)
         function.span = value.span
@@ -71,7 +71,9 @@ class Lowering:
         return self._finish_predicate(name, "st, s, tmp", function, value)
 
     @_with_compact_fallback
-    def step_property(self, name: str, value: n.Expr, *, still: bool = False) -> GeneratedFunction:
+    def generate_step_predicate(
+        self, name: str, value: n.Expr, *, still: bool = False
+    ) -> GeneratedFunction:
         """Generate ``name(st, s, out, t, tmp)``, which tests a property of a step. With ``still``,
         generate ``name(st, s, tmp)`` for a stuttering step."""
         function = ExpressionWriter(self.program, self.layout, self.static)
@@ -84,7 +86,9 @@ class Lowering:
         return self._finish_predicate(name, "st, s, out, t, tmp", function, value)
 
     @_with_compact_fallback
-    def refinement(self, name: str, r: n.Refinement, abstract: Lowering) -> GeneratedFunction:
+    def generate_refinement_test(
+        self, name: str, r: n.Refinement, abstract: Lowering
+    ) -> GeneratedFunction:
         """Generate ``name(st, s, out, t, tmp)``, which tests that a step maps to an abstract step
         or to stuttering."""
         words = abstract.layout.words
@@ -108,14 +112,14 @@ class Lowering:
             for i, x in enumerate(image):
                 function.add_line(f"sto(tmp, {at + i}, {t.to_source(x)})")
         for i in range(len(abstract.spec.actions)):
-            arrives = abstract.arrival(i)
+            arrives = abstract.generate_step_test(i)
             function.add_line(f"r = {arrives.name}(tmp, {places[0]}, tmp, {places[1]}, tmp)")
             function.lines += ["if r != 0:", ["return r"]]
         function.add_line("return 0")
         return self._finish_function(name, "st, s, out, t, tmp", function)
 
     @_with_compact_fallback
-    def arrival(self, number: int) -> GeneratedFunction:
+    def generate_step_test(self, number: int) -> GeneratedFunction:
         """Generate ``arrives_k(st, s, out, t, tmp)``, which tests whether one action leads from
         ``st[s:]`` to ``out[t:]``."""
         action = self.spec.actions[number]

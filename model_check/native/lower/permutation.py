@@ -262,7 +262,9 @@ class Permuter:
     def permute_sequence(self, shape: SeqShape, lanes: tuple[Term, ...]) -> tuple[Term, ...]:
         """Return the lanes of a sequence whose elements are permuted in place."""
         f = self.function
-        old = RuntimeValue(shape, (f.name_if_large(lanes[0]), *map(f.assign_to_local, lanes[1:])))
+        old = RuntimeValue(
+            shape, (f.assign_to_local_if_large(lanes[0]), *map(f.assign_to_local, lanes[1:]))
+        )
         moved = []
         for i in map(Const, range(shape.room)):
             code = tuple(map(f.assign_to_local, code_at(f, old, i)))

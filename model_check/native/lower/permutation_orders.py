@@ -7,22 +7,26 @@ from typing import Any
 
 from ...backends.symmetry import Permutation
 
-__all__ = ["plain_changes", "swaps_for_all_orders", "tour_of_group"]
+__all__ = [
+    "adjacent_swaps_through_all_orders",
+    "generator_walk_through_group",
+    "swaps_for_all_orders",
+]
 
 
-def plain_changes(count: int) -> Iterator[int]:
+def adjacent_swaps_through_all_orders(count: int) -> Iterator[int]:
     """Yield adjacent swaps, each named by its left position, that visit every order of ``count``
     items once (the Steinhaus-Johnson-Trotter algorithm).
 
     **Source** the plain changes of English bell-ringers; D. E. Knuth, TAOCP 4A, 7.2.1.2.
 
-    >>> list(plain_changes(3))
+    >>> list(adjacent_swaps_through_all_orders(3))
     [1, 0, 1, 0, 1]
     """
     if count < 2:
         return
     down = True
-    for inner in [*plain_changes(count - 1), None]:
+    for inner in [*adjacent_swaps_through_all_orders(count - 1), None]:
         places = range(count - 2, -1, -1) if down else range(count - 1)
         yield from places
         if inner is not None:
@@ -37,13 +41,15 @@ def swaps_for_all_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
         return
     (first, count), *rest = groups
     inner = list(swaps_for_all_orders(rest))
-    for change in plain_changes(count):
+    for change in adjacent_swaps_through_all_orders(count):
         yield from inner
         yield first + change
     yield from inner
 
 
-def tour_of_group(members: Sequence[Permutation]) -> tuple[list[Permutation], list[int]]:
+def generator_walk_through_group(
+    members: Sequence[Permutation],
+) -> tuple[list[Permutation], list[int]]:
     """Return generators of a permutation group, and a sequence of them that visits every member."""
     names = list(members[0])
     elements = [tuple(tuple(p[x]) for x in names) for p in members]

@@ -62,14 +62,16 @@ def sequence_from_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) ->
 def slice_sequence(f: FunctionWriter, v: RuntimeValue, low: Term, high: Term) -> RuntimeValue:
     """Return the elements from ``low`` to ``high``, which must not exceed the length."""
     shape = _sequence_shape(v)
-    low, high = f.name_if_large(low), f.name_if_large(high)
-    length = f.name_if_large(t.subtract(high, low))
+    low, high = f.assign_to_local_if_large(low), f.assign_to_local_if_large(high)
+    length = f.assign_to_local_if_large(t.subtract(high, low))
     row, place = _row_and_position(f, shape, low)
     columns = []
     for bits, column in _split_into_columns(v):
         by = t.multiply(place, Const(bits))
         back = t.subtract(Const(shape.codes_per_row * bits), by)
-        moved = list(map(f.name_if_large, _shift_rows(f, column, row, shape.row_count, 1)))
+        moved = list(
+            map(f.assign_to_local_if_large, _shift_rows(f, column, row, shape.row_count, 1))
+        )
         made = []
         for k, (word, above) in enumerate(zip(moved, (*moved[1:], ZERO), strict=True)):
             whole = t.bitwise_or(t.shift_right(word, by), t.shift_left(_low_bits(above, by), back))
@@ -95,9 +97,9 @@ def concatenate_sequences(
             moved = [t.shift_left(second[0], by)]
         else:
             back = t.subtract(Const(shape.codes_per_row * bits), by)
-            words = [f.name_if_large(x) for x in second]
+            words = [f.assign_to_local_if_large(x) for x in second]
             moved = [
-                f.name_if_large(
+                f.assign_to_local_if_large(
                     t.bitwise_or(
                         t.shift_left(_low_bits(word, back), by), t.shift_right(below, back)
                     )
@@ -133,7 +135,9 @@ def _row_and_position(f: FunctionWriter, shape: SeqShape, i: Term) -> tuple[Term
     if shape.row_count == 1:
         return ZERO, i
     each = Const(shape.codes_per_row)
-    return f.name_if_large(t.quotient(i, each), 0), f.name_if_large(t.remainder(i, each), 0)
+    return f.assign_to_local_if_large(t.quotient(i, each), 0), f.assign_to_local_if_large(
+        t.remainder(i, each), 0
+    )
 
 
 def _shift_rows(
@@ -147,7 +151,7 @@ def _shift_rows(
     for bit in range(rows.bit_length()):
         moves, far = t.is_bit_set(by, bit), way << bit
         column = [
-            f.name_if_large(
+            f.assign_to_local_if_large(
                 t.select(
                     moves, _word_in_row(column, Const(k + far)), _word_in_row(column, Const(k))
                 ),

@@ -20,7 +20,7 @@ from .state_function import StateFunctionWriter
 from .static_evaluation import StaticEvaluationError
 from .terms import Const, Name, Term
 from .value_access import join_set_classes, split_set_by_class, table_lookup
-from .values import RuntimeValue, Scan, StaticValue, Val
+from .values import ConstantLoopVariable, RuntimeValue, StaticValue, Val
 
 __all__ = ["LARGEST_WRITTEN_OUT", "lower_set_comprehension"]
 
@@ -115,7 +115,7 @@ def try_filter_class_by_mask(
             for k, size in enumerate(part.sizes):
                 start = sum(part.sizes[:k])
                 elements = part.domain[start : start + size]
-                scan = Scan(Name("?"), elements)
+                scan = ConstantLoopVariable(Name("?"), elements)
                 f.env = {**outer, first.name: StaticValue(part.element.sort, elements, (scan,))}
                 alive, left = split_static_conditions(f, [first.where], scan)
                 if left:
@@ -167,7 +167,7 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
         bits = t.bitwise_and(lane, Const(mask))
         bits = t.shift_left(bits, Const(by)) if by >= 0 else t.shift_right(bits, Const(-by))
         lanes[target] = t.bitwise_or(lanes[target], bits)
-    return RuntimeValue(shape, tuple(map(f.name_if_large, lanes)))
+    return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
 def lane_bit_shifts(

@@ -240,7 +240,7 @@ class SignatureWriter:
     ) -> Feature:
         """Combine the elements that mention ``x``, each with its index."""
         f = self.function
-        length = f.name_if_large(lanes[0])
+        length = f.assign_to_local_if_large(lanes[0])
         whole = RuntimeValue(shape, (length, *map(f.assign_to_local, lanes[1:])))
         parts: list[list[Feature]] = []
         there: list[Term] = []

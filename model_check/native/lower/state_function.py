@@ -17,7 +17,14 @@ from .layout import Layout
 from .static_evaluation import EVALUATION_ERRORS, StaticEvaluator
 from .terms import Const, Name, Term
 from .value_access import scalar_term, value_from_lanes
-from .values import RuntimeValue, Scan, StaticValue, Val, scans_of, static_from_table
+from .values import (
+    ConstantLoopVariable,
+    RuntimeValue,
+    StaticValue,
+    Val,
+    loop_variables_of,
+    static_from_table,
+)
 
 __all__ = ["Env", "Fields", "StateFunctionWriter"]
 
@@ -74,7 +81,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
         for let in r.bindings:
             self.env = {
                 **self.env,
-                let.name: self.name_large_parts(self.lower_expression(let.value)),
+                let.name: self.assign_large_parts_to_locals(self.lower_expression(let.value)),
             }
         return self.pack_fields(r.mapping, layout)
 
@@ -119,7 +126,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
         try:
             if not scanned:
                 return StaticValue(e.sort, (function(*[v.table[0] for v in values]),))
-            scans = scans_of(values)
+            scans = loop_variables_of(values)
             if not self.reserve_table(scans):
                 return None
             return static_from_table(
@@ -128,7 +135,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
         except EVALUATION_ERRORS:
             return None
 
-    def reserve_table(self, scans: tuple[Scan, ...]) -> bool:
+    def reserve_table(self, scans: tuple[ConstantLoopVariable, ...]) -> bool:
         """Test whether a lookup table over these loops is small enough, and if so charge for its
         size."""
         size = prod([len(s.domain) for s in scans])
@@ -163,4 +170,4 @@ class StateFunctionWriter(FunctionWriter, ABC):
         return t.negation(self.lower_condition(e))
 
     def lower_scalar(self, e: n.Expr) -> Term:
-        return self.name_if_large(scalar_term(self, self.lower_expression(e)))
+        return self.assign_to_local_if_large(scalar_term(self, self.lower_expression(e)))

@@ -35,14 +35,14 @@ from .shapes import (
 )
 from .terms import FALSE, TRUE, Const, Name, Term
 from .values import (
+    ConstantLoopVariable,
     MapValue,
     OptionalValue,
     ProductValue,
     RuntimeValue,
-    Scan,
     StaticValue,
     Val,
-    scans_of,
+    loop_variables_of,
     tabulate,
 )
 
@@ -72,7 +72,7 @@ def map_known_values(
     f: FunctionWriter, sort: Sort, make: Callable[..., Any], *values: StaticValue
 ) -> StaticValue:
     """Apply a function to compile-time values, for every position of their loops."""
-    scans = scans_of(values)
+    scans = loop_variables_of(values)
     size = 1
     for s in scans:
         size *= len(s.domain)
@@ -81,7 +81,9 @@ def map_known_values(
     return tabulate(sort, scans, lambda places: make(*(v.value_at(places) for v in values)))
 
 
-def table_lookup(f: FunctionWriter, table: Sequence[int], scans: tuple[Scan, ...]) -> Term:
+def table_lookup(
+    f: FunctionWriter, table: Sequence[int], scans: tuple[ConstantLoopVariable, ...]
+) -> Term:
     """Return a term that looks up a number by the positions of these loops."""
     if table.count(table[0]) == len(table):
         return Const(table[0])
@@ -231,12 +233,13 @@ def product_parts(v: Val) -> tuple[Val, ...]:
             )
         case StaticValue(RecordSort() as sort):
             return tuple(
-                tabulate(s, v.scans, partial(known_part_at, v, i + 1))
+                tabulate(s, v.scans, partial(static_component_at, v, i + 1))
                 for i, (_, s) in enumerate(sort.fields)
             )
         case StaticValue(TupleSort() as sort):
             return tuple(
-                tabulate(s, v.scans, partial(known_part_at, v, i)) for i, s in enumerate(sort.items)
+                tabulate(s, v.scans, partial(static_component_at, v, i))
+                for i, s in enumerate(sort.items)
             )
         case _:
             pass
@@ -249,7 +252,7 @@ def map_entries(f: FunctionWriter, v: Val) -> tuple[Val, ...]:
             return v.entries
         case StaticValue(MapSort() as sort):
             return tuple(
-                tabulate(sort.value, v.scans, partial(known_part_at, v, i))
+                tabulate(sort.value, v.scans, partial(static_component_at, v, i))
                 for i in range(f.codec.sort_size(sort.key))
             )
         case RuntimeValue(MapShape() as shape):
@@ -310,7 +313,7 @@ def slice_bits(word: Term, offset: int, width: int) -> Term:
     return t.bitwise_and(t.shift_right(word, Const(offset)), Const((1 << width) - 1))
 
 
-def known_part_at(v: StaticValue, i: int, places: dict[Scan, int]) -> Value:
+def static_component_at(v: StaticValue, i: int, places: dict[ConstantLoopVariable, int]) -> Value:
     """Return part ``i`` of a compile-time value at these loop positions."""
     found: tuple[Value, ...] = v.value_at(places)
     return found[i]

@@ -17,18 +17,18 @@ from .terms import Name, Term
 
 __all__ = [
     "CollectionLiteral",
+    "ConstantLoopVariable",
     "MapValue",
     "OptionalValue",
     "ProductValue",
     "RuntimeValue",
-    "Scan",
     "StaticValue",
     "Val",
 ]
 
 
 @dataclass(frozen=True, eq=False)
-class Scan:
+class ConstantLoopVariable:
     """The variable of a run-time loop over constants: ``index`` is the position in ``domain``.
     Scans are compared by identity."""
 
@@ -45,7 +45,7 @@ class StaticValue(Struct, frozen=True):
 
     sort: Sort
     table: tuple[Value, ...]
-    scans: tuple[Scan, ...] = ()
+    scans: tuple[ConstantLoopVariable, ...] = ()
 
     @property
     def is_constant(self) -> bool:
@@ -57,14 +57,14 @@ class StaticValue(Struct, frozen=True):
             raise InternalError("not one value")
         return self.table[0]
 
-    def value_at(self, places: dict[Scan, int]) -> Value:
+    def value_at(self, places: dict[ConstantLoopVariable, int]) -> Value:
         """Return the value at these loop positions."""
         number = 0
         for scan in self.scans:
             number = number * len(scan.domain) + places[scan]
         return self.table[number]
 
-    def table_over(self, scans: tuple[Scan, ...]) -> Sequence[Value]:
+    def table_over(self, scans: tuple[ConstantLoopVariable, ...]) -> Sequence[Value]:
         """Return the table for these loops, which include the value's own."""
         if scans == self.scans:
             return self.table
@@ -124,28 +124,34 @@ class MapValue(Struct, frozen=True):
 Val = StaticValue | RuntimeValue | ProductValue | OptionalValue | CollectionLiteral | MapValue
 
 
-def scans_of(values: Iterable[Val]) -> tuple[Scan, ...]:
+def loop_variables_of(values: Iterable[Val]) -> tuple[ConstantLoopVariable, ...]:
     """Return all loops on which these compile-time values depend."""
     return tuple(dict.fromkeys(s for v in values if isinstance(v, StaticValue) for s in v.scans))
 
 
-def all_scan_positions(scans: tuple[Scan, ...]) -> list[dict[Scan, int]]:
+def all_scan_positions(
+    scans: tuple[ConstantLoopVariable, ...],
+) -> list[dict[ConstantLoopVariable, int]]:
     """Return every combination of loop positions, in table order."""
-    made: list[dict[Scan, int]] = [{}]
+    made: list[dict[ConstantLoopVariable, int]] = [{}]
     for scan in scans:
         made = [{**m, scan: i} for m in made for i in range(len(scan.domain))]
     return made
 
 
 def tabulate(
-    sort: Sort, scans: tuple[Scan, ...], value: Callable[[dict[Scan, int]], Any]
+    sort: Sort,
+    scans: tuple[ConstantLoopVariable, ...],
+    value: Callable[[dict[ConstantLoopVariable, int]], Any],
 ) -> StaticValue:
     """Evaluate a function at every combination of loop positions. The scans are dropped if the
     result is constant."""
     return static_from_table(sort, scans, map(value, all_scan_positions(scans)))
 
 
-def static_from_table(sort: Sort, scans: tuple[Scan, ...], values: Iterable[Value]) -> StaticValue:
+def static_from_table(
+    sort: Sort, scans: tuple[ConstantLoopVariable, ...], values: Iterable[Value]
+) -> StaticValue:
     """Build a compile-time value from its values in table order. The scans are dropped if all are
     equal."""
     table = tuple(values)

@@ -49,7 +49,7 @@ EXPORTED = (
     "repartition",
     "canonical",
     "mark_candidates",
-    "strike_duplicates",
+    "mark_duplicates_of_disk_states",
     "admit_candidates",
     "checksum_keys",
     "repartition_keys",

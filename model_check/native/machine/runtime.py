@@ -28,7 +28,7 @@ from .interface import EXPORTED, FIRST, SHARED
 from .object_code import Tier
 from .resident_memory import release_library_pages
 
-__all__ = ["Code", "Compiled", "Interpreted", "Memory"]
+__all__ = ["Code", "CompiledProgram", "InterpretedProgram", "Memory"]
 
 Function = Callable[..., int]
 
@@ -61,7 +61,7 @@ class Code(Protocol):
 
 
 # --------------------------------------------------------------------------------- by CPython
-class Interpreted:
+class InterpretedProgram:
     """A program run by CPython, for tests and debugging."""
 
     def __init__(self, source: str) -> None:
@@ -229,7 +229,7 @@ MOST_AHEAD = 20.0
 Half of the work so far is always added, so that a wrong forecast cannot prevent optimisation."""
 
 
-class Compiled:
+class CompiledProgram:
     """A program as native code, with tiered compilation.
 
     Most searches end before LLVM could have optimised them. So the first code is compiled

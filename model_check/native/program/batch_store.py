@@ -18,9 +18,9 @@ __all__ = [
     "MOST_VERDICTS",
     "STORE_FUNCTIONS",
     "THIN",
-    "Hooks",
+    "CandidateStatus",
+    "GeneratorCallbacks",
     "StoreProgram",
-    "Verdict",
     "build_store_program",
 ]
 
@@ -32,17 +32,17 @@ MOST_VERDICTS = 1 << 17
 """The most candidates that are checked at once."""
 
 STORE_FUNCTIONS = (
-    "add_step_counts", "admit_checked", "checksum_keys", "drop_duplicates", "expand_thin_levels",
-    "hash_records", "insert_batch", "locate_records", "mark_candidates", "match_rows", "rehash",
-    "strike_duplicates",
+    "add_step_counts", "admit_checked_candidates", "checksum_keys", "drop_duplicates",
+    "expand_thin_levels", "find_wanted_keys", "hash_records", "insert_batch", "locate_records",
+    "mark_candidates", "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
 """The functions that Python calls."""
 
-ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "match_rows", "state_has_key")
+ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "find_wanted_keys", "state_has_key")
 """These, and the functions for the disk, are absent if fingerprints are stored."""
 
 
-class Hooks(NamedTuple):
+class GeneratorCallbacks(NamedTuple):
     """The native functions of a successor generator, by which the store searches thin levels on its
     own. Each gets ``context`` and the address of all rows, and then:
 
@@ -60,7 +60,7 @@ class Hooks(NamedTuple):
     actions: int
 
 
-class Verdict(IntEnum):
+class CandidateStatus(IntEnum):
     """What a successor generator has found out about a new state."""
 
     INSIDE = 0  # it satisfies the invariants and the constraint
@@ -102,7 +102,7 @@ def build_store_program(
         return scratch - words
 
     hashed = fingerprint_bytes > 0 and packing.size > min(fingerprint_bytes, fingerprints.LEAST)
-    factors = allocate(fingerprints.count_factors(key_packing)) if hashed else None
+    factors = allocate(fingerprints.count_hash_multipliers(key_packing)) if hashed else None
     record = row_words + (4 if hashed else 2)
     stride = fingerprint_bytes if hashed else packing.size
     constants = {
@@ -122,25 +122,27 @@ def build_store_program(
         "DUPLICATE": -1,
         "THIN": THIN,
         "MOST_VERDICTS": MOST_VERDICTS,
-        **{f"HOOK_{name.upper()}": i for i, name in enumerate(Hooks._fields)},
+        **{f"HOOK_{name.upper()}": i for i, name in enumerate(GeneratorCallbacks._fields)},
         **{x.name: x.value for x in Meta},
         **{f"IS_{x.name}": x.value for x in Status},
-        **{f"VERDICT_{x.name}": x.value for x in Verdict},
+        **{f"VERDICT_{x.name}": x.value for x in CandidateStatus},
     }
     functions = {
-        **_select("hashing", "mix_bits", "hash_key"),
+        **_select_kernel_functions("hashing", "mix_bits", "hash_key"),
         "mix_key_words": _generate_key_sum(key_words),
         **kernel_functions("hash_table"),
-        **_select("expansion", "start_thin_level"),
+        **_select_kernel_functions("expansion", "start_thin_level"),
         **kernel_functions("batch_store"),
     }
     if hashed:
         for name in ONLY_FOR_KEYS:
             del functions[name]
-        storage = fingerprints.fingerprint_text(key_packing, fingerprint_bytes)
+        storage = fingerprints.generate_fingerprint_functions(key_packing, fingerprint_bytes)
     else:
         storage = kernel_text("full_keys")
-        functions |= _select("disk", "mark_candidates", "strike_duplicates", "checksum_keys")
+        functions |= _select_kernel_functions(
+            "disk", "mark_candidates", "mark_duplicates_of_disk_states", "checksum_keys"
+        )
     head = [f"{name} = {value}" for name, value in constants.items()]
     text = "\n".join([*head, *functions.values(), storage])
     return StoreProgram(text, packing, key_packing, stride, record, scratch, factors, actions)
@@ -156,5 +158,5 @@ def _generate_key_sum(key_words: int) -> str:
     return "\n".join([*lines, "    return h"])
 
 
-def _select(module: str, *names: str) -> dict[str, str]:
+def _select_kernel_functions(module: str, *names: str) -> dict[str, str]:
     return {name: kernel_functions(module)[name] for name in names}

@@ -36,11 +36,11 @@ from ..lower.lowering import Lowering
 from ..lower.packing import Packing
 from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, Walk
 from . import property_memo
-from .compression import block_constants
-from .hashing import hashing_text
-from .rank import rank_bits, rank_text
+from .compression import compression_constants
+from .hashing import generate_hash_functions
+from .rank import generate_rank_functions, rank_bits
 from .scratch_layout import expansion_constants
-from .sorting import SHORT_KEY, most_tested_bits, sorting_text
+from .sorting import SHORT_KEY, choose_sort_key_bits, generate_sort_functions
 from .source import Source
 
 __all__ = ["generate_program"]
@@ -133,7 +133,7 @@ class _ProgramBuilder:
         return [p for p in found if self.selected is None or p.name in self.selected]
 
     def build(self) -> Source:
-        acts = [self.lowering.action(i) for i in range(len(self.spec.actions))]
+        acts = [self.lowering.generate_action(i) for i in range(len(self.spec.actions))]
         successors = max(1, sum(a.successors for a in acts))
         if len(acts) > MOST_ACTIONS:
             raise Unsupported(
@@ -154,13 +154,15 @@ class _ProgramBuilder:
         record = packing.words + 2
         factors = None
         if self.mark and packing.size > min(self.mark, fingerprints.LEAST):
-            factors = self.out.allocate_scratch(fingerprints.count_factors(packing))
+            factors = self.out.allocate_scratch(fingerprints.count_hash_multipliers(packing))
             record += 2
         sizes = words, record, successors, batch * successors
         counted = rank_bits(self.spec, self.layout)
         if (counted or packing.size <= SHORT_KEY) and factors is None and not self.walks:
-            tested = most_tested_bits((g for a in acts for g in a.guards), self.memoised, packing)
-            self.function_texts.append(sorting_text(tested))
+            tested = choose_sort_key_bits(
+                (g for a in acts for g in a.guards), self.memoised, packing
+            )
+            self.function_texts.append(generate_sort_functions(tested))
         constants = {
             "W": words,
             "NA": len(acts),
@@ -168,7 +170,7 @@ class _ProgramBuilder:
             "LOOKAHEAD": LOOKAHEAD,
             "STRIDE": packing.size if factors is None else self.mark,
             "WIDTH": packing.size,
-            **(block_constants(packing.size) if factors is None else {"FACTORS": factors}),
+            **(compression_constants(packing.size) if factors is None else {"FACTORS": factors}),
             "R": record,
             "HASH": packing.words,
             "LOW_HALF": (1 << 32) - 1,
@@ -200,7 +202,7 @@ class _ProgramBuilder:
                 self.out.text(),
                 *self.function_texts,
                 packing.text(),
-                rank_text(counted),
+                generate_rank_functions(counted),
                 self.search_kernels(packing, hashed=factors is not None),
             ]
         )
@@ -221,7 +223,7 @@ class _ProgramBuilder:
             factors,
             self.mark,
             counted,
-            property_memo.as_key_bits(self.memoised, packing),
+            property_memo.to_packed_key_mask(self.memoised, packing),
         )
 
     # -------------------------------------------------------------------------- the model
@@ -245,7 +247,7 @@ class _ProgramBuilder:
         parts = []
         for p in self.selected_properties(n.PropertyKind.INVARIANT):
             for i, e in enumerate(self.conjuncts(p)):
-                written = self.lowering.property(f"inv_{p.name}_{i}", e)
+                written = self.lowering.generate_state_predicate(f"inv_{p.name}_{i}", e)
                 parts.append(_PropertyPart(written, frozenset(components_read(e))))
         self.add_property_dispatch("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
         if self.bulk_initial:
@@ -300,7 +302,9 @@ class _ProgramBuilder:
         for p in self.spec.properties_of_kind(n.PropertyKind.CONSTRAINT):
             for i, e in enumerate(self.conjuncts(p)):
                 parts.append(
-                    _PropertyPart(self.lowering.property(f"con_{p.name}_{i}", e), frozenset())
+                    _PropertyPart(
+                        self.lowering.generate_state_predicate(f"con_{p.name}_{i}", e), frozenset()
+                    )
                 )
         self.constrained = bool(parts)
         lines = [
@@ -316,7 +320,7 @@ class _ProgramBuilder:
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
-            written = self.lowering.property(f"end_{p.name}", body.value)
+            written = self.lowering.generate_state_predicate(f"end_{p.name}", body.value)
             if written.constant is None:
                 lines += [
                     f"    r = {written.name}(st, s, tmp)", "    if r != 0:", "        return r"
@@ -345,7 +349,7 @@ class _ProgramBuilder:
         del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one
         lines = ["def update_pending(st, s, left, tmp):"]
         for i, (name, e) in enumerate(asked):
-            written = self.lowering.property(f"see_{i}_{name}", e)
+            written = self.lowering.generate_state_predicate(f"see_{i}_{name}", e)
             if written.constant is not None:
                 if written.constant:
                     lines.append(f"    left = left & {~(1 << i)}")
@@ -376,8 +380,8 @@ class _ProgramBuilder:
             for i, e in enumerate(self.conjuncts(p)):
                 name = f"step_{p.name}_{i}"
                 reads = frozenset(components_read(e, after=True))
-                parts.append(_PropertyPart(self.lowering.step_property(name, e), reads))
-                same = self.lowering.step_property(f"still_{p.name}_{i}", e, still=True)
+                parts.append(_PropertyPart(self.lowering.generate_step_predicate(name, e), reads))
+                same = self.lowering.generate_step_predicate(f"still_{p.name}_{i}", e, still=True)
                 still.append(_PropertyPart(same, frozenset()))
         for r in self.spec.refinements:
             if self.selected is not None and r.name not in self.selected:
@@ -388,7 +392,7 @@ class _ProgramBuilder:
             prefix = "" if plain else f"{r.name}:"
             layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
             lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
-            written = self.lowering.refinement(f"refine_{r.name}", r, lowering)
+            written = self.lowering.generate_refinement_test(f"refine_{r.name}", r, lowering)
             values = [b.value for b in r.bindings] + [e for _, e in r.mapping]
             reads = frozenset().union(*(components_read(e) for e in values))
             others = {f.name: f for f in r.abstract.functions}
@@ -413,10 +417,12 @@ class _ProgramBuilder:
     # --------------------------------------------------------------------------- the search
     def search_kernels(self, packing: Packing, *, hashed: bool) -> str:
         """Return the hand-written functions that this kind of program needs."""
-        text = hashing_text(packing.words) + kernel_text("copying", "hash_table", "admission")
+        text = generate_hash_functions(packing.words) + kernel_text(
+            "copying", "hash_table", "admission"
+        )
         if self.walks:
             return text + kernel_text("full_keys", "walks")
         text += kernel_text("insertion", "expansion")
         if hashed:  # without the disk kernel, which needs whole keys
-            return f"{text}\n{fingerprints.fingerprint_text(packing, self.mark)}"
+            return f"{text}\n{fingerprints.generate_fingerprint_functions(packing, self.mark)}"
         return text + kernel_text("full_keys", "compression", "disk")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-__all__ = ["BLOCK", "FIRST_BLOCK", "block_constants", "max_block_words"]
+__all__ = ["BLOCK", "FIRST_BLOCK", "compression_constants", "max_block_words"]
 
 BLOCK = 64
 """States in a block."""
@@ -10,7 +10,7 @@ FIRST_BLOCK = 2
 """The word at which the first block begins."""
 
 
-def block_constants(key_bytes: int) -> dict[str, int]:
+def compression_constants(key_bytes: int) -> dict[str, int]:
     """Return the constants that the kernel needs for keys of this size."""
     columns = -(-key_bytes // 7)
     return {
@@ -23,4 +23,4 @@ def block_constants(key_bytes: int) -> dict[str, int]:
 
 def max_block_words(key_bytes: int) -> int:
     """Return the size of a block in which every bit varies."""
-    return (block_constants(key_bytes)["COLUMNS"] + 1) * (2 + 56)
+    return (compression_constants(key_bytes)["COLUMNS"] + 1) * (2 + 56)

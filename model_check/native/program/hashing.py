@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ..kernels import kernel_text
 
-__all__ = ["hashing_text"]
+__all__ = ["generate_hash_functions"]
 
 
-def hashing_text(key_words: int) -> str:
+def generate_hash_functions(key_words: int) -> str:
     """Return the hash functions for keys of this many words. The key is at ``q[j:]``."""
     words = [f"ld(q, j + {k})" for k in range(key_words)]
     parity = " ^ ".join(f"{x} & ld(tmp, HOME + HASH + {k})" for k, x in enumerate(words))

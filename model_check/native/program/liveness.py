@@ -67,18 +67,18 @@ class LivenessProgram:
 
         out = ProgramWriter(bounds)
         lowering = Lowering(spec, layout, out)
-        acts = [lowering.action(i) for i in range(len(actions))]
+        acts = [lowering.generate_action(i) for i in range(len(actions))]
         lines = ["def successors(st, s, out, o, tmp):"]
         for act in acts:
             lines += ["    if o >= 0:", f"        o = {act.name}(st, s, out, o, tmp)"]
         lines += ["    return o", "def within_constraint(st, s, tmp):", "    r = 1"]
         for i, p in enumerate(spec.properties_of_kind(n.PropertyKind.CONSTRAINT)):
-            asked = _call_text(lowering.property(f"within_{i}", p.value))
+            asked = _call_text(lowering.generate_state_predicate(f"within_{i}", p.value))
             lines += ["    if r == 1:", f"        r = {asked}"]
         lines += ["    return r", "def evaluate_property(claim, st, s, tmp):"]
         for i, p in enumerate(properties):
             asked = _call_text(
-                lowering.property(
+                lowering.generate_state_predicate(
                     f"truth_{i}", _truth_value_expression(p, self._ghost_fields[p.name])
                 )
             )
@@ -100,7 +100,7 @@ class LivenessProgram:
     def transition_of(self, label: Iterable[int]) -> Transition:
         """Return a step with this label. Only the parts that fairness depends on are filled in."""
         values: dict[str, Value] = dict(
-            zip(self.layout.fields, self.layout.unpack(label), strict=True)
+            zip(self.layout.fields, self.layout.words_to_state(label), strict=True)
         )
         action = self._actions[values[ACTION] - 1]
         kept = {p.name: values[x] for x, p in self._ghost_fields[action.name].items()}

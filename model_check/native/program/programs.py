@@ -196,15 +196,15 @@ def describe_model(system: Interpreter) -> Iterator[str]:
         yield f"{element.__name__} {members}"
     for one in (codec, *abstract_codecs(system).values()):
         for name, sort in one.spec.constants:
-            yield f"{name} {_deterministic(one.constant_value(name, sort))!r}"
+            yield f"{name} {_with_stable_repr(one.constant_value(name, sort))!r}"
 
 
-def _deterministic(value: Any) -> Any:
+def _with_stable_repr(value: Any) -> Any:
     """Convert an interpreter value to one whose text is the same in every process, which that of a
     set is not."""
     if isinstance(value, frozenset):
-        return sorted(map(repr, map(_deterministic, value)))
-    return tuple(map(_deterministic, value)) if isinstance(value, tuple) else value
+        return sorted(map(repr, map(_with_stable_repr, value)))
+    return tuple(map(_with_stable_repr, value)) if isinstance(value, tuple) else value
 
 
 @cache

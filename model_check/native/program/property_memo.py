@@ -16,11 +16,11 @@ from ..lower.packing import Packing
 
 __all__ = [
     "BitsRead",
-    "as_key_bits",
     "bits_read",
     "choose_memoised",
     "memo_lookup_lines",
-    "state_load",
+    "state_word_load_text",
+    "to_packed_key_mask",
 ]
 
 PLACES_BITS = 12
@@ -94,13 +94,13 @@ def memo_lookup_lines(program: ProgramWriter, read: BitsRead, checks: list[str])
     ]
 
 
-def as_key_bits(read: BitsRead, packing: Packing) -> int:
+def to_packed_key_mask(read: BitsRead, packing: Packing) -> int:
     """Convert the bits read from an unpacked state to a mask of its packed key."""
-    loads = map(state_load, range(len(packing.masks)))
+    loads = map(state_word_load_text, range(len(packing.masks)))
     return int.from_bytes(packing.pack([read.get(x, 0) for x in loads]), "little")
 
 
-def state_load(word: int) -> str:
+def state_word_load_text(word: int) -> str:
     """Return the call that loads this word of the current state, as a key of ``BitsRead``."""
     return f"ld(st, s + {word})" if word else "ld(st, s)"
 

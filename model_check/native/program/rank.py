@@ -20,7 +20,7 @@ from ..kernels import kernel_text
 from ..lower.layout import Layout
 from ..lower.shapes import BitSetShape, SplitSetShape
 
-__all__ = ["rank_bits", "rank_of", "rank_text"]
+__all__ = ["generate_rank_functions", "rank_bits", "rank_of"]
 
 
 def rank_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
@@ -42,7 +42,7 @@ def rank_of(words: Sequence[int], masks: tuple[int, ...]) -> int:
     return sum((word & mask).bit_count() for word, mask in zip(words, masks, strict=True))
 
 
-def rank_text(masks: tuple[int, ...]) -> str:
+def generate_rank_functions(masks: tuple[int, ...]) -> str:
     """Return the functions that compute ranks in a generated program."""
     terms = [f"popcount(ld(p, i + {w}) & {mask:#x})" for w, mask in enumerate(masks) if mask]
     head = f"RANKED = {int(bool(masks))}\n\ndef rank(p, i):\n    return {' + '.join(terms) or 0}\n"

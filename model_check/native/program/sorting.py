@@ -15,15 +15,15 @@ from ..kernels import kernel_text
 from ..lower.packing import Packing
 from ..lower.terms import Bits, Const, MaskTest, Name, Op, Term
 from ..machine.interface import SORTED_BITS
-from .property_memo import BitsRead, state_load
+from .property_memo import BitsRead, state_word_load_text
 
-__all__ = ["SHORT_KEY", "most_tested_bits", "sorting_text"]
+__all__ = ["SHORT_KEY", "choose_sort_key_bits", "generate_sort_functions"]
 
 SHORT_KEY = 16
 """Keys of more bytes are not sorted while they are in the hash table."""
 
 
-def most_tested_bits(guards: Iterable[Term], memoised: BitsRead, packing: Packing) -> int:
+def choose_sort_key_bits(guards: Iterable[Term], memoised: BitsRead, packing: Packing) -> int:
     """Return the key bits that the guards test most, preferring those in property memo keys."""
     words = {Name(f"w{i}"): i for i in range(len(packing.masks))}
     tests: Counter[tuple[Term, int]] = Counter()
@@ -35,7 +35,7 @@ def most_tested_bits(guards: Iterable[Term], memoised: BitsRead, packing: Packin
         if not isinstance(operand, Name) or (word := words.get(operand)) is None:
             continue
         bits = mask & packing.masks[word]
-        read = memoised.get(state_load(word), 0)
+        read = memoised.get(state_word_load_text(word), 0)
         for i in range(bits.bit_length()):
             if bits >> i & 1:
                 weights[word, i] += times * (640 if read >> i & 1 else 64) // bits.bit_count()
@@ -59,7 +59,7 @@ def _masked_words(guard: Term) -> Iterator[tuple[Term, int]]:
             work += term.args[::-1]
 
 
-def sorting_text(bits: int) -> str:
+def generate_sort_functions(bits: int) -> str:
     """Return the functions that sort a level by these bits of the key."""
     terms = [
         f"gather(ldu(st, n * STRIDE + {at // 8}), {mask:#x}) << {(bits % (1 << at)).bit_count()}"

@@ -10,7 +10,8 @@ compiled once for all models, so it meets the store through batches:
 
 Steps 1 and 3 run on several threads. Batches are inserted in the order of the frontier, so states
 get the numbers that one thread would give them. Whatever native code cannot show to be fine, a
-state with an error or a deadlock for example, goes to the :class:`Reference` one state at a time.
+state with an error or a deadlock for example, goes to the :class:`ReferenceEvaluator` one state
+at a time.
 """
 
 from __future__ import annotations
@@ -24,8 +25,14 @@ from typing import NamedTuple, Protocol
 
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
-from ..machine.runtime import Compiled
-from ..program.batch_store import MOST_VERDICTS, THIN, Hooks, StoreProgram, Verdict
+from ..machine.runtime import CompiledProgram
+from ..program.batch_store import (
+    MOST_VERDICTS,
+    THIN,
+    CandidateStatus,
+    GeneratorCallbacks,
+    StoreProgram,
+)
 from .store import STATES, Shard
 from .store_interfaces import StateFiles
 
@@ -34,7 +41,7 @@ __all__ = [
     "Batch",
     "BatchShard",
     "BatchStore",
-    "Reference",
+    "ReferenceEvaluator",
     "SuccessorGenerator",
 ]
 
@@ -82,11 +89,11 @@ class SuccessorGenerator(Protocol):
         ...
 
     def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
-        """Write a :class:`Verdict` of one byte for each of some rows."""
+        """Write a :class:`CandidateStatus` of one byte for each of some rows."""
         ...
 
 
-class Reference(Protocol):
+class ReferenceEvaluator(Protocol):
     """The search that owns the shard, with the reference implementation of the model. Its methods
     may end the search by raising."""
 
@@ -112,23 +119,23 @@ class BatchStore(Shard):
     """A set of states that takes records in batches. It expands nothing by itself."""
 
     ACTION_BYTES = 4
-    code: Compiled
+    code: CompiledProgram
     source: StoreProgram
 
     def __init__(
         self,
-        code: Compiled,
+        code: CompiledProgram,
         program: StoreProgram,
         marks: Fingerprinter | None,
     ) -> None:
         super().__init__(code, program, marks=marks)
         self.hash_records = code.function("hash_records")
         self._insert_batch = code.function("insert_batch")
-        self._admit_checked = code.function("admit_checked")
+        self._admit_checked = code.function("admit_checked_candidates")
         self.meta[Meta.SETTLED] = 0
 
-    def _place_level(self) -> None:
-        super()._place_level()
+    def _set_level_start(self) -> None:
+        super()._set_level_start()
         self.meta[Meta.SETTLED] = self.resident_count
 
     def release_to_disk(self, files: StateFiles) -> None:
@@ -201,14 +208,14 @@ class BatchStore(Shard):
         wanted.reserve(len(rows))
         wanted.insert(batch)
         on_disk = array("q", [-1]) * wanted.resident_count
-        for first, (keys, _, _, count) in self._windows():
-            self.code.function("match_rows")(
+        for first, (keys, _, _, count) in self._read_disk_chunks():
+            self.code.function("find_wanted_keys")(
                 keys, count, first, on_disk.buffer_info()[0], wanted.keys, wanted.parents,
                 wanted.table, wanted.meta, wanted.auxiliary_memory, wanted.scratch,
             )  # fmt: skip
         return [max(n, on_disk[i]) for n, i in zip(found, numbers_in(wanted), strict=True)]
 
-    def _windows(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
+    def _read_disk_chunks(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
         return zip(range(0, self.base, self.window), self.read_chunks(0, self.base), strict=True)
 
 
@@ -217,11 +224,11 @@ class BatchShard(BatchStore):
 
     def __init__(
         self,
-        code: Compiled,
+        code: CompiledProgram,
         program: StoreProgram,
         marks: Fingerprinter | None,
         generator: SuccessorGenerator,
-        reference: Reference,
+        reference: ReferenceEvaluator,
     ) -> None:
         super().__init__(code, program, marks)
         self.generator, self._reference = generator, reference
@@ -238,7 +245,7 @@ class BatchShard(BatchStore):
         untouched = not (self.meta[Meta.NEXT] or self.blocked)
         return untouched and self.size <= THIN and self.batch_states >= LEAST_BATCH
 
-    def expand_thin_levels(self, hooks: Hooks, batch: Batch) -> None:
+    def expand_thin_levels(self, hooks: GeneratorCallbacks, batch: Batch) -> None:
         """Search as many levels as :mod:`.thin_levels` has allowed in one native call. ``batch`` is
         the memory that the hooks fill. :meth:`expand` must follow, to do what is left."""
         words = array("q", hooks)
@@ -335,7 +342,11 @@ class BatchShard(BatchStore):
             if status is not Status.FAILED:
                 return status
             number = self.count
-            verdict = Verdict.INSIDE if self._reference.is_within(number) else Verdict.OUTSIDE
+            verdict = (
+                CandidateStatus.INSIDE
+                if self._reference.is_within(number)
+                else CandidateStatus.OUTSIDE
+            )
             memset(self._verdicts.address + number - first, verdict, 1)
             status = self._admit(self._verdicts.address + number - first, 1)
             if status is not Status.EDGE or self._reference.check_state(number):
@@ -368,7 +379,7 @@ class _Round:
         shard, turn = self.shard, self.turn
         try:
             with turn:
-                first, end = self._assign()
+                first, end = self._claim_next_batch()
             while first < end:
                 batch = shard.generator.expand(thread, self.rows, self.parents, first, end)
                 if self.threads > 1:  # one thread hashes while it inserts, in one pass
@@ -377,7 +388,7 @@ class _Round:
                     while shard.meta[Meta.NEXT] != first and not self.stopped:
                         turn.wait()
                     self.stopped = self.stopped or not self._insert(batch, first, end)
-                    first, end = self._assign() if self._goes_on() else (end, end)
+                    first, end = self._claim_next_batch() if self._should_continue() else (end, end)
                     turn.notify_all()
         except BaseException:
             with turn:
@@ -385,13 +396,13 @@ class _Round:
                 turn.notify_all()
             raise
 
-    def _assign(self) -> tuple[int, int]:
+    def _claim_next_batch(self) -> tuple[int, int]:
         """Return the range of the next batch, which is empty if nothing is left."""
         first = self.assigned
         self.assigned = min(self.end, first + min(self.shard.batch_states, self.most_states))
         return first, self.assigned
 
-    def _goes_on(self) -> bool:
+    def _should_continue(self) -> bool:
         shard = self.shard
         if self.stopped or self.assigned == self.end or time.monotonic() > self.deadline_s:
             return False

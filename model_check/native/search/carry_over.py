@@ -88,7 +88,7 @@ class PartialSearch:
         budget: MemoryBudget,
         team: ShardThreads,
     ) -> None:
-        """Fill empty shards, without building their tables. **Errors** BoundExceeded, Stopped."""
+        """Fill empty shards, but not their tables. **Errors** BoundExceeded, LimitReached."""
         old, new = self.stored.shards, to.shards
         if budget.remaining_bytes(new[0].needed_bytes(sum(self.ends))) < 0:
             before = self.used_bytes()

@@ -122,7 +122,7 @@ def verify_loaded_states(
     initial: dict[tuple[int, ...], tuple[list[int], bool]] = {}
     try:
         for state in system.initial():
-            words = states.representative(source.layout.pack(states.field_values(state)))
+            words = states.representative(source.layout.state_to_words(states.field_values(state)))
             initial.setdefault(tuple(words), (words, system.within(state)))
     except OutOfBounds:
         raise _other_search_error(header, archive) from None

@@ -66,7 +66,7 @@ class Checkpointer:
         generated again after a resume, and are then no longer new. ``describe`` returns the header
         fields of the successor generator.
 
-        **Errors** Stopped if it cannot be written; the previous checkpoint is then intact.
+        **Errors** LimitReached if it cannot be written; the previous checkpoint is then intact.
         """
         from .checkpoint import Header  # noqa: PLC0415  # few searches save one
 

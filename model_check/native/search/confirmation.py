@@ -12,9 +12,9 @@ from typing import Any
 from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ...backends.interpret import Interpreter
 from ...explore.search import (
+    LimitReached,
     Path,
     Search,
-    Stopped,
     StopReason,
     path_of,
 )
@@ -51,7 +51,7 @@ class InterpreterChecks:
     def store_initial(self) -> Iterator[list[int]]:
         """Create, check and store the initial states, and return their words.
 
-        **Errors** BoundExceeded, Stopped.
+        **Errors** BoundExceeded, LimitReached.
         """
         (shard,) = self.stored.shards
         met: dict[bytes, int] = {}
@@ -92,7 +92,9 @@ class InterpreterChecks:
     def _encode_in_interpreter(self, state: State) -> tuple[State, bytes, int, bool]:
         self.here = partial(Path, state)
         inside = self.system.within(state)
-        words = self.stored.representative(self.source.layout.pack(self.stored.field_values(state)))
+        words = self.stored.representative(
+            self.source.layout.state_to_words(self.stored.field_values(state))
+        )
         if (broken_bound := self.source.packing.violated_bound(words)) is not None:
             raise BoundExceeded(broken_bound)
         return state, self.source.packing.pack(words), inside, False
@@ -121,9 +123,9 @@ class InterpreterChecks:
 
     def _enforce_limits(self, stored: int) -> None:
         if self._search.limits.depth is not None and self._search.limits.depth <= 0:
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         if self._search.limits.states is not None and stored >= self._search.limits.states:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
 
     def restore_witnesses(self, witnesses: list[State]) -> None:
         """Check the initial states and the witnesses of an earlier search again, to record them."""
@@ -132,7 +134,7 @@ class InterpreterChecks:
                 self.claims.check_state(state)
         for state in witnesses:
             self.claims.check_state(state)
-            self.seen.append(self.source.layout.pack(self.stored.field_values(state)))
+            self.seen.append(self.source.layout.state_to_words(self.stored.field_values(state)))
 
     def pending_mask(self) -> int:
         """Return one bit for each premise or ``@reachable`` property without a witness yet."""
@@ -181,7 +183,7 @@ class InterpreterChecks:
         # With symmetry, native code ran on permuted states, to which that path does not lead.
         self.here = lambda: None
         words = self.stored.representative(
-            self.source.layout.pack(self.stored.field_values(source))
+            self.source.layout.state_to_words(self.stored.field_values(source))
         )
         self.claims.evaluate_around(self.stored.decode_words(words))
         if meta[Meta.TARGET]:

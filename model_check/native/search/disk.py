@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import UsageError
 from ...explore.resources import Resources
-from ...explore.search import Stopped, StopReason
+from ...explore.search import LimitReached, StopReason
 from ..machine.runtime import Code
 from . import store
 from .memory import MemoryBudget
@@ -52,7 +52,7 @@ def fits_in_memory(header: Header, shards: Sequence[Shard], budget: MemoryBudget
 class DiskStore:
     """The files of one search. ``archive`` is set if they are also a checkpoint.
 
-    **Errors** Stopped, if a file operation fails.
+    **Errors** LimitReached, if a file operation fails.
     """
 
     def __init__(self, resources: Resources, code: Code, stride: int) -> None:
@@ -70,14 +70,16 @@ class DiskStore:
 
     @contextmanager
     def stop_on_os_error(self) -> Iterator[None]:
-        """Turn an OSError into Stopped, which ends the search."""
+        """Turn an OSError into LimitReached, which ends the search."""
         try:
             yield
         except OSError as error:
             files = self.archive or self._passing
             where = error.filename or (self._beside if files is None else files.folder)
             said = error.strerror or str(error)
-            raise Stopped(StopReason.DISK, said if where is None else f"{where}: {said}") from error
+            raise LimitReached(
+                StopReason.DISK, said if where is None else f"{where}: {said}"
+            ) from error
 
     def spill_states(self, shards: Sequence[Shard]) -> None:
         """Write all states to disk, and free their memory."""

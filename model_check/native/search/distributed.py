@@ -27,7 +27,7 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
 from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
-from ...explore.search import Limits, Report, Stopped, StopReason
+from ...explore.search import LimitReached, Limits, Report, StopReason
 from ...explore.system import State
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
@@ -206,7 +206,7 @@ class DistributedSearch(ProgramSearch):
 
     # --------------------------------------------------------------------------- workers
     def await_results(self, asked: Sequence[Any]) -> list[Any]:
-        """Wait for the results of remote calls. **Errors** WorkerLost, Stopped."""
+        """Wait for the results of remote calls. **Errors** WorkerLost, LimitReached."""
         ray, left = self.ray, list(asked)
         try:
             while left:
@@ -280,7 +280,7 @@ class DistributedSearch(ProgramSearch):
                 self.copy.close()
 
     def _try_search(self) -> bool:
-        """Return whether the search ended without the loss of a worker. **Errors** Stopped."""
+        """Return whether the search ended without the loss of a worker. **Errors** LimitReached."""
         try:
             super()._search_levels()
             self._fetch_sample()
@@ -288,7 +288,7 @@ class DistributedSearch(ProgramSearch):
             self._stop_workers()
             self._tries += 1
             if self._tries > TRIES:
-                raise Stopped(lost.why, lost.by) from None
+                raise LimitReached(lost.why, lost.by) from None
             return False
         return True
 
@@ -353,7 +353,7 @@ class DistributedSearch(ProgramSearch):
             for first in range(copy.states[shard.number], shard.count, each):
                 end = min(first + each, shard.count)
                 copy.append(shard.number, first, *shard.call_worker("read_states", first, end))
-        self._record_snapshot_counters(self.shards, self.judge.pending_mask())
+        self._record_snapshot_counters(self.shards, self.confirmation.pending_mask())
 
     def _begin_level(self) -> None:
         self._fetch_sample()
@@ -381,11 +381,11 @@ class DistributedSearch(ProgramSearch):
         """Do nothing: the workers have stopped, and the sample was fetched level by level."""
 
     def _make_room(self) -> None:
-        """Enforce the state limit; workers grow their own stores. **Errors** Stopped."""
+        """Enforce the state limit; workers grow their own stores. **Errors** LimitReached."""
         self.budget.update_peak(0)
         limit = self.limits.states
         if limit is not None and sum(s.inside_count for s in self.shards) >= limit:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         shards = self.remote_shards()

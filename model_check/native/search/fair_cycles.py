@@ -12,20 +12,20 @@ from typing import Any
 
 from ..kernels import kernel_functions
 from ..machine.interface import ROWS, GraphCounter, Node
-from ..machine.runtime import Code, Compiled
+from ..machine.runtime import Code, CompiledProgram
 
 __all__ = ["FairCycleFinder", "compile_cycle_kernel"]
 
 FIND = "graph_find_fair_component"
 
 
-def compile_cycle_kernel() -> Compiled:
+def compile_cycle_kernel() -> CompiledProgram:
     """Return the cycle detection alone, for a graph that another program builds."""
     constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
     functions = kernel_functions("cycles")
     lines = [f"{name} = {value}" for name, value in constants.items()]
     lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
-    return Compiled("\n".join(lines) + "\n", exported=(FIND,))
+    return CompiledProgram("\n".join(lines) + "\n", exported=(FIND,))
 
 
 class FairCycleFinder:
@@ -46,11 +46,11 @@ class FairCycleFinder:
         self.concerns: Any = None
 
     @property
-    def links(self) -> tuple[Any, Any, Any]:
+    def graph_arrays(self) -> tuple[Any, Any, Any]:
         """The three memories that the kernel's functions take first."""
         return self.nodes, self.first_edge, self.edges
 
-    def field(self, node: int, field: Node) -> int:
+    def read_node_field(self, node: int, field: Node) -> int:
         return int(self.nodes[len(Node) * node + field])
 
     def find_nearest_component(self, listed: int) -> list[int]:
@@ -58,7 +58,7 @@ class FairCycleFinder:
         list if the first ``listed`` nodes have none."""
 
         def search(horizon: int) -> int:
-            memories = *self.links, self.order, self._stack, self.concerns, self.meta
+            memories = *self.graph_arrays, self.order, self._stack, self.concerns, self.meta
             height = self._code.function(FIND)(*memories, horizon)
             self._poll()
             return height
@@ -76,5 +76,5 @@ class FairCycleFinder:
             v = node
             while v not in found:
                 found.add(v)
-                v = self.field(v, Node.PARENT) if v >= roots else v
+                v = self.read_node_field(v, Node.PARENT) if v >= roots else v
         return sorted(found)

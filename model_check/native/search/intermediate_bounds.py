@@ -82,10 +82,15 @@ def estimate_intermediate_bounds(
         match e := walk.map_children(instrument, e):
             case n.Fold(op=n.Op.LOOP):
                 return replace(
-                    e, body=wrap_in_probe(bounds.create_own_place("local", e.sort), e.body, e.sort)
+                    e,
+                    body=wrap_in_probe(
+                        bounds.add_place_for_computed_values("local", e.sort), e.body, e.sort
+                    ),
                 )
             case n.Fold(op=n.Op.SET | n.Op.SEQ | n.Op.MIN | n.Op.MAX) | n.SetOf() | n.UnionOf():
-                return wrap_in_probe(bounds.create_own_place("temporary", e.sort), e, e.sort)
+                return wrap_in_probe(
+                    bounds.add_place_for_computed_values("temporary", e.sort), e, e.sort
+                )
             case _:
                 return e
 

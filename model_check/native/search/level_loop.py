@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from ...explore.fingerprint import Fingerprint
 from ...explore.interruption import deferred_interrupts
 from ...explore.resources import Resources
-from ...explore.search import Search, Stopped, StopReason
+from ...explore.search import LimitReached, Search, StopReason
 from ..machine.interface import Meta, Status
 from . import rounds
 from .checkpointer import Checkpointer
@@ -129,8 +129,8 @@ class LevelSearch(Search, Generic[S]):
                 self.checkpointer.note_progress()
                 self._save_checkpoint()
                 self.report_progress()
-        except (Stopped, KeyboardInterrupt) as stop:
-            disk_full = isinstance(stop, Stopped) and stop.why is StopReason.DISK
+        except (LimitReached, KeyboardInterrupt) as stop:
+            disk_full = isinstance(stop, LimitReached) and stop.why is StopReason.DISK
             if self.archive is not None and self.checkpointer.progress and not disk_full:
                 self._save_checkpoint()
             raise
@@ -187,15 +187,15 @@ class LevelSearch(Search, Generic[S]):
         rounds.update_statistics(self.result, self.shards, self._inside)
 
     def _stop_at(self, shard: Shard, status: Status) -> None:
-        """End the search where native code stopped. **Errors** Stopped, and those of
+        """End the search where native code stopped. **Errors** LimitReached, and those of
         :meth:`_report_failure`."""
         if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
             self._count_steps_up_to(shard, shard.meta[Meta.SOURCE])
         self._update_statistics()
         if status is Status.STATES:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
         if status is Status.DEPTH:
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         self._report_failure(shard, status)
 
     def _count_steps_up_to(self, shard: Shard, position: int) -> None:
@@ -232,7 +232,7 @@ class LevelSearch(Search, Generic[S]):
     # ---------------------------------------------------------------------- memory and disk
     def _make_room(self) -> None:
         """Make room for one more batch in each shard, if necessary by moving all states to disk.
-        **Errors** Stopped."""
+        **Errors** LimitReached."""
         self.budget.update_peak(rounds.used_bytes(self.shards))
         if self._has_room():
             return
@@ -240,7 +240,7 @@ class LevelSearch(Search, Generic[S]):
             self._move_to_disk()
             if self._has_room():
                 return
-        raise Stopped(StopReason.MEMORY)
+        raise LimitReached(StopReason.MEMORY)
 
     def _has_room(self) -> bool:
         return rounds.reserve_next_batch(
@@ -248,7 +248,7 @@ class LevelSearch(Search, Generic[S]):
         )
 
     def _move_to_disk(self) -> None:
-        """Write all states to disk, and continue with none in memory. **Errors** Stopped."""
+        """Write all states to disk, and continue with none in memory. **Errors** LimitReached."""
         self._resolve_candidates()
         self.disk.spill_states(self.shards)
         self.checkpointer.note_progress()

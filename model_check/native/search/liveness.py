@@ -59,7 +59,7 @@ class NativeCycleSearch:
         self._graph: _StateGraph | None = None
 
     def __call__(self, claim: LivenessInstance, look: Look) -> CycleCandidates:
-        """Check one property. **Errors** Unsupported, Stopped, MemoryError; what ``look``
+        """Check one property. **Errors** Unsupported, LimitReached, MemoryError; what ``look``
         raises."""
         while True:
             try:
@@ -87,7 +87,7 @@ class _StateGraph:
         self.words = program.layout.words
         self.tmp = code.allocate(program.scratch)
 
-    def call(self, name: str, *given: Any) -> int:
+    def call_graph_kernel(self, name: str, *given: Any) -> int:
         result = self.code.function(f"graph_{name}")(*given)
         self.look()
         if result < -1:
@@ -99,7 +99,7 @@ class _StateGraph:
         self.code.view(made, 0, len(data))[:] = data
         return made
 
-    def row(self, memory: Any, number: int) -> list[int]:
+    def read_state_words(self, memory: Any, number: int) -> list[int]:
         return [memory[number * self.words + k] for k in range(self.words)]
 
     def needed_bytes(self, states: int, steps: int) -> int:
@@ -110,7 +110,7 @@ class _StateGraph:
         if states >> 31:
             raise MemoryError
         self.finder = finder = FairCycleFinder(self.code, states, steps, self.look)
-        self.meta, self.links, self.order = finder.meta, finder.links, finder.order
+        self.meta, self.links, self.order = finder.meta, finder.graph_arrays, finder.order
         memory, meta, most = self.code.allocate, self.meta, self.program.labels
         (
             meta[GraphCounter.STATES + 1],
@@ -124,11 +124,11 @@ class _StateGraph:
         roots = self.copy_to_native(
             self.program.layout.pack_columns(values_by_field(self.system, initial))
         )
-        failed = self.call("add_roots", *numbering, roots, len(initial), self.tmp)
+        failed = self.call_graph_kernel("add_roots", *numbering, roots, len(initial), self.tmp)
         self.initial = meta[GraphCounter.STATES]
         for v in range(0, states, ROUND):
             self.code.expect_more_work(2 * states / (v + 1) - 1)
-            failed = failed or self.call(
+            failed = failed or self.call_graph_kernel(
                 "add_edges", *numbering, *self.links, v, v + ROUND, self.tmp
             )
         if failed or meta[GraphCounter.STATES] != states:
@@ -142,7 +142,9 @@ class _StateGraph:
         self.met = [frozenset[Concern]()]
         for label in range(1, self.meta[GraphCounter.LABELS]):
             met = list(
-                conditions_taken_by(demands, self.program.transition_of(self.row(labels, label)))
+                conditions_taken_by(
+                    demands, self.program.transition_of(self.read_state_words(labels, label))
+                )
             )
             self.met.append(frozenset(met))
             rows.append(sum(bits.setdefault(x, 1 << len(bits)) for x in met))
@@ -158,7 +160,7 @@ class _StateGraph:
         )
         for v in range(0, states, ROUND):
             end = min(states, v + ROUND)
-            spoken |= self.call(
+            spoken |= self.call_graph_kernel(
                 "evaluate_property",
                 self.states,
                 self.finder.nodes,
@@ -173,8 +175,10 @@ class _StateGraph:
         self.validate(claim)
         anywhere = claim.form is TemporalOperator.EVENTUALLY_ALWAYS
         sources = self.initial if anywhere or claim.form is TemporalOperator.EVENTUALLY else states
-        listed = self.call("list_reachable", *self.links, self.order, sources, int(anywhere))
-        stop = self.call("find_stuttering", *self.links, self.order, listed)
+        listed = self.call_graph_kernel(
+            "list_reachable", *self.links, self.order, sources, int(anywhere)
+        )
+        stop = self.call_graph_kernel("find_stuttering", *self.links, self.order, listed)
         ends = self.finder.find_nearest_component(stop)
         ends += [self.order[stop]] if stop < listed else []
         ways: set[int] = set()
@@ -182,7 +186,7 @@ class _StateGraph:
             v = end
             while v not in ways:
                 ways.add(v)
-                v = self.finder.field(v, Node.BEFORE)
+                v = self.finder.read_node_field(v, Node.BEFORE)
         return CycleCandidates(bool(spoken), self.with_ancestors(ways))
 
     def validate(self, claim: LivenessInstance) -> None:
@@ -195,7 +199,7 @@ class _StateGraph:
         for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
             state = self.state(v)
             premise, conclusion = system.evaluate_liveness(claim, state)
-            if self.finder.field(v, Node.TRUTH) != premise + 2 * conclusion:
+            if self.finder.read_node_field(v, Node.TRUTH) != premise + 2 * conclusion:
                 raise self.disagreement(f"{claim.name} has another value", claim.name, state)
             if v not in self.validated and self.edges(v) != self.expected_edges(state):
                 raise self.disagreement("a state has other steps", claim.name, state)
@@ -223,7 +227,7 @@ class _StateGraph:
         return Disagreement(f"in native code for liveness, {what}", span, self.system.show(state))
 
     def state(self, v: int) -> State:
-        values = self.program.layout.unpack(self.row(self.states, v))
+        values = self.program.layout.words_to_state(self.read_state_words(self.states, v))
         return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
 
     def with_ancestors(self, ends: Iterable[int]) -> list[State]:

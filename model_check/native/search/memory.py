@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 from ...explore.cgroup import read_memory_limit
-from ...explore.search import Exploration, Report, Stopped, StopReason
+from ...explore.search import Exploration, LimitReached, Report, StopReason
 
 __all__ = [
     "MemoryBudget",
@@ -83,7 +83,7 @@ class MemoryBudget:
 def require_liveness_memory(needed: int, limit: int | None) -> None:
     """Make sure that the liveness check can allocate ``needed`` more bytes.
 
-    **Errors** Stopped, which names a limit that would suffice.
+    **Errors** LimitReached, which names a limit that would suffice.
     """
     budget = MemoryBudget(limit)
     if budget.remaining_bytes(needed) < 0:
@@ -93,11 +93,11 @@ def require_liveness_memory(needed: int, limit: int | None) -> None:
             more = f"a container with {enough:,} MiB"
         else:
             more = f"a machine with {enough:,} MiB" if limit is None else f"--memory {enough}MiB"
-        raise Stopped(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
+        raise LimitReached(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
 
 
 def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> Report:
-    """Wrap a progress callback so that it records the peak and raises Stopped at the limit."""
+    """Wrap a progress callback so that it records the peak and raises LimitReached at the limit."""
     allowed = _cap_at_container_limit(limit)
     more = "more --memory" if allowed == limit else "a container with more memory"
 
@@ -105,7 +105,7 @@ def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> R
         now = process_bytes()
         found.memory_bytes = max(found.memory_bytes, now)
         if allowed is not None and now > allowed * (1 - SPARE):
-            raise Stopped(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
+            raise LimitReached(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
         if report is not None:
             report(found)
 

@@ -85,7 +85,9 @@ class WalkProbe:
         tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
         scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
         for state in states:
-            for i, word in enumerate(source.layout.pack(cells.cells_to_fields(cells_of(state)))):
+            for i, word in enumerate(
+                source.layout.state_to_words(cells.cells_to_fields(cells_of(state)))
+            ):
                 given[i] = word
             if (number := successors(given, 0, out, 0, tags, counts, scratch)) < 0:
                 return None
@@ -95,7 +97,7 @@ class WalkProbe:
                 if (inside := within(out, start, scratch)) < 0:
                     return None
                 steps[self._system.actions[tags[x]]] += 1
-                targets[cells.fields_to_cells(source.layout.unpack(words))] = bool(inside)
+                targets[cells.fields_to_cells(source.layout.words_to_state(words))] = bool(inside)
         return Expansion(steps, targets)
 
     def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:

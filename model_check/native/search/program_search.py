@@ -92,17 +92,17 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._ahead = LevelPreparer()
         self._compile = code
         self.reached: PartialSearch | None = None  # from a narrower search, then from this one
-        self.judge = InterpreterChecks(weakref.proxy(self), system, stored)
+        self.confirmation = InterpreterChecks(weakref.proxy(self), system, stored)
         self._some: Sequence[State] = ()
         self._witnesses = ActionWitnesses(stored)
 
     def widen_for_last_states(self) -> None:
-        self.judge.widen_for_last_states()
+        self.confirmation.widen_for_last_states()
 
     # --------------------------------------------------------------------------- the search
     def _store_initial_states(self) -> None:
         (shard,) = self.shards
-        met = self.judge.store_initial()
+        met = self.confirmation.store_initial()
         result = self.result
         result.initial = result.states = shard.inside_count
         result.levels = [result.initial] if result.initial else []
@@ -128,7 +128,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     def _record_progress(self) -> None:
         self.reached = PartialSearch.capture(
-            self.stored, self.disk, self.result.levels, self.judge.seen
+            self.stored, self.disk, self.result.levels, self.confirmation.seen
         )
 
     def _widen_early(self) -> None:
@@ -160,7 +160,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         return stopped
 
     def _after_round(self) -> None:
-        self.judge.confirm_witnesses()
+        self.confirmation.confirm_witnesses()
 
     def _after_level(self) -> None:
         with self.disk.stop_on_os_error():
@@ -192,7 +192,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self.reached = None
         if rewriter is None:
             return False
-        self.judge.restore_witnesses(
+        self.confirmation.restore_witnesses(
             [reached.stored.decode_words(words) for words in reached.witnesses]
         )
         self.team.run_each(Shard.rebuild_table, self.shards)
@@ -222,7 +222,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             meta = shard.meta
             meta[Meta.BUDGET] = self._round_size
             meta[Meta.DEADLOCK] = int(self.claims.deadlock)
-            meta[Meta.PENDING] = self.judge.pending_mask() if pending is None else pending
+            meta[Meta.PENDING] = self.confirmation.pending_mask() if pending is None else pending
 
     # ------------------------------------------------------------------------------- memory
     def _make_room(self) -> None:
@@ -288,7 +288,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             "room": bounds.room,
             "keys": bounds.keys,
             "patterns": bounds.patterns.to_json(),
-            "witnesses": self.judge.seen,
+            "witnesses": self.confirmation.seen,
             "home": f"{self._home:x}",
         }
 
@@ -307,7 +307,9 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         into_memory = self.checkpointer.load(header, self.budget)
         if not known:
             verify_loaded_states(header, archive, self.system, self.claims, stored)
-        self.judge.restore_witnesses([stored.decode_words(words) for words in header.witnesses])
+        self.confirmation.restore_witnesses(
+            [stored.decode_words(words) for words in header.witnesses]
+        )
         wanted = self.resources.threads
         self.team = ShardThreads(wanted or number)
         if wanted is not None and wanted != number and into_memory:
@@ -321,14 +323,14 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         """Raise BoundExceeded for a value that does not fit, or else confirm the finding."""
         code = shard.meta[Meta.CODE]
         if status is Status.FAILED and code <= -2:
-            self.judge.narrow_at = self.stored.state_at(
+            self.confirmation.narrow_at = self.stored.state_at(
                 len(self.starts) - 2, shard.meta[Meta.SOURCE]
             )
             raise BoundExceeded(-2 - code)
-        self.judge.confirm_failure(shard, status)
+        self.confirmation.confirm_failure(shard, status)
 
     def current_path(self) -> Path | None:
-        return self.judge.here()
+        return self.confirmation.here()
 
     def _conclude(self, stop: BaseException | None) -> None:
         self._some = self.stored.sample_expanded()

@@ -12,7 +12,7 @@ from typing import Any
 
 from ....spec.lang.errors import UsageError
 from ...explore.resources import count_processors
-from ...explore.search import Stopped, StopReason
+from ...explore.search import LimitReached, StopReason
 
 __all__ = ["ClusterOptions", "WorkerLost", "connect_to_ray", "translate_ray_error"]
 
@@ -93,7 +93,7 @@ class WorkerLost(Exception):
 def translate_ray_error(ray: Any, error: Exception) -> Exception:
     """Return the exception to raise for an error of Ray.
 
-    That is WorkerLost; Stopped, if a restart would not help; or the error itself, if it is a bug of
+    That is WorkerLost; LimitReached, if a restart would not help; or the error itself, if it is
     ours. An exception in a worker arrives as RayTaskError with a cause, and so does the loss of a
     task's argument. All other errors concern the cluster.
 
@@ -104,7 +104,7 @@ def translate_ray_error(ray: Any, error: Exception) -> Exception:
     if isinstance(reason, known.RayTaskError):
         reason = reason.cause
         if isinstance(reason, MemoryError):
-            return Stopped(StopReason.MEMORY, "a worker needs more")
+            return LimitReached(StopReason.MEMORY, "a worker needs more")
         if not isinstance(reason, known.RayError) or type(reason) is known.RayError:
             return error
     match reason:
@@ -114,7 +114,7 @@ def translate_ray_error(ray: Any, error: Exception) -> Exception:
                 StopReason.MEMORY, "Ray has killed workers on a machine that was almost full"
             )
         case known.OutOfDiskError():
-            return Stopped(StopReason.DISK, "that of a machine of the cluster is full")
+            return LimitReached(StopReason.DISK, "that of a machine of the cluster is full")
         case _:
             said = str(reason).strip().splitlines()
             return WorkerLost(StopReason.WORKERS, said[-1].strip() if said else "")

@@ -14,7 +14,7 @@ import msgspec
 
 from ....spec.lang.classes import dataclass
 from ..machine.interface import EXPORTED, Meta, Status
-from ..machine.runtime import Compiled
+from ..machine.runtime import CompiledProgram
 from .store import Shard
 
 __all__ = ["CLUSTER_EXPORTED", "ShardWorker", "WorkerConfig", "words_from_bytes"]
@@ -48,11 +48,11 @@ class WorkerConfig(msgspec.Struct, frozen=True, kw_only=True):
 
 
 @dataclass(frozen=True)
-class _Packing:
+class _PackingSizes:
     size: int
 
 
-class _Source:
+class _ProgramSizes:
     """The attributes of a program that a shard uses."""
 
     def __init__(self, plan: WorkerConfig) -> None:
@@ -63,7 +63,7 @@ class _Source:
         self.record = plan.record
         self.scratch = plan.scratch
         self.saved = plan.saved
-        self.packing = _Packing(plan.size)
+        self.packing = _PackingSizes(plan.size)
         self.stride = plan.size
 
 
@@ -82,10 +82,10 @@ class ShardWorker:
 
     def __init__(self, plan: bytes) -> None:
         self.plan = given = msgspec.json.decode(plan, type=WorkerConfig)
-        self.code = Compiled(
+        self.code = CompiledProgram(
             given.text, checked=given.checked, cache=given.cache, exported=CLUSTER_EXPORTED
         )
-        source = _Source(given)
+        source = _ProgramSizes(given)
         self.shard = Shard(self.code, source, given.number, given.shards, given.box)  # type: ignore[arg-type]  # as much of one as it uses
         self.size = given.size
         self.box = self.shard.box

@@ -59,7 +59,7 @@ def expand_round(
         team = ShardThreads(1)
     return (
         _expand_and_exchange(shards, team)
-        if _far_from_limit(shards, limit)
+        if _is_far_from_state_limit(shards, limit)
         else _expand_sequentially(shards, limit)
     )
 
@@ -120,7 +120,7 @@ def _set_state_quota(shard: Shard, shards: Sequence[Shard], limit: int | None) -
     shard.meta[Meta.LIMIT] = shard.inside_count + left
 
 
-def _far_from_limit(shards: Sequence[Shard], limit: int | None) -> bool:
+def _is_far_from_state_limit(shards: Sequence[Shard], limit: int | None) -> bool:
     if limit is None:
         return True
     number = len(shards)

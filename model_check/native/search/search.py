@@ -27,7 +27,7 @@ from ..lower.bounds import BRIEF, Bounds
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
-from ..machine.runtime import Code, Compiled
+from ..machine.runtime import Code, CompiledProgram
 from ..program.programs import NO_CACHE, ProgramCache, selected_properties
 from .bound_estimation import BoundExceeded, estimate_bounds
 from .carry_over import PartialSearch
@@ -53,7 +53,7 @@ def native(
     *,
     keep_going: bool = False,
     report: Report | None = None,
-    code: Callable[[str], Code] = Compiled,
+    code: Callable[[str], Code] = CompiledProgram,
     symmetry: SymmetryGroup | None = None,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,

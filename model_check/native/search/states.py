@@ -77,7 +77,7 @@ class DecodedStates(StoredLevels):
         return self.decode_words(shard.state_words(number))
 
     def decode_words(self, words: list[int]) -> State:
-        return self._system.cells.fields_to_cells(self.source.layout.unpack(words))
+        return self._system.cells.fields_to_cells(self.source.layout.words_to_state(words))
 
     def state_at(self, level: int, place: int) -> State:
         """Decode the state at this position of a level."""
@@ -182,7 +182,7 @@ class DecodedStates(StoredLevels):
     def key(self, state: State) -> bytes | None:
         """Return the key of a state's representative, or None if it exceeds a bound."""
         try:
-            words = self.source.layout.pack(self.field_values(state))
+            words = self.source.layout.state_to_words(self.field_values(state))
         except OutOfBounds:
             return None
         words = self.representative(words)

@@ -118,7 +118,7 @@ class Shard:
         self._rehash = code.function("rehash")
         if marks is None:
             self._mark = code.function("mark_candidates")
-            self._sift = code.function("strike_duplicates")
+            self._sift = code.function("mark_duplicates_of_disk_states")
             self._summed = code.function("checksum_keys")
         meta = self.meta
         meta[Meta.SHARD] = number
@@ -129,7 +129,7 @@ class Shard:
         meta[Meta.DEEPER] = 1
         if marks is not None:
             assert source.factors is not None
-            for i, factor in enumerate(marks.signed_factors(), start=source.factors):
+            for i, factor in enumerate(marks.signed_hash_multipliers(), start=source.factors):
                 self.scratch[i] = factor
         self._update_capacity()
 
@@ -326,7 +326,7 @@ class Shard:
         self.freezer = CompressedStates(self.code, self.source.stride)
         self.keys = self.code.allocate(self._key_words(self.room))
         self.parents = self.code.allocate(self.room + 1, half=True)
-        self._place_level()
+        self._set_level_start()
         self.rebuild_table()
 
     def release_table(self) -> None:
@@ -502,7 +502,7 @@ class Shard:
         self.meta[Meta.NEXT] = done
         if self.marks is not None:
             self._advance_frontier()
-        self._place_level()
+        self._set_level_start()
 
     def _advance_frontier(self) -> None:
         """Make the full keys of the level being built those of the frontier."""
@@ -526,7 +526,7 @@ class Shard:
         """
         return self.front, self.parents if self.front_parents is None else self.front_parents
 
-    def _place_level(self) -> None:
+    def _set_level_start(self) -> None:
         """Tell native code where in memory the level being built begins."""
         meta = self.meta
         reached = self.first + self.size - self.base

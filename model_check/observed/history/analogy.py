@@ -16,15 +16,15 @@ from .operation import Operation
 from .search import LinearizationSearch
 from .values import Value, equality_key
 
-__all__ = ["AnalogousSearch"]
+__all__ = ["TranslatedHistorySearch"]
 
 
-class AnalogousSearch:
+class TranslatedHistorySearch:
     """A resumable search for an order of ``ops`` through their translation."""
 
     def __init__(self, ops: Sequence[Operation], shared: SharedObject) -> None:
         self.shared, self.original = shared, {op.called: op for op in ops}
-        translation = _translate(ops, shared)
+        translation = _translate_operations(ops, shared)
         self.search = None if translation is None else LinearizationSearch(*translation)
 
     def run(self, most: int, spend: Callable[[], None]) -> list[Operation] | None:
@@ -46,7 +46,7 @@ class AnalogousSearch:
         return order
 
 
-def _translate(
+def _translate_operations(
     ops: Sequence[Operation], shared: SharedObject
 ) -> tuple[list[Operation], SharedObject] | None:
     """Translate every operation, keeping its call and response; or return None."""
@@ -76,7 +76,9 @@ def _translate(
     unwritten = [x for x in results if equality_key(x) not in written]
     built = [x for x in unwritten if isinstance(x, str | tuple) and x]
     for name, some in updates.items():
-        names[name] = "append" if any(_is_appended(op.argument, built) for op in some) else "write"
+        names[name] = (
+            "append" if any(_is_suffix_of_a_result(op.argument, built) for op in some) else "write"
+        )
     if "append" not in names.values():
         register = replace(REGISTER, initial=(unwritten[0] if unwritten else None,))
         return [_rename(op, names[op.name], lambda x: x) for op in ops], register
@@ -100,7 +102,7 @@ def _translate(
     return translated, replace(REGISTER, initial=("",))
 
 
-def _is_appended(argument: Value, results: Sequence[str | tuple[Value, ...]]) -> bool:
+def _is_suffix_of_a_result(argument: Value, results: Sequence[str | tuple[Value, ...]]) -> bool:
     """Return whether a result ends with this argument, after something else."""
     return any(
         x[-1] == argument

@@ -15,7 +15,7 @@ from typing import Any, Literal
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...files import contains_words_more_than, read_text_lines
+from ...files import read_text_lines, words_occur_more_often_than
 from ..json_objects import JsonObjectReader
 from . import edn
 from .text_form import TextFormReader, is_text_form
@@ -87,7 +87,7 @@ class EventReader:
     def has_more_events_than(self, most: int) -> bool:
         """Return whether the mandatory keys occur more than ``most`` times, without parsing."""
         keys = (('"process"', '"type"'), (":process ", ":type "))
-        return any(contains_words_more_than(self.path, words, most) for words in keys)
+        return any(words_occur_more_often_than(self.path, words, most) for words in keys)
 
     def _is_edn(self) -> bool:
         lines = read_text_lines(self.path)

@@ -23,7 +23,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from .analogy import AnalogousSearch
+from .analogy import TranslatedHistorySearch
 from .exhaustive import search_exhaustively
 from .objects import SharedObject, step_register
 from .operation import History, Operation, Value
@@ -137,7 +137,9 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
             return _shortest_violating_prefix(key, ops, shared, zones.is_prefix_linearizable)
         orders[known] = order
     analogies = (
-        {} if shared.is_built_in else {x: AnalogousSearch(parts[x][1], shared) for x in waiting}
+        {}
+        if shared.is_built_in
+        else {x: TranslatedHistorySearch(parts[x][1], shared) for x in waiting}
     )
     share = FIRST_ROUND_CONFIGURATIONS
     while waiting:

@@ -257,7 +257,7 @@ class _HistoryBuilder:
         except ValueError as error:
             raise self.error_at(line, str(error)) from None
 
-    def is_generic(self, name: str) -> bool:
+    def is_user_defined_operation(self, name: str) -> bool:
         """Return whether this is an operation of a user-defined or an unknown object."""
         return name not in BASIC and (self.custom or name not in ("add", "txn", *LOCKING))
 
@@ -281,7 +281,7 @@ class _HistoryBuilder:
         what = event.f
         if event.result is not msgspec.UNSET:
             raise self.error_at(line, f"{what} is called with a result, which only an answer has")
-        if self.is_generic(what):
+        if self.is_user_defined_operation(what):
             return
         if what in TAKE_VALUE and event.value is msgspec.UNSET:
             raise self.error_at(line, f"{what} is called without a value")
@@ -306,7 +306,11 @@ class _HistoryBuilder:
                 line,
                 f"the response has key {format_value(key)}, {called} with {of} on line {call.line}",
             )
-        repeats = event.f in TAKE_VALUE and value is not None and not self.is_generic(event.f)
+        repeats = (
+            event.f in TAKE_VALUE
+            and value is not None
+            and not self.is_user_defined_operation(event.f)
+        )
         foretold = event.f in GIVE_BACK and call.value is not None
         if (repeats or foretold) and not values_equal(value, call.value):
             hint = "; whether it wrote is its `result`" if event.f == "cas" else ""
@@ -319,7 +323,7 @@ class _HistoryBuilder:
     def response_value(self, line: int, event: Event, call: _OpenCall, value: Value) -> Value:
         """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
-        if self.is_generic(what):
+        if self.is_user_defined_operation(what):
             return value if result is msgspec.UNSET else to_hashable_value(result)
         if what == "txn" and result is msgspec.UNSET:
             steps, reads = self.parse_transaction(line, value)

@@ -59,7 +59,7 @@ class _Record(Struct):
         return UsageError(f"{self.place}: {what}")
 
 
-def _event_in(raw: dict[str, Any]) -> Any:
+def _extract_event(raw: dict[str, Any]) -> Any:
     """Return the event of a line, with or without the logger's envelope; None for other lines."""
     return raw.get("event") if raw.get("tag") == "trace" else raw if "nid" in raw else None
 
@@ -68,7 +68,7 @@ def is_etcd_trace(path: Path) -> bool:
     """Return whether a file has an event of etcd before any line of our own format."""
     refuse_large_trace([path])
     for _, raw in JsonObjectReader(path, dict[str, Any]):
-        if _event_in(raw) is not None:
+        if _extract_event(raw) is not None:
             return True
         if not raw.keys().isdisjoint((*HEADER_KEYS, *LINE_KEYS)):
             break
@@ -86,7 +86,7 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     for path in paths:
         reader = JsonObjectReader(path, dict[str, Any])
         for number, raw in reader:
-            if (event := _event_in(raw)) is not None:
+            if (event := _extract_event(raw)) is not None:
                 records.append(_parse_record(event, f"{path}:{number}", raw.get("ts")))
         cut += [f"{path}:{reader.cut}"] * (reader.cut is not None)
     if len(paths) > 1:
@@ -353,7 +353,7 @@ class _Converter:
             yield from self.answer_steps(e, m, ends)
         else:
             commit = max(e.state.commit, m.commit)  # a message may tell less than is committed
-            self.commit_when_sent.setdefault(_identity(m), commit)
+            self.commit_when_sent.setdefault(_message_key(m), commit)
             for part in self.append_parts(m, commit):
                 sent = {"network": {"has": [part]}}
                 if m.type == "MsgHeartbeat":
@@ -382,12 +382,12 @@ class _Converter:
         elif unchanged and m.index == e.state.commit:
             yield "acknowledge_commit", ends, state
         else:
-            commit = self.commit_when_sent.get(_identity(request), request.commit)
+            commit = self.commit_when_sent.get(_message_key(request), request.commit)
             first = min(before.state.commit, request.entries - 1) * (request.type == "MsgSnap")
             *parts, last = self.append_parts(request, commit, first)
             yield from (("handle_append_entries", {"m": part}, {}) for part in parts)
             yield "handle_append_entries", {"m": last}, state
 
 
-def _identity(m: Msg) -> tuple[Any, ...]:
+def _message_key(m: Msg) -> tuple[Any, ...]:
     return msgspec.structs.astuple(m)

@@ -17,7 +17,7 @@ from ....spec.lang.network import Network
 from ....spec.lang.protocol import Disabled, Protocol
 from ....spec.lang.source import hints_of, method_ast
 from ....spec.lang.values import Bag, Map, Set
-from .json_values import decode_exact, matches_value, type_origin_and_args
+from .json_values import decode_if_unambiguous, matches_value, type_origin_and_args
 from .shared_collections import ElementOverlay, SharedElements, merge_common_changes
 from .shared_sequences import appended_elements, make_incremental_fold, share_sequence
 
@@ -75,7 +75,7 @@ class ValuePattern:
     @classmethod
     def from_json(cls, said: Any, annotation: Any) -> ValuePattern:
         """Build the pattern for a logged value of this type. Call this inside the universe."""
-        only = decode_exact(said, annotation)
+        only = decode_if_unambiguous(said, annotation)
         if only or not isinstance(said, dict):
             return cls(said, only)
         kinds = [annotation, *get_args(annotation)]
@@ -85,7 +85,9 @@ class ValuePattern:
         if len(records) != 1:
             return cls(said)
         hints = hints_of(records[0])
-        found = {name: decode_exact(x, hints[name]) for name, x in said.items() if name in hints}
+        found = {
+            name: decode_if_unambiguous(x, hints[name]) for name, x in said.items() if name in hints
+        }
         return cls(said, (), records[0], {name: x for name, (x,) in _determined_fields(found)})
 
     def matches(self, value: Any) -> bool:

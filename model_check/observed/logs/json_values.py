@@ -27,7 +27,7 @@ from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe
 from ...answers.rendering import is_record, record_fields, render, render_key
 
 __all__ = [
-    "decode_exact",
+    "decode_if_unambiguous",
     "elements_by_name",
     "encode_value",
     "matches_value",
@@ -59,7 +59,7 @@ def type_origin_and_args(annotation: Any) -> tuple[Any, tuple[Any, ...]]:
     return get_origin(annotation), get_args(annotation)
 
 
-def decode_exact(said: Any, annotation: Any) -> tuple[Any, ...]:
+def decode_if_unambiguous(said: Any, annotation: Any) -> tuple[Any, ...]:
     """Return the only value of this type that matches ``said``, in a tuple.
 
     The tuple is empty if several values may match, or if this function cannot tell. Call this
@@ -73,10 +73,10 @@ def decode_exact(said: Any, annotation: Any) -> tuple[Any, ...]:
             some = [kind for kind in parts if kind is not NoneType]
             if isinstance(said, dict) and "is" in said:
                 some = [kind for kind in some if kind.__name__ == said["is"]]
-            return decode_exact(said, some[0]) if len(some) == 1 else ()
+            return decode_if_unambiguous(said, some[0]) if len(some) == 1 else ()
         case origin if origin is tuple and isinstance(said, list):
             kinds = [parts[0]] * len(said) if parts[-1] is Ellipsis else parts
-            found = [decode_exact(x, kind) for x, kind in zip(said, kinds, strict=False)]
+            found = [decode_if_unambiguous(x, kind) for x, kind in zip(said, kinds, strict=False)]
             return (tuple(x for (x,) in found),) if all(found) and len(kinds) == len(said) else ()
         case None if annotation in (bool, int):
             return (said,) if type(said) is annotation else ()
@@ -89,7 +89,7 @@ def decode_exact(said: Any, annotation: Any) -> tuple[Any, ...]:
                 return ()
             if len(said) - ("is" in said) != len(hints) or not hints.keys() <= said.keys():
                 return ()
-            inside = {name: decode_exact(said[name], kind) for name, kind in hints.items()}
+            inside = {name: decode_if_unambiguous(said[name], kind) for name, kind in hints.items()}
             if not all(inside.values()):
                 return ()
             return (annotation(**{name: x for name, (x,) in inside.items()}),)

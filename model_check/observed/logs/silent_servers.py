@@ -11,7 +11,7 @@ from .json_values import elements_by_name, strings_in, type_origin_and_args
 from .line_matching import TraceValidator
 from .read import LogLine
 
-__all__ = ["find_silent_server", "takes_message"]
+__all__ = ["find_silent_server", "has_message_parameter"]
 
 
 def find_silent_server(
@@ -39,7 +39,7 @@ def find_silent_server(
     return None
 
 
-def takes_message(search: TraceValidator, action: str) -> bool:
+def has_message_parameter(search: TraceValidator, action: str) -> bool:
     """Return whether an action has a parameter that is a record, as a message is."""
     method = search.execution.actions.get(action)
     return method is not None and any(map(_record_types, hints_of(method).values()))

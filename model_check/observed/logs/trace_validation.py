@@ -33,7 +33,7 @@ from ...answers.rendering import render_call
 from .backtracking import backtrack
 from .line_matching import ActionPath, Reached, TraceValidator, check_actions
 from .read import LogLine
-from .silent_servers import find_silent_server, takes_message
+from .silent_servers import find_silent_server, has_message_parameter
 
 __all__ = [
     "TraceAccepted",
@@ -124,7 +124,7 @@ def validate_trace(
     is_complete = (
         unseen is not None
         and not logged.issubset(unseen)
-        and not any(takes_message(search, name) for name in unseen)
+        and not any(has_message_parameter(search, name) for name in unseen)
     )
     found, overflowed = _track_states(search, log, MOST_STATES if is_complete else QUICK_STATES)
     if isinstance(found, TraceRejected) and has_gaps:

@@ -14,11 +14,11 @@ from ...explore.search import (
     NO_LIMITS,
     CycleCandidates,
     Exploration,
+    LimitReached,
     Limits,
     NativeLivenessCheck,
     Report,
     SimulationSettings,
-    Stopped,
 )
 from ...explore.temporal import Ltl
 from ...native.search.disk import prepare_directories
@@ -167,7 +167,7 @@ def _check_liveness_in_second_search(
                 search.may_use_disk = False
                 found = search.run()
             if found.stopped is not None:
-                raise Stopped(found.stopped, found.stopped_by)
+                raise LimitReached(found.stopped, found.stopped_by)
             made.append(_create_liveness_check(search))
         return made[0](formulas, poll)
 

@@ -20,7 +20,7 @@ from ....spec.lang.errors import Span
 from ...explore.search import CycleCandidates
 from ...explore.temporal import Ltl
 from ...native.machine.interface import ROWS, GraphCounter
-from ...native.machine.runtime import Compiled
+from ...native.machine.runtime import CompiledProgram
 from ...native.search.batch import WORTH_OPTIMISING
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.evaluator import State
@@ -76,7 +76,7 @@ class NativeLiveness:
         return CycleCandidates(True, self.states, self.states)
 
     @cached_property
-    def _cycle_kernel(self) -> Compiled:
+    def _cycle_kernel(self) -> CompiledProgram:
         return compile_cycle_kernel()
 
     def _reserve_finder(self, nodes: int, arcs: int, poll: Callable[[], None]) -> FairCycleFinder:

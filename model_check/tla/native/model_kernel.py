@@ -9,7 +9,7 @@ from ctypes import memmove, string_at
 from functools import cached_property
 from typing import Any
 
-from ...native.program.batch_store import Hooks
+from ...native.program.batch_store import GeneratorCallbacks
 from ...native.search.batch import Batch
 from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
@@ -206,12 +206,12 @@ class ModelKernel:
         m = self.heap.m + thread * at.THREAD
         native_function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
 
-    def prepare_hooks(self, level: int, *, adds_edges: bool) -> Hooks:
+    def prepare_hooks(self, level: int, *, adds_edges: bool) -> GeneratorCallbacks:
         """Return the functions by which the store searches the levels from this one on."""
         self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0
         expand, check = map(function_address, ("expand_stored_level", "check_stored_rows"))
         inserted = function_address("add_batch_edges") if adds_edges else 0
-        return Hooks(self.heap.m, expand, inserted, check, self.action_count)
+        return GeneratorCallbacks(self.heap.m, expand, inserted, check, self.action_count)
 
     def batch(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""

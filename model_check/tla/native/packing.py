@@ -11,9 +11,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from ...explore.search import Stopped, StopReason
+from ...explore.search import LimitReached, StopReason
 from ...native.machine.interface import Meta
-from ...native.program.batch_store import Verdict
+from ...native.program.batch_store import CandidateStatus
 from ...native.search import rounds
 from ...native.search.batch import Batch
 from ...native.search.store import Shard
@@ -140,7 +140,7 @@ class PackingSearch(TlaSearch):
 
     def _explain_halt(self, packed: PackedStore, limit: StopReason) -> None:
         """Show the evaluator what has halted the level. That usually ends the search, which saves
-        unpacking all states. **Errors** Stopped if nothing but a limit has."""
+        unpacking all states. **Errors** LimitReached if nothing but a limit has."""
         halt = packed.describe_halt()
         for index in halt.stuck:
             self._evaluate_steps(packed.number_of(index), stuck=True)
@@ -149,7 +149,7 @@ class PackingSearch(TlaSearch):
             state = self.system.state_of(self.kernel.decode(row), self.result.depth + 1)
             self.fallback.check_state(state, extend_trail(self.trail_to(number), state))
         if halt.at_limit:
-            raise Stopped(limit)
+            raise LimitReached(limit)
         for index in halt.failed:
             self._poll()
             self._evaluate_steps(packed.number_of(index), stuck=False)
@@ -191,17 +191,17 @@ class PackingSearch(TlaSearch):
             parents, first, end = starts[level - 1 : level + 2]
             for number in range(first, end, BUFFERED):
                 count = min(BUFFERED, end - number)
-                self._append(packed.unpack_inside(number, count, parents), Verdict.INSIDE)
+                self._append(packed.unpack_inside(number, count, parents), CandidateStatus.INSIDE)
             if end == starts[-1]:
                 for batch in packed.unpack_outside():
-                    self._append(batch, Verdict.OUTSIDE)
+                    self._append(batch, CandidateStatus.OUTSIDE)
             shard.begin_level(first)
         self.starts[-1] = [shard.count]
         packed.copy_counts_to(shard)
         if shard.inside_count != self._inside or shard.meta[Meta.NEXT]:
             raise disagreement("the number of packed states")
 
-    def _append(self, batch: Batch | None, verdict: Verdict) -> None:
+    def _append(self, batch: Batch | None, verdict: CandidateStatus) -> None:
         if batch is None:
             raise disagreement("the key of a packed state")
         self.shard.has_room_for(batch.size)

@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Any
 from ....spec.lang.errors import CheckpointError
 from ...explore.property_checks import PropertyChecker, ViolatedProperty
 from ...explore.resources import Resources
-from ...explore.search import Limits, Path, Report, Stopped, StopReason
+from ...explore.search import LimitReached, Limits, Path, Report, StopReason
 from ...native.lower.fingerprints import Fingerprinter
 from ...native.machine.interface import NEVER, Meta, Status
 from ...native.machine.resident_memory import release_library_pages
-from ...native.machine.runtime import Compiled
+from ...native.machine.runtime import CompiledProgram
 from ...native.program.batch_store import STORE_FUNCTIONS, build_store_program
 from ...native.search import thin_levels
 from ...native.search.batch import Batch, BatchShard
@@ -52,9 +52,9 @@ class TlaSearch(LevelSearch[StoredStates]):
     """``room`` is the kernel's memory in bytes. With ``keeps_graph`` the steps between states are
     kept for liveness checking, for as long as all states are in memory.
 
-    It implements :class:`...native.search.batch.Reference`. **Errors** NotCompilable, also from
-    ``run``; MemoryError; CheckpointError; InternalError from ``run`` if the evaluator disagrees on
-    a sample of states.
+    It implements :class:`...native.search.batch.ReferenceEvaluator`. **Errors** NotCompilable,
+    also from ``run``; MemoryError; CheckpointError; InternalError from ``run`` if the evaluator
+    disagrees on a sample of states.
     """
 
     system: TlaSystem
@@ -111,7 +111,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         marks = None
         if seed is not None and program.factors is not None:
             marks = Fingerprinter(program.key_packing, seed, size)
-        code = Compiled(program.text, exported=STORE_FUNCTIONS)
+        code = CompiledProgram(program.text, exported=STORE_FUNCTIONS)
         if resources.memory_bytes is not None:
             code.optimise()  # later, the compiler's memory would count as that of the search
             code.free_compiler_memory()
@@ -134,7 +134,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         try:
             super()._search_levels()
         except DeadlineReached:
-            raise Stopped(StopReason.TIME) from None
+            raise LimitReached(StopReason.TIME) from None
 
     def current_path(self) -> Path | None:
         return self.fallback.here()
@@ -252,7 +252,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
-            raise Stopped(StopReason.MEMORY, NEEDS_MEMORY)
+            raise LimitReached(StopReason.MEMORY, NEEDS_MEMORY)
         release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile
         if self.graph is not None:
             self.graph.discard()
@@ -304,7 +304,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         result.cut = bool(kernel.words[at.CUT])
         kernel.note_order_dependence()
         if stop is None or (
-            isinstance(stop, Stopped) and stop.why not in (StopReason.MEMORY, StopReason.DISK)
+            isinstance(stop, LimitReached) and stop.why not in (StopReason.MEMORY, StopReason.DISK)
         ):
             with self.disk.stop_on_os_error():
                 self._keep_last_path()

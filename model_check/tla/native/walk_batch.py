@@ -8,7 +8,7 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
-from ...native.program.batch_store import Verdict
+from ...native.program.batch_store import CandidateStatus
 from ...native.search.batch import Batch
 from ..system import TlaState
 from .fallback import Fallback, Trail, extend_trail
@@ -152,7 +152,7 @@ class WalkBatch:
         is_within = fallback.is_within(target, trail)
         row = array("i", self.kernel.encode(target.values))
         padded = row + array("i", bytes(at.SLACK))
-        verdict = Verdict.INSIDE if is_within else Verdict.OUTSIDE
+        verdict = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
         call("record_visit", padded.buffer_info()[0], action, verdict)
         fallback.check_state(target, trail)
         if is_within:

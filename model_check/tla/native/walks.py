@@ -18,9 +18,17 @@ from typing import NamedTuple, NoReturn
 
 from ...explore.property_checks import PropertyChecker, ViolatedProperty
 from ...explore.resources import count_processors
-from ...explore.search import Limits, Path, Report, Search, SimulationSettings, Stopped, StopReason
-from ...native.machine.runtime import Compiled
-from ...native.program.batch_store import STORE_FUNCTIONS, Verdict, build_store_program
+from ...explore.search import (
+    LimitReached,
+    Limits,
+    Path,
+    Report,
+    Search,
+    SimulationSettings,
+    StopReason,
+)
+from ...native.machine.runtime import CompiledProgram
+from ...native.program.batch_store import STORE_FUNCTIONS, CandidateStatus, build_store_program
 from ...native.search.batch import Batch, BatchStore
 from ..evaluate.work_budget import DeadlineReached
 from ..system import TlaState, TlaSystem
@@ -93,7 +101,9 @@ class NativeWalks(Search):
         )
         program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count)
         kernel.connect(program.record)
-        self._visited = BatchStore(Compiled(program.text, exported=STORE_FUNCTIONS), program, None)
+        self._visited = BatchStore(
+            CompiledProgram(program.text, exported=STORE_FUNCTIONS), program, None
+        )
         self._initial: list[bytes] = []  # rows, in the order of their digests
         self._sample: list[_SampledStep] = []
 
@@ -108,7 +118,7 @@ class NativeWalks(Search):
             with self.system.machine.translating_errors():
                 self._take_all_walks()
         except DeadlineReached:
-            raise Stopped(StopReason.TIME) from None
+            raise LimitReached(StopReason.TIME) from None
         finally:
             self.kernel.pool.close()
 
@@ -119,14 +129,14 @@ class NativeWalks(Search):
                 if self.kernel.heap.used_bytes > min(MOST_VALUE_BYTES, self._room // 8):
                     self._replace_kernel()
                 self._take_batch()
-        except Stopped:
+        except LimitReached:
             self._raise_violation()
             self._validate()
             raise
         finally:
             self._count_enabling_states()
         self._validate()
-        raise Stopped(StopReason.SAMPLED)
+        raise LimitReached(StopReason.SAMPLED)
 
     def _replace_kernel(self) -> None:
         self._count_enabling_states()
@@ -162,10 +172,10 @@ class NativeWalks(Search):
         rows = visited.keys.address + 8 * kernel.row_words * first
         kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
         kernel.runner.finish_call()
-        for i in [i for i, verdict in enumerate(verdicts) if verdict == Verdict.UNDECIDED]:
+        for i in [i for i, verdict in enumerate(verdicts) if verdict == CandidateStatus.UNDECIDED]:
             state = TlaState(kernel.decode(kernel.state_in(visited.key(first + i))))
             is_within = self.fallback.is_within(state, [state].copy)
-            verdicts[i] = Verdict.INSIDE if is_within else Verdict.OUTSIDE
+            verdicts[i] = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
             self.fallback.check_state(state, [state].copy)
         visited.admit_all(verdicts.tobytes())
         self.result.initial = visited.inside_count
@@ -221,7 +231,7 @@ class NativeWalks(Search):
         if not self._counts_states:
             return
         if self.limits.states is not None and self._visited.inside_count > self.limits.states:
-            raise Stopped(StopReason.STATES)
+            raise LimitReached(StopReason.STATES)
         if self._visited.count > MOST_KEPT:
             self._counts_states, self.result.at_least = False, True
 

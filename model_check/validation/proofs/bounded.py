@@ -187,7 +187,7 @@ class _CircuitValidator:
             return
         arguments = self._random.choice([x for x in encoded if steps[x] != state] or encoded)
         sample.taken[action.name] = choices[arguments]
-        self._select(choices[arguments], sample.lane)
+        self._select_action_in_lane(choices[arguments], sample.lane)
         cells = self._goals[id(action)]
         affected = [cell for cell in cells if not self.finite.is_unaffected(cell)]
         chosen = self._random.sample(affected, min(len(affected), GOALS_PER_STEP))
@@ -195,7 +195,7 @@ class _CircuitValidator:
             states = (state,) * (cell.part is ObligationKind.STEP) + (steps[arguments],)
             sample.goals.append((cell, self._holds(cell.property_name, *states)))
 
-    def _select(self, choice: ParameterChoice, lane: int) -> None:
+    def _select_action_in_lane(self, choice: ParameterChoice, lane: int) -> None:
         if choice.selector != choice.enabled:  # an only choice has no input of its own
             self._simulation.set_input(choice.selector, lane)
 
@@ -258,7 +258,7 @@ class _CircuitValidator:
                 what = f"the clauses of {ENGINE} exclude a step that plain Python takes"
                 raise self.reference.disagreement_error(what, None, state)
 
-    def _assignment(self, lane: int) -> Callable[[Literal], bool]:
+    def _truth_assignment_of_lane(self, lane: int) -> Callable[[Literal], bool]:
         return partial(self._simulation.is_true, lane)
 
     def _compare_initial_states(self) -> None:
@@ -270,7 +270,7 @@ class _CircuitValidator:
         chosen = self._random.sample(init.choices, min(len(init.choices), MAX_INITIAL_STATES))
         lanes = dict(zip(self._lanes, chosen, strict=False))
         for lane, choice in lanes.items():
-            self._select(choice, lane)
+            self._select_action_in_lane(choice, lane)
         found = {
             self._successor(init, lane): lane
             for lane, choice in lanes.items()
@@ -288,11 +288,11 @@ class _CircuitValidator:
                 self._compare_goal(lane, cell, self._holds(cell.property_name, state), state)
 
     def _successor(self, encoded: EncodedAction, lane: int) -> State:
-        return self.finite.free.decode_state(encoded.after, self._assignment(lane))
+        return self.finite.free.decode_state(encoded.after, self._truth_assignment_of_lane(lane))
 
     def _compare_hypotheses(self, sample: _Sample) -> None:
         """Check that a hypothesis is true exactly where the invariant is, unless undefined."""
-        is_true = self._assignment(sample.lane)
+        is_true = self._truth_assignment_of_lane(sample.lane)
         for p in self.finite.conditions.invariants:
             expected = self._holds(p.name, sample.state)
             found = is_true(self.finite.hypotheses[p.name])
@@ -306,7 +306,7 @@ class _CircuitValidator:
 
     def _compare_action(self, sample: _Sample, action: n.Action) -> None:
         encoded, steps = self.finite.encoded_action(action), sample.steps[action.name]
-        is_true = self._assignment(sample.lane)
+        is_true = self._truth_assignment_of_lane(sample.lane)
         if isinstance(steps, SpecError):
             lanes = self._orbits[sample.state]
             if not any(self._simulation.is_true(lane, encoded.mistake) for lane in lanes):
@@ -326,7 +326,7 @@ class _CircuitValidator:
         """Check that the query of an obligation is true of a step that breaks its property."""
         assert cell.action is not None
         assert cell.goal is not None
-        is_true = self._assignment(lane)
+        is_true = self._truth_assignment_of_lane(lane)
         if expected is True or is_true(self.finite.encoded_action(cell.action).mistake):
             return
         if not all(map(is_true, self._violation(cell.name))):

@@ -94,7 +94,7 @@ class StateEncoding:
                         terms = v.as_term(literal(sort, a)), v.as_term(literal(sort, b))
                         yield t.apply_function(function, terms), s.BOOL, True
         for sort, threshold in self._lowering.conditions.thresholds.found.items():
-            sets = threshold.least_sets(codec.sort_size(sort.of))
+            sets = threshold.minimal_quorums(codec.sort_size(sort.of))
             self.structure.universe[signature.sort_name(sort)] = range(len(sets))
             for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):
                 terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))

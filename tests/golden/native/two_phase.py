@@ -1342,11 +1342,11 @@ def match_compressed(parents, extra, queued, records, first, tmp):
         y = y + 1
     return 0
 
-def credited_action(actions, i):
+def discovering_action(actions, i):
     """Return the action that discovered state ``i`` of the level being built."""
     return ld8(actions, i)
 
-def credit_action(actions, i, a):
+def set_discovering_action(actions, i, a):
     """Record the action that discovered state ``i`` of the level being built."""
     return st8(actions, i, a)
 
@@ -1360,7 +1360,7 @@ def mark_candidates(keys, bits, bit_count, meta, tmp):
         n = n + 1
     return 0
 
-def strike_duplicates(disk_keys, disk_parents, first_place, end, keys, parents, actions, table, bits, bit_count, meta, counts, extra, tmp):
+def mark_duplicates_of_disk_states(disk_keys, disk_parents, first_place, end, keys, parents, actions, table, bits, bit_count, meta, counts, extra, tmp):
     """Strike out the candidates that are among the ``end`` states read from disk.
 
     ``first_place`` is the place of the first of these states in the level being built, or negative
@@ -1394,10 +1394,10 @@ def strike_duplicates(disk_keys, disk_parents, first_place, end, keys, parents, 
             n = find_state(keys, parents, extra, table, size, tmp, KEY, h)
             if n >= settled:
                 if first_place >= 0:
-                    a = credited_action(actions, n + shift)
-                    o = credited_action(actions, first_place + j)
+                    a = discovering_action(actions, n + shift)
+                    o = discovering_action(actions, first_place + j)
                     if a < o:
-                        credit_action(actions, first_place + j, a)
+                        set_discovering_action(actions, first_place + j, a)
                         if ld32(disk_parents, j) >= 0:
                             sto(counts, 2 * NA + o, ld(counts, 2 * NA + o) - 1)
                             sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)

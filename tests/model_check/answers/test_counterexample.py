@@ -8,7 +8,7 @@ from ballotproof.model_check.answers.counterexample import (
     ViolatedProperty,
 )
 from ballotproof.model_check.answers.explanation import describe_violated_property
-from ballotproof.model_check.answers.paint import Paint
+from ballotproof.model_check.answers.paint import Colouriser
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.spec.lang import Map
 
@@ -82,7 +82,7 @@ def test_a_step_that_changes_nothing_says_so() -> None:
 
 
 def test_colours_mark_what_came_and_went() -> None:
-    text = "\n".join(broken_exclusion().text(Paint(colour=True)))
+    text = "\n".join(broken_exclusion().text(Colouriser(colour=True)))
     assert "\x1b[1mask(c1)\x1b[0m" in text
     assert "network: \x1b[32m+ Request(c1)\x1b[0m" in text
     assert "\x1b[1;31mexclusion is false after 8 steps\x1b[0m" in text
@@ -113,11 +113,11 @@ def test_a_refinement_shows_what_the_mapping_makes_of_the_step() -> None:
     claim = ViolatedProperty(PropertyKind.REFINEMENT, "abstractly")
     before = {"chosen": Map({1: None, 2: None})}
     after = {"chosen": Map({1: None, 2: 3})}
-    assert claim.with_images(before, after).because == (
+    assert claim.with_abstract_states_as_reason(before, after).because == (
         "the mapping makes of it",
         "  chosen[2]: None -> 3",
     )
-    assert claim.with_images(before).because == (
+    assert claim.with_abstract_states_as_reason(before).because == (
         "there it would be",
         "  chosen = {every key: None}",
     )

@@ -28,19 +28,19 @@ from ballotproof.model_check.answers.verdict import (
     Verdict,
     Violated,
     Violation,
-    code_of,
+    exit_code_of_verdict,
     headline,
     worst_exit_code,
 )
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import StopReason
-from ballotproof.model_check.explore.system import RequireCount
+from ballotproof.model_check.explore.system import GuardStatistics
 from ballotproof.spec.lang import model as expected
 
 from ..behaviours import lock_model
 from .test_itf import MODEL
 
-DEAD = DeadAction("never", 3, (RequireCount(7, "require(False)", 3, 0),))
+DEAD = DeadAction("never", 3, (GuardStatistics(7, "require(False)", 3, 0),))
 
 
 def evidence(
@@ -91,22 +91,22 @@ def violated(*kinds: PropertyKind) -> Violated:
     ],
 )
 def test_codes(verdict: Verdict, code: int) -> None:
-    assert code_of(verdict) == code
+    assert exit_code_of_verdict(verdict) == code
 
 
 def test_strict_minds_what_is_vacuous() -> None:
-    assert code_of(Holds(evidence(dead=True)), strict=True) is ExitCode.VACUOUS
-    assert code_of(Holds(evidence()), strict=True) is ExitCode.HOLDS
-    assert code_of(Holds(evidence(states=0)), strict=True) is ExitCode.VACUOUS
-    assert DEAD.blocking_guard == RequireCount(7, "require(False)", 3, 0)
+    assert exit_code_of_verdict(Holds(evidence(dead=True)), strict=True) is ExitCode.VACUOUS
+    assert exit_code_of_verdict(Holds(evidence()), strict=True) is ExitCode.HOLDS
+    assert exit_code_of_verdict(Holds(evidence(states=0)), strict=True) is ExitCode.VACUOUS
+    assert DEAD.blocking_guard == GuardStatistics(7, "require(False)", 3, 0)
 
 
 def test_a_model_that_claims_nothing_does_not_hold_anything() -> None:
     verdict = Holds(replace(evidence(), properties=()))
     assert (headline(verdict), headline(Holds(evidence()))) == ("no property is stated", "holds")
     assert (bool(verdict), bool(Holds(evidence()))) == (False, True)
-    assert code_of(verdict) is ExitCode.HOLDS
-    assert code_of(verdict, strict=True) is ExitCode.VACUOUS
+    assert exit_code_of_verdict(verdict) is ExitCode.HOLDS
+    assert exit_code_of_verdict(verdict, strict=True) is ExitCode.VACUOUS
     assert outcome_of(verdict, expected.Holds(states=10)).code is ExitCode.HOLDS
 
 

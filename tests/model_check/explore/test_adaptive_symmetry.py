@@ -5,7 +5,7 @@ from unittest.mock import Mock
 import pytest
 
 from ballotproof.model_check.explore.adaptive_symmetry import COUNTED, search_with_symmetry_if_large
-from ballotproof.model_check.explore.search import Exploration, Limits, Stopped, StopReason
+from ballotproof.model_check.explore.search import Exploration, LimitReached, Limits, StopReason
 
 
 def giving(**figures):
@@ -14,7 +14,7 @@ def giving(**figures):
         found = Exploration(**figures)
         try:
             report(found)
-        except Stopped as stop:
+        except LimitReached as stop:
             found.stopped = stop.why
         return found
 

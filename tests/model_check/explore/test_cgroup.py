@@ -10,7 +10,7 @@ import pytest
 
 from ballotproof.model_check.explore import cgroup
 from ballotproof.model_check.explore.resources import count_processors
-from ballotproof.model_check.explore.search import Stopped
+from ballotproof.model_check.explore.search import LimitReached
 from ballotproof.model_check.native.search import memory
 
 MIB = 1 << 20
@@ -143,6 +143,6 @@ def test_a_search_gets_no_more_memory_than_the_container(
 
 def test_no_larger_memory_option_is_advised_if_the_container_is_too_small(install: Install) -> None:
     install("0::/", V2, {"v2/memory.max": str(200 * MIB)})
-    with pytest.raises(Stopped) as stopped:
+    with pytest.raises(LimitReached) as stopped:
         memory.require_liveness_memory(300 * MIB, 150 * MIB)
     assert "try a container with" in stopped.value.by

@@ -241,7 +241,7 @@ def test_every_claim_agrees_with_all_sets_of_states(
     form: TemporalOperator, by_product: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if by_product:
-        monkeypatch.setattr(liveness, "_match_common_shape", lambda _: None)
+        monkeypatch.setattr(liveness, "_match_simple_pattern", lambda _: None)
     answers: Counter[bool] = Counter()
     for seed in range(GRAPHS):
         chance = random.Random(seed)

@@ -70,7 +70,7 @@ the ballot of the promise, not even later.
     )
     assert made.seen is not None
     assert (made.seen.states, made.seen.complete, made.seen.broken) == (3_921, True, None)
-    assert all(j.reach is not None and j.reach.never for j in made.judged)
+    assert all(j.reach is not None and j.reach.never for j in made.diagnosed)
     text = "\n".join(made.report_lines())
     assert text.count("This state is unreachable (all 3,921 states searched).") == 3
     assert "All 3,921 states of the instance were explored" in text
@@ -87,7 +87,7 @@ def test_a_false_invariant_is_refuted_by_a_behaviour() -> None:
 
 def test_the_way_to_the_state_is_shown_if_there_is_one() -> None:
     made = check_proof_on_instance(conditions_of(CARELESS), CARELESS.instances[0])
-    kept = next(j for j in made.judged if j.cti.cell.name == "give/kept")
+    kept = next(j for j in made.diagnosed if j.cti.cell.name == "give/kept")
     assert kept.reach is not None
     assert kept.reach.way is not None
     assert dict(kept.reach.way.last) == dict(kept.cti.behaviour.initial)
@@ -103,7 +103,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     assert "promises_kept" not in conditions.invariants_by_name
     made = check_proof_on_instance(conditions, TWO_BALLOTS)
     assert made.outcome is InstanceOutcome.NOT_INDUCTIVE
-    excluded = {j.cti.cell.name: j.excluded for j in made.judged}
+    excluded = {j.cti.cell.name: j.excluded for j in made.diagnosed}
     assert excluded == {
         "promise/promises_truthful": ("votes_recorded",),
         "propose/proposals_safe": ("promises_kept",),
@@ -111,7 +111,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     }
     said = "The candidate `promises_kept` excludes it, and holds in every reachable state."
     assert said in made.report_lines()
-    assert not check_proof_on_instance(conditions_of(proof), TWO_BALLOTS).judged
+    assert not check_proof_on_instance(conditions_of(proof), TWO_BALLOTS).diagnosed
 
 
 class Guess(SingleDecree):
@@ -333,7 +333,7 @@ def test_the_document_has_each_condition_and_each_behaviour(tmp_path: Path) -> N
     assert shown["ctis"][1]["claim"]["name"] == "kept"
     small = Path(__file__).with_name("small.py")  # where the class stands
     codec = Codec(CARELESS.protocol, made.model.universe())
-    for j, told in zip(made.judged, shown["ctis"], strict=True):
+    for j, told in zip(made.diagnosed, shown["ctis"], strict=True):
         read = msgspec.convert(told["trace"], Document)
         assert codec.decode_behaviour(read) == j.cti.behaviour
     for trace, steps, ends in (

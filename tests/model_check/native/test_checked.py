@@ -22,7 +22,7 @@ from ballotproof.model_check.ir.sorts import BOOL
 from ballotproof.model_check.native.lower import lane_limits, layout
 from ballotproof.model_check.native.lower.shapes import IntShape, ScalarShape
 from ballotproof.model_check.native.machine.bounds_violation import BoundsCheckKind, BoundsViolation
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -72,7 +72,7 @@ def repartition(m, i):
 def test_a_bound_is_tested(
     function: str, good: int, bad: int, breach: BoundsCheckKind, line: int, limit: int
 ) -> None:
-    code = Compiled(CODE, checked=True, cache=False)
+    code = CompiledProgram(CODE, checked=True, cache=False)
     run = code.function(function)
     memory = code.allocate(4)
     run(memory, good)
@@ -86,7 +86,7 @@ def test_a_bound_is_tested(
 
 @pytest.mark.parametrize("function", ["receive_records", "rehash", "repartition"])
 def test_cpython_tests_them_as_well(function: str) -> None:
-    code = Interpreted(CODE)
+    code = InterpretedProgram(CODE)
     with pytest.raises((IndexError, OverflowError, ValueError)):
         code.function(function)(code.allocate(4), -1)
 
@@ -94,12 +94,12 @@ def test_cpython_tests_them_as_well(function: str) -> None:
 MODEL = Model(name="2", protocol=TwoPhase, sizes={ResourceManager: 2})
 
 
-def search(code: Callable[[str], Compiled]) -> None:
+def search(code: Callable[[str], CompiledProgram]) -> None:
     system = Interpreter(read(MODEL.protocol, MODEL), MODEL)
     native(system, PropertyChecker(system), code=code, checked=True)
 
 
-CHECKED = partial(Compiled, checked=True, cache=False)
+CHECKED = partial(CompiledProgram, checked=True, cache=False)
 
 
 def test_a_packed_value_without_room_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -131,12 +131,12 @@ def test_the_largest_number_may_be_less_than_the_bits_hold() -> None:
 
 
 def test_a_scratch_memory_that_is_too_small_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
-    memory = Compiled.allocate
+    memory = CompiledProgram.allocate
 
-    def smaller(self: Compiled, words: int, *, half: bool = False) -> object:
+    def smaller(self: CompiledProgram, words: int, *, half: bool = False) -> object:
         return memory(self, words - 1 if 2 < words < 60 and not half else words, half=half)
 
-    monkeypatch.setattr(Compiled, "allocate", smaller)
+    monkeypatch.setattr(CompiledProgram, "allocate", smaller)
     with pytest.raises(BoundsViolation) as caught:
         search(CHECKED)
     assert caught.value.breach is BoundsCheckKind.INDEX

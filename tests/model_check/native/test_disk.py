@@ -25,7 +25,7 @@ import pytest
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import shipped_models
-from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import checkpoint, program_search, store
 from ballotproof.model_check.native.search.checkpoint import CheckpointFiles
 from ballotproof.model_check.native.search.store import Shard
@@ -39,7 +39,7 @@ from ...agree.test_shards import explored as shards_explored
 from ...agree.two_engines import loaded
 from .search.test_checkpoint import FIVE, PAXOS, SEVEN, counts, explored, figures
 
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
+CHECKED: Callable[[str], Code] = partial(CompiledProgram, checked=True)
 
 
 @pytest.fixture
@@ -75,11 +75,11 @@ def test_with_every_access_to_memory_checked(threads: int) -> None:
 
 
 def test_states_beyond_a_constraint(monkeypatch: pytest.MonkeyPatch) -> None:
-    whole = shards_explored(CONSTRAINED.model, 1, code=Compiled)
+    whole = shards_explored(CONSTRAINED.model, 1, code=CompiledProgram)
     monkeypatch.setattr(program_search, "SHARED_BUDGET", 2_000)
     monkeypatch.setattr(program_search, "BOX", 1)
     monkeypatch.setattr(store, "MOST_HELD", 40_000)
-    few = shards_explored(CONSTRAINED.model, 2, code=Compiled)
+    few = shards_explored(CONSTRAINED.model, 2, code=CompiledProgram)
     assert few.disk_bytes > 0
     assert few.outside == whole.outside > 0
     assert figures(few) == figures(whole)
@@ -97,7 +97,7 @@ def test_random_specifications_agree_with_the_interpreter(
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             for selected in (None, ()):
                 resources = Resources(threads=1 + seed % 3)
-                agree(model, Limits(states=200), Interpreted, selected, resources)
+                agree(model, Limits(states=200), InterpretedProgram, selected, resources)
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_shipped_models_agree_with_the_interpreter(
     found: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(store, "MOST_HELD", 100)
-    agree(found.model, Limits(states=1_000), Compiled)
+    agree(found.model, Limits(states=1_000), CompiledProgram)
 
 
 @pytest.mark.usefixtures("room_for_few")
@@ -121,10 +121,10 @@ def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
             "broken.twopc_early_commit/3-resource-managers",
         ):
             for threads in (1, 2):
-                few = shards_explored(found.model, threads, code=Compiled)
+                few = shards_explored(found.model, threads, code=CompiledProgram)
                 with monkeypatch.context() as patch:
                     patch.setattr(store, "MOST_HELD", 1 << 30)
-                    whole = shards_explored(found.model, 1, code=Compiled)
+                    whole = shards_explored(found.model, 1, code=CompiledProgram)
                 assert few.halted
                 assert few.disk_bytes > 0
                 assert shortest(few) == shortest(whole)

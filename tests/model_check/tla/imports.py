@@ -22,7 +22,7 @@ from pathlib import Path
 from ballotproof.model_check.check import check
 from ballotproof.model_check.convert.from_tla import comparison
 from ballotproof.model_check.convert.from_tla.module import import_model
-from ballotproof.model_check.convert.from_tla.types import reason_of
+from ballotproof.model_check.convert.from_tla.types import short_error_message
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
@@ -51,7 +51,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     try:
         made = with_large_stack(lambda: import_model(module))
     except TlaError as error:
-        note(refused=reason_of(error))
+        note(refused=short_error_message(error))
         return
     path.write_text(made.text, encoding="utf-8")
     note(refused="", left=[x.reason for x in made.left], native=NOT_RUN)

@@ -16,7 +16,7 @@ from ballotproof.model_check.answers.verdict import (
     Unknown,
     Verdict,
     Violated,
-    code_of,
+    exit_code_of_verdict,
 )
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.models import TlaModel
@@ -159,7 +159,7 @@ def test_mistakes_have_their_line(
 
 def test_text_for_people() -> None:
     verdict = check_module(MODULES / "Ferry.tla")
-    assert code_of(verdict) is ExitCode.DEADLOCK
+    assert exit_code_of_verdict(verdict) is ExitCode.DEADLOCK
     text = report_of(verdict)
     assert 'place[p1]: "home" -> "pier"' in text
     assert "deadlock in 10 steps for Passenger={p1, p2, p3}; Room=2" in text

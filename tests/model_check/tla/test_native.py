@@ -15,7 +15,7 @@ from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.breadth_first import BreadthFirst
 from ballotproof.model_check.explore.liveness import _LivenessChecker
-from ballotproof.model_check.explore.search import Limits, Stopped, StopReason
+from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
 from ballotproof.model_check.explore.system import key_function
 from ballotproof.model_check.languages.tla import LoadedModule
 from ballotproof.model_check.tla.native import library, liveness, model_kernel, runner, specialise
@@ -66,12 +66,12 @@ def outcome(path, engine, *, states=True, **settings):
         """How much of the last level is expanded before the limit is met depends on the order."""
         if bfs.result.depth == bfs.limits.depth:
             bfs._expanded = len(bfs._store)
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         expand(bfs, number)
 
     def expand_levels_above_the_last(native, expand_level=PackingSearch._expand_level):
         if native.result.depth == native.limits.depth:
-            raise Stopped(StopReason.DEPTH)
+            raise LimitReached(StopReason.DEPTH)
         return expand_level(native)
 
     try:

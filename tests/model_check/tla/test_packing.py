@@ -14,7 +14,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.check import RuntimeErrorReport
-from ballotproof.model_check.explore.search import Limits, Stopped, StopReason
+from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
 from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
 from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.packed import PackedStore
@@ -150,7 +150,7 @@ def test_limits(limits, why, tmp_path):
 
 def test_a_limit_before_the_first_packed_level_leaves_a_store_that_can_be_validated(tmp_path):
     path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
-    stop = Stopped(StopReason.TIME)
+    stop = LimitReached(StopReason.TIME)
     with packing_at_once(), patch.object(packing.PackingSearch, "_expand_packed", side_effect=stop):
         found = checked(path, "native", threads=2)[1].result
     assert (found.stopped, found.cross_checked > 0) == (StopReason.TIME, True)

@@ -8,7 +8,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.answers.verdict import Unknown, code_of, violations_of
+from ballotproof.model_check.answers.verdict import Unknown, exit_code_of_verdict, violations_of
 from ballotproof.model_check.check import Order, SimulationSettings, simulate
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.search import Limits, StopReason
@@ -153,7 +153,13 @@ def test_ctrl_c_ends_the_search_with_its_counts(tmp_path):
 def summary_of(path, **options):
     verdict = check_module(path, "interpret", keep_going=True, **options)
     evidence, violated = verdict.evidence, {v.name for v in violations_of(verdict)}
-    return code_of(verdict), violated, evidence.states, evidence.transitions, evidence.outside
+    return (
+        exit_code_of_verdict(verdict),
+        violated,
+        evidence.states,
+        evidence.transitions,
+        evidence.outside,
+    )
 
 
 @pytest.mark.parametrize("seed", range(16))
@@ -164,7 +170,7 @@ def test_depth_first_search_and_the_product_graph_find_the_same(seed, tmp_path):
     path = put(tmp_path, module, f"{given} {more}")
     expected = summary_of(path)
     assert summary_of(path, order=Order.DEPTH_FIRST) == expected
-    with patch.object(liveness, "_match_common_shape", return_value=None):
+    with patch.object(liveness, "_match_simple_pattern", return_value=None):
         assert summary_of(path) == expected
 
 

@@ -5,7 +5,7 @@ import random
 import pytest
 
 from ballotproof.model_check.native.kernels import kernel_text
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 
 SOURCE = f"""BUCKET = 12
 LOOKAHEAD = 4
@@ -21,7 +21,11 @@ def hash_stored(st, n, tmp):
 @pytest.mark.parametrize("mask", [-1, -256, 0xFF00, 0xFFFF], ids=hex)
 def test_with_buckets_that_overflow_past_the_end_and_tags_that_agree(mask, compiled):
     names = ("find_state", "insert_number", "rehash")
-    code = Compiled(SOURCE, checked=True, exported=names) if compiled else Interpreted(SOURCE)
+    code = (
+        CompiledProgram(SOURCE, checked=True, exported=names)
+        if compiled
+        else InterpretedProgram(SOURCE)
+    )
     find, enter, rehash = map(code.function, names)
     chance, numbers = random.Random(mask), {}
     keys, table, again = code.allocate(83), code.allocate(8 * 7), code.allocate(8 * 7)

@@ -20,7 +20,7 @@ from ballotproof.model_check.ir.sorts import ElementSort, OptionSort, RecordSort
 from ballotproof.model_check.native.lower import element_patterns, layout
 from ballotproof.model_check.native.lower.element_patterns import ElementPatterns, element_relations
 from ballotproof.model_check.native.lower.packing import Packing
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.consensus import Value
@@ -146,7 +146,7 @@ def shown_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(layout, "FEWEST_BITS", 1)
 
 
-@pytest.mark.parametrize("code", [Interpreted, Compiled])
+@pytest.mark.parametrize("code", [InterpretedProgram, CompiledProgram])
 def test_a_belief_that_is_wrong_costs_a_new_start(
     code: type, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -172,7 +172,7 @@ def test_shipped_models_with_beliefs_that_are_wrong(monkeypatch: pytest.MonkeyPa
         "broken.paxos_own_value/3-acceptors-2-ballots",
     ):
         (found,) = [f for f in shipped_models() if f.identity == identity]
-        agree(found.model, Limits(states=8_000), Compiled)
+        agree(found.model, Limits(states=8_000), CompiledProgram)
 
 
 def test_random_specifications_with_beliefs_that_are_wrong(
@@ -181,4 +181,4 @@ def test_random_specifications_with_beliefs_that_are_wrong(
     shown_nothing(monkeypatch)
     for seed in range(40, 52):
         with loaded(from_seed(seed).text) as (model,):
-            agree(model, Limits(states=200), Interpreted, ())
+            agree(model, Limits(states=200), InterpretedProgram, ())

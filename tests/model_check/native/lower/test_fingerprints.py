@@ -28,9 +28,12 @@ from ballotproof.model_check.explore.search import Exploration, Limits, StopReas
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import fingerprints
-from ballotproof.model_check.native.lower.fingerprints import Fingerprinter, fingerprint_text
+from ballotproof.model_check.native.lower.fingerprints import (
+    Fingerprinter,
+    generate_fingerprint_functions,
+)
 from ballotproof.model_check.native.lower.packing import Packing
-from ballotproof.model_check.native.machine.runtime import Code, Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.search import program_search, store
 from ballotproof.spec.lang import Model
@@ -43,7 +46,7 @@ from ....agree.two_engines import loaded
 from ..kept import native, system_of
 from ..search.test_checkpoint import FIVE, PAXOS, figures
 
-CHECKED: Callable[[str], Code] = partial(Compiled, checked=True)
+CHECKED: Callable[[str], Code] = partial(CompiledProgram, checked=True)
 SEED = 0x5EED
 
 
@@ -70,7 +73,7 @@ def explored(
     *,
     seed: int | None = SEED,
     limits: Limits | None = None,
-    code: Callable[[str], Code] = Compiled,
+    code: Callable[[str], Code] = CompiledProgram,
     symmetric: bool = False,
     memory_bytes: int | None = None,
 ) -> Exploration:
@@ -86,7 +89,7 @@ def explored(
 
 
 # --------------------------------------------------------------------------------- the function
-@pytest.mark.parametrize("code", [Interpreted, Compiled, CHECKED])
+@pytest.mark.parametrize("code", [InterpretedProgram, CompiledProgram, CHECKED])
 @pytest.mark.parametrize("bits", [128, 100, 8])
 def test_the_program_and_python_make_the_same_marks(
     code: Callable[[str], Code], bits: int, monkeypatch: pytest.MonkeyPatch
@@ -100,19 +103,22 @@ def test_the_program_and_python_make_the_same_marks(
         text = (
             f"FACTORS = 0\nHASH = {size}\nWIDTH = {packing.size}\nKEY = 0\nSHARDS = 0\nSHARD = 1\n"
             "def mix_bits(h):\n    h = wmul(h, -6962139563870052059)\n"
-            "    return h ^ lshr(h, 35)\n\n" + packing.text() + "\n\n" + fingerprint_text(packing)
+            "    return h ^ lshr(h, 35)\n\n"
+            + packing.text()
+            + "\n\n"
+            + generate_fingerprint_functions(packing)
         )
         made = (
-            Compiled(text, cache=False, exported=("hash_record", "hash_stored"))
-            if code is Compiled
+            CompiledProgram(text, cache=False, exported=("hash_record", "hash_stored"))
+            if code is CompiledProgram
             else code(text)
         )
         if code is CHECKED:
-            made = Compiled(
+            made = CompiledProgram(
                 text, cache=False, checked=True, exported=("hash_record", "hash_stored")
             )
         factors = made.allocate(len(drawn.factors))
-        for i, factor in enumerate(drawn.signed_factors()):
+        for i, factor in enumerate(drawn.signed_hash_multipliers()):
             factors[i] = factor
         for _ in range(20):
             key = packing.pack([chance.getrandbits(w) for w in widths])
@@ -188,14 +194,14 @@ def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
             for selected in (None, ()):
                 resources = Resources(threads=1 + seed % 3, fingerprint=seed)
-                agree(model, Limits(states=200), Interpreted, selected, resources)
+                agree(model, Limits(states=200), InterpretedProgram, selected, resources)
 
 
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped_models() if f.identity == identity]
-    agree(found.model, Limits(), Compiled, None, Resources(threads=1, fingerprint=SEED))
+    agree(found.model, Limits(), CompiledProgram, None, Resources(threads=1, fingerprint=SEED))
 
 
 @pytest.mark.slow
@@ -204,7 +210,7 @@ def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
     "found", [f for f in shipped_models() if not f.model.slow], ids=lambda f: f.identity
 )
 def test_all_shipped_models_agree_with_the_interpreter(found: Any) -> None:
-    agree(found.model, Limits(states=1_000), Compiled, None, Resources(fingerprint=SEED))
+    agree(found.model, Limits(states=1_000), CompiledProgram, None, Resources(fingerprint=SEED))
 
 
 BROKEN = (

@@ -6,7 +6,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer, helper_calls, scratch_areas
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.passes import inline
 
@@ -47,7 +47,7 @@ MODELS = [Model(name="paths", protocol=Paths)]
 """
 
 
-def programs_of(model, code=Interpreted, states=300):
+def programs_of(model, code=InterpretedProgram, states=300):
     made = []
     agree(model, Limits(states=states), lambda x: made.append(x) or code(x), checked=True)
     return made

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.native.lower.packing import Packing
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 
 WIDTHS = st.lists(st.integers(0, 63), min_size=1, max_size=5).map(tuple)
 
@@ -57,12 +57,12 @@ def recount_steps(q, st, b, k):
 def test_a_bit_that_is_not_kept_is_noticed() -> None:
     packing = Packing((0b1101, 0b11), ((3, (0b10, 0)), (5, (0, 0b100))))
     for code in (
-        Interpreted(packing.text()),
-        Compiled(
+        InterpretedProgram(packing.text()),
+        CompiledProgram(
             packing.text().replace("def check_dropped_bits(", "def run("), checked=True, cache=False
         ),
     ):
-        ask = code.function("check_dropped_bits" if isinstance(code, Interpreted) else "run")
+        ask = code.function("check_dropped_bits" if isinstance(code, InterpretedProgram) else "run")
         given_words = code.allocate(2)
         for words, number in (([0b1101, 3], None), ([0b10, 0], 3), ([0, 0b100], 5), ([2, 4], 3)):
             given_words[0], given_words[1] = words
@@ -82,7 +82,10 @@ def test_machine_code_packs_as_python_does() -> None:
     for packing in packings:
         widths = packing.masks
         source = program(packing)
-        for code in (Interpreted(source), Compiled(source, checked=True, cache=False)):
+        for code in (
+            InterpretedProgram(source),
+            CompiledProgram(source, checked=True, cache=False),
+        ):
             given_words, back = code.allocate(len(widths)), code.allocate(len(widths))
             key = code.allocate(packing.words)
             stored = code.allocate(3 * packing.size // 8 + 2)

@@ -14,7 +14,7 @@ from ballotproof.model_check.native.lower import (
     scratch_areas,
     shapes,
 )
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 
 from ....agree.test_constructs import text_of
@@ -33,7 +33,7 @@ def unsampled(monkeypatch):
 def compare(text, states=60):
     print(text)
     with loaded(text) as (model,):
-        agree(model, Limits(states=states), Interpreted, checked=True)
+        agree(model, Limits(states=states), InterpretedProgram, checked=True)
 
 
 @EVERY

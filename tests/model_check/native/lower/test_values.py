@@ -5,11 +5,15 @@ from math import prod
 
 from ballotproof.model_check.ir.sorts import INT
 from ballotproof.model_check.native.lower.terms import Name
-from ballotproof.model_check.native.lower.values import Scan, StaticValue, all_scan_positions
+from ballotproof.model_check.native.lower.values import (
+    ConstantLoopVariable,
+    StaticValue,
+    all_scan_positions,
+)
 
 
 def test_a_table_for_more_loops_has_the_value_at_each_place():
-    scans = [Scan(Name("i"), tuple(range(size))) for size in (1, 2, 3, 4)]
+    scans = [ConstantLoopVariable(Name("i"), tuple(range(size))) for size in (1, 2, 3, 4)]
     for own in (x for number in range(4) for x in permutations(scans, number)):
         value = StaticValue(INT, tuple(range(prod(len(s.domain) for s in own))), own)
         for every in (own, *permutations(scans)):

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.native.machine import cache, emit, object_code, runtime
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.spec.lang.errors import InternalError
 
 SOURCE = '''
@@ -56,7 +56,10 @@ def receive_records(x):
 
 @pytest.mark.parametrize("checked", [False, True])
 def test_the_same_result_as_cpython(checked: bool) -> None:
-    compiled, interpreted = Compiled(SOURCE, checked=checked, cache=False), Interpreted(SOURCE)
+    compiled, interpreted = (
+        CompiledProgram(SOURCE, checked=checked, cache=False),
+        InterpretedProgram(SOURCE),
+    )
     chance = random.Random(1)
     run, same = compiled.function("run"), interpreted.function("run")
     words, halves = compiled.allocate(8), compiled.allocate(8, half=True)
@@ -69,12 +72,12 @@ def test_the_same_result_as_cpython(checked: bool) -> None:
 
 
 def test_a_local_is_zero_until_it_is_assigned() -> None:
-    for code in (Compiled(SOURCE, cache=False), Interpreted(SOURCE)):
+    for code in (CompiledProgram(SOURCE, cache=False), InterpretedProgram(SOURCE)):
         assert code.function("receive_records")(1) == 0
 
 
 def test_a_checked_program_says_that_it_left_its_memory() -> None:
-    code = Compiled(SOURCE, checked=True, cache=False)
+    code = CompiledProgram(SOURCE, checked=True, cache=False)
     memory = code.allocate(4)
     store = code.function("rehash")
     assert store(memory, 3, 42) == 42
@@ -84,7 +87,7 @@ def test_a_checked_program_says_that_it_left_its_memory() -> None:
 
 
 def test_memory_is_zero_and_keeps_its_content_when_it_grows() -> None:
-    code = Compiled(SOURCE, cache=False)
+    code = CompiledProgram(SOURCE, cache=False)
     for half in (False, True):
         memory = code.allocate(3, half=half)
         memory[1] = -7
@@ -107,7 +110,7 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
     monkeypatch.setattr(object_code, "compile_assembly", counted)
 
     def result() -> int:
-        code = Compiled(SOURCE)
+        code = CompiledProgram(SOURCE)
         return code.function("rehash")(code.allocate(4), 2, 9)
 
     assert [result(), result()] == [9, 9]
@@ -116,8 +119,8 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
     kept.write_bytes(kept.read_bytes()[:-1])
     assert result() == 9
     assert len(made) == 2
-    Compiled(SOURCE.replace("LIMIT = 5", "LIMIT = 6"))
-    Compiled(SOURCE, checked=True)
+    CompiledProgram(SOURCE.replace("LIMIT = 5", "LIMIT = 6"))
+    CompiledProgram(SOURCE, checked=True)
     assert len(list(tmp_path.iterdir())) == 3
 
 
@@ -153,19 +156,19 @@ def test_a_local_without_memory_is_assigned_in_one_place_that_every_use_has_pass
 
 @pytest.mark.parametrize("x", [-1, 0, 2, 3, 9])
 def test_locals_with_and_without_memory_mean_the_same(x: int) -> None:
-    compiled, interpreted = Compiled(ONCE, cache=False), Interpreted(ONCE)
+    compiled, interpreted = CompiledProgram(ONCE, cache=False), InterpretedProgram(ONCE)
     assert compiled.function("run")(0, x) == interpreted.function("run")(0, x)
 
 
 def test_code_that_has_run_for_a_while_is_optimised_and_kept_so(tmp_path, monkeypatch) -> None:
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
-    code = Compiled(ONCE)
+    code = CompiledProgram(ONCE)
     run = code.function("run")
     assert code.tier is object_code.Tier.QUICK
     first = run(0, 10_000_000)
     assert run(0, 10_000_000) == first
     assert code.tier > object_code.Tier.QUICK
-    assert Compiled(ONCE).tier is code.tier
+    assert CompiledProgram(ONCE).tier is code.tier
 
 
 def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) -> None:
@@ -174,7 +177,7 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
     monkeypatch.setattr(runtime.time, "thread_time", iter(range(999)).__next__)
     monkeypatch.setattr(runtime, "FOR_BEST", 8)
     for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
-        code = Compiled(text, cache=False)
+        code = CompiledProgram(text, cache=False)
         code.expect_more_work(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
         assert [seen.count((x is object_code.Tier.BEST, x)) for x in object_code.Tier] == calls
@@ -185,7 +188,7 @@ def test_a_translation_is_used_again_only_where_it_means_the_same() -> None:
     other = "def other(x):\n    return {}\n".format
     for entry, constant, result in ((1, 10, 0), (2, 10, 0), (2, 20, 0), (2, 20, 300)):
         text = f"T = ({entry},)\nN = {constant}\n{run}{other(result)}"
-        assert Compiled(text, cache=False).function("run")(0) == entry + constant + result
+        assert CompiledProgram(text, cache=False).function("run")(0) == entry + constant + result
     with pytest.raises(InternalError, match="other"):
         emit.to_llvm(f"T = (2,)\nN = 20\n{run}", ("run",))
 
@@ -244,8 +247,8 @@ def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
         body += [f"{x} = 0" for x in "abc"]
         source += "\n    ".join([f"def {name}(m, x, y):", *body]) + "\n"
     codes = (
-        Compiled(source, checked=checked, cache=False, exported=names, quick=False),
-        Interpreted(source),
+        CompiledProgram(source, checked=checked, cache=False, exported=names, quick=False),
+        InterpretedProgram(source),
     )
     for name in names * 20:
         x, y = chance.randrange(-3, 9), chance.randrange(-3, 9)
@@ -257,7 +260,11 @@ def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
 def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
     text = f"def run(p, q):\n    return equal(p, 1, q, 2, {words})\n"
     text += f"def rehash(p, q):\n    return transfer(p, 1, q, 2, {words})\n"
-    for code in (Interpreted(text), Compiled(text), Compiled(text, quick=False)):
+    for code in (
+        InterpretedProgram(text),
+        CompiledProgram(text),
+        CompiledProgram(text, quick=False),
+    ):
         for at in range(words + 2):
             p, q, inside = code.allocate(words + 2), code.allocate(words + 3), 1 <= at <= words
             p[at] = -(1 << 63) >> at
@@ -267,7 +274,7 @@ def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
 
 
 def test_the_compiler_works_after_it_has_given_back_its_pages() -> None:
-    code = Compiled(
+    code = CompiledProgram(
         "def run(x):\n    return x\ndef repartition(x):\n    return x + 1\n", cache=False
     )
     assert (code.free_compiler_memory(), code.free_compiler_memory()) == (True, False)

@@ -20,7 +20,7 @@ from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.machine.cache import PROGRAM, Cache
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.program.programs import ProgramCache
 from ballotproof.model_check.native.search import search
@@ -116,7 +116,7 @@ def searched(model: Model, kept: Path | None, **options: Any) -> Exploration:
     symmetry = system.symmetry() if options.pop("symmetry", False) else None
     claims = PropertyChecker(system, options.pop("selected", None))
     cache = Cache(kept, kind=PROGRAM)
-    return native(system, claims, kept=cache, code=Interpreted, symmetry=symmetry, **options)
+    return native(system, claims, kept=cache, code=InterpretedProgram, symmetry=symmetry, **options)
 
 
 def figures(found: Exploration) -> tuple[Any, ...]:

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.program import property_memo
 
 from .test_builder import PAXOS, TWO_PHASE, generated
@@ -39,7 +39,7 @@ def test_of_any_states_and_steps(model, monkeypatch):
         monkeypatch.setattr(property_memo, "MOST_SHARE", share)
         source = generated(model)
         assert ("k0 = ~" in source.text) == bool(share)
-        code = Compiled(source.text, exported=("check_invariants", "check_step"))
+        code = CompiledProgram(source.text, exported=("check_invariants", "check_step"))
         check, steps = code.function("check_invariants"), code.function("check_step")
         words, scratch = code.allocate(2), code.allocate(source.scratch)
         chance, found = random.Random(0), []

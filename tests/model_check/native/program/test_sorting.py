@@ -15,11 +15,11 @@ def test_nested_guards_select_the_bits_of_state_words_only() -> None:
     lines = [if_line(outer), [if_line(inner), ["x2 = w0 & 128"]]]
     guards = assemble_function("f", "st", lines).guards
     assert guards == (outer, inner)
-    assert sorting.most_tested_bits(guards, {}, PACKING) == 0b00011100_00000010
+    assert sorting.choose_sort_key_bits(guards, {}, PACKING) == 0b00011100_00000010
 
 
 def test_frequent_tests_come_first_unless_properties_are_memoised_by_others(monkeypatch) -> None:
     monkeypatch.setattr(sorting, "SORTED_BITS", 1)
     guards = [t.is_bit_set(W0, 0), t.is_bit_set(W0, 3), t.is_bit_set(W0, 3)]
-    assert sorting.most_tested_bits(guards, {}, PACKING) == 0b1000
-    assert sorting.most_tested_bits(guards, {"ld(st, s)": 1}, PACKING) == 0b0001
+    assert sorting.choose_sort_key_bits(guards, {}, PACKING) == 0b1000
+    assert sorting.choose_sort_key_bits(guards, {"ld(st, s)": 1}, PACKING) == 0b0001

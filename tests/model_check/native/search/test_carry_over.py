@@ -7,7 +7,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.lower import layout
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import (
     bound_estimation,
     carry_over,
@@ -53,7 +53,7 @@ def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
     def searched(most=None, **more):
         options = {"symmetry": symmetry, "resources": Resources(threads=threads, **more)}
         return native(
-            system, PropertyChecker(system), Limits(states=most), code=Interpreted, **options
+            system, PropertyChecker(system), Limits(states=most), code=InterpretedProgram, **options
         )
 
     whole = searched()
@@ -75,7 +75,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
             system,
             PropertyChecker(system),
             Limits(states=most),
-            code=Interpreted,
+            code=InterpretedProgram,
             resources=resources,
         )
 
@@ -102,7 +102,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
 
 
 def test_a_counterexample_leads_through_rewritten_states(rewritten):
-    agree(counting(2, protocol=Broken), Limits(), Interpreted, ("no_second_message",))
+    agree(counting(2, protocol=Broken), Limits(), InterpretedProgram, ("no_second_message",))
     assert rewritten
 
 
@@ -115,7 +115,7 @@ def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
 
     monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", long_ago)
     system = interpreter(counting(2, nodes=1))
-    assert native(system, PropertyChecker(system), code=Interpreted).seconds > 1_000
+    assert native(system, PropertyChecker(system), code=InterpretedProgram).seconds > 1_000
     assert rewritten
 
 
@@ -128,7 +128,7 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(program_search.ProgramSearch, "widen_for_last_states", took_long)
     system = interpreter(counting(2, nodes=1))
-    found = native(system, PropertyChecker(system), Limits(seconds=500), code=Interpreted)
+    found = native(system, PropertyChecker(system), Limits(seconds=500), code=InterpretedProgram)
     assert (found.stopped, found.seconds > 1_000) == (StopReason.TIME, True)
 
 
@@ -137,7 +137,7 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
 def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
     monkeypatch.setattr(layout, "LARGEST_SET_BITS", bits)
     (found,) = find_models("raft.replication/2-servers-2-terms-log-2")
-    agree(found.model, Limits(states=3_000), Compiled, (), Resources(threads=1))
+    agree(found.model, Limits(states=3_000), CompiledProgram, (), Resources(threads=1))
     assert max(rewritten) > 200
 
 
@@ -147,5 +147,7 @@ def test_random_specifications(seeds, rewritten):
     for seed in range(seeds):
         print("seed", seed)
         with loaded(from_seed(seed).text) as (model,), quickly(seed):
-            agree(model, Limits(states=100), Interpreted, (), Resources(threads=1 + seed % 2))
+            agree(
+                model, Limits(states=100), InterpretedProgram, (), Resources(threads=1 + seed % 2)
+            )
     assert rewritten

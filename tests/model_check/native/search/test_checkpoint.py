@@ -27,7 +27,7 @@ import pytest
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search import checkpoint, program_search, store
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -52,7 +52,7 @@ def explored(
         system,
         claims,
         limits or Limits(),
-        code=Compiled,
+        code=CompiledProgram,
         resources=resources or Resources(threads=1),
     )
 

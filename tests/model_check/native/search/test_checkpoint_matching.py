@@ -23,7 +23,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.program import programs
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.native.search import checkpoint_matching, store
@@ -124,7 +124,7 @@ def explored(
         system,
         PropertyChecker(system, deadlock=model.deadlock),
         Limits(states=states),
-        code=Compiled,
+        code=CompiledProgram,
         symmetry=system.symmetry() if symmetric else None,
         resources=resources,
     )

@@ -13,8 +13,8 @@ from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine import emit
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
-from ballotproof.model_check.native.program.compression import block_constants
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
+from ballotproof.model_check.native.program.compression import compression_constants
 from ballotproof.model_check.native.search import compressed_states, program_search, store
 from ballotproof.model_check.native.search.compressed_states import CompressedStates
 
@@ -39,12 +39,14 @@ def at_once(monkeypatch):
 
 
 def filled(size, keys, parents, *, compiled=True):
-    figures = {**block_constants(size), "STRIDE": size, "LOW_HALF": (1 << 32) - 1}
+    figures = {**compression_constants(size), "STRIDE": size, "LOW_HALF": (1 << 32) - 1}
     text = "".join(f"{name} = {x}\n" for name, x in figures.items())
     text += f"{Packing.dense((8,) * size).text()}\n{kernel_text('compression')}"
     names = ("compress_blocks", "decompress_states", "state_has_key")
     code = (
-        Compiled(text, checked=True, cache=False, exported=names) if compiled else Interpreted(text)
+        CompiledProgram(text, checked=True, cache=False, exported=names)
+        if compiled
+        else InterpretedProgram(text)
     )
     memories = code.allocate(len(keys) // 8 + 2), code.allocate(len(parents) // 4 + 1, half=True)
     for memory, data in zip(memories, (keys, parents), strict=True):
@@ -100,7 +102,7 @@ def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 100)
     broken = find_models("broken.paxos_own_value/3-acceptors-2-ballots")[0]
     for model, claims in ((counting(3, 3, protocol=Broken), ()), (broken.model, None)):
-        agree(model, Limits(), Compiled, claims, Resources(threads=threads))
+        agree(model, Limits(), CompiledProgram, claims, Resources(threads=threads))
         assert any(x.count for x in at_once)
         at_once.clear()
 

@@ -5,7 +5,7 @@ import pytest
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation, carry_over
 from ballotproof.model_check.native.search.search import native
 from ballotproof.spec.lang import Model, Protocol, action, constraint, invariant, reachable
@@ -45,7 +45,7 @@ class Field(Protocol):
 def searched(claim, most=None, **resources):
     system = interpreter(Model(name="m", protocol=Field))
     claims, given = PropertyChecker(system, (claim,)), Resources(**resources)
-    return native(system, claims, Limits(states=most), code=Interpreted, resources=given)
+    return native(system, claims, Limits(states=most), code=InterpretedProgram, resources=given)
 
 
 @pytest.mark.parametrize("threads", [1, 2])

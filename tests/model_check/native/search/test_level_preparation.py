@@ -10,9 +10,9 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.kernels import kernel_text
 from ballotproof.model_check.native.lower.packing import Packing
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.program import scratch_layout
-from ballotproof.model_check.native.program.sorting import sorting_text
+from ballotproof.model_check.native.program.sorting import generate_sort_functions
 from ballotproof.model_check.native.search import (
     compressed_states,
     level_preparation,
@@ -70,7 +70,7 @@ def test_a_step_that_leads_back_brings_all_states_back(threads, swept):
     model = Model(name="m", protocol=Gathering, sizes={Node: 8})
     for claims in ((), None):
         swept.clear()
-        agree(model, Limits(), Interpreted, claims, Resources(threads=threads))
+        agree(model, Limits(), InterpretedProgram, claims, Resources(threads=threads))
         assert sum([x for x in swept if x][-threads:]) == 256 - 8 - 1
 
 
@@ -91,7 +91,13 @@ def test_with_checkpoints_and_disk(threads, held, request, tmp_path, monkeypatch
 @pytest.mark.parametrize("threads", [1, 2])
 def test_levels_are_sorted_while_they_are_in_the_table(threads, swept):
     for claims in ((), ("no_second_message",)):
-        agree(counting(2, protocol=Broken), Limits(), Compiled, claims, Resources(threads=threads))
+        agree(
+            counting(2, protocol=Broken),
+            Limits(),
+            CompiledProgram,
+            claims,
+            Resources(threads=threads),
+        )
     assert set(swept) == {0}
 
 
@@ -117,8 +123,9 @@ def found(st, tab, n, tmp):
 def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size):
     chance = random.Random(size)
     bits = sum(1 << i for i in chance.sample(range(8 * size), 5))
-    text = f"STRIDE = {size}\nKEY = 0\n{Packing.dense((8,) * size).text()}\n{sorting_text(bits)}"
-    code = Compiled(
+    functions = f"{Packing.dense((8,) * size).text()}\n{generate_sort_functions(bits)}"
+    text = f"STRIDE = {size}\nKEY = 0\n{functions}"
+    code = CompiledProgram(
         text + kernel_text("hash_table") + CROWDED,
         checked=True,
         exported=("sort_level", "rehash", "found"),
@@ -144,7 +151,7 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
     for group, crowd in ((1, 1), (64, 1), (64, 1_000)):
         monkeypatch.setattr(scratch_layout, "GROUP", group)
         monkeypatch.setattr(scratch_layout, "GROUP_STEPS", crowd)
-        result = native(system, PropertyChecker(system, claims), code=Interpreted)
+        result = native(system, PropertyChecker(system, claims), code=InterpretedProgram)
         found.append((figures(result), result.findings))
     assert found[0] == found[1] == found[2]
 
@@ -153,7 +160,7 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
 def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
     def plain(text):
         assert "\nTUNED = 1\n" in text
-        return Interpreted(text.replace("\nTUNED = 1\n", "\nTUNED = 0\n"))
+        return InterpretedProgram(text.replace("\nTUNED = 1\n", "\nTUNED = 0\n"))
 
     system, resources = interpreter(counting(2, protocol=Broken)), Resources(threads=threads)
     for claims, most in (((), 150), (("no_second_message",), None)):
@@ -165,6 +172,6 @@ def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
                 code=x,
                 resources=resources,
             )
-            for x in (Interpreted, plain)
+            for x in (InterpretedProgram, plain)
         )
         assert (figures(one), one.findings) == (figures(other), other.findings)

@@ -17,7 +17,7 @@ from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower.bounds import Bounds
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program import liveness
 from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
 from ballotproof.model_check.native.search.liveness import NativeCycleSearch
@@ -46,7 +46,7 @@ from ....agree.two_engines import loaded
 from .test_search import interpreter
 
 
-def agree(model, code=Interpreted, most=150):
+def agree(model, code=InterpretedProgram, most=150):
     """What both find; None if the states cannot be listed."""
     system, bounds, demands = interpreter(model), Bounds(), fairness_assumptions(model)
     claims = PropertyChecker(system, system.liveness)

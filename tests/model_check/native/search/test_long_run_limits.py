@@ -23,7 +23,9 @@ from ... import fair_lock
 @pytest.fixture(autouse=True)
 def _without_llvm(monkeypatch, tmp_path):
     monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
-    monkeypatch.setattr(runtime, "Compiled", lambda text, **_: runtime.Interpreted(text))
+    monkeypatch.setattr(
+        runtime, "CompiledProgram", lambda text, **_: runtime.InterpretedProgram(text)
+    )
     monkeypatch.setattr(memory, "process_bytes", lambda: 100 << 20)
     monkeypatch.chdir(tmp_path)
     shutil.copy(fair_lock.__file__, "own_lock.py")

@@ -11,11 +11,16 @@ from ballotproof.model_check.explore import adaptive_symmetry, takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound, Stopped, StopReason
+from ballotproof.model_check.explore.search import (
+    LimitReached,
+    Limits,
+    RuntimeErrorFound,
+    StopReason,
+)
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.lower import canonical, fingerprints
 from ballotproof.model_check.native.machine import interface
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.program import source
 from ballotproof.model_check.native.search import (
     bound_estimation,
@@ -111,9 +116,9 @@ def test_a_leader_is_no_reason_to_try_all_permutations(monkeypatch):
 def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
     monkeypatch.setattr(interface, "MANY_INITIAL_STATES", 0)
     monkeypatch.setattr(confirmation, "SOWN", 4)
-    agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
+    agree(model(Pointers, {Node: 3}), Limits(), InterpretedProgram)
     monkeypatch.setattr(source.Source, "MOST_PENDING", 1)
-    agree(model(Pointers, {Node: 3}), Limits(), Interpreted)
+    agree(model(Pointers, {Node: 3}), Limits(), InterpretedProgram)
 
 
 @pytest.mark.parametrize(("fingerprint", "on_disk"), [(None, False), (None, True), (1, False)])
@@ -136,7 +141,9 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     )
     system = interpreter(model(Pointers, {Node: 5}))
     options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
-    (finding,) = native(system, PropertyChecker(system), code=Interpreted, **options).findings
+    (finding,) = native(
+        system, PropertyChecker(system), code=InterpretedProgram, **options
+    ).findings
     assert len(finding.path.steps) == 4
     assert fingerprint or len(starts) == 1
 
@@ -163,7 +170,7 @@ def test_states_are_alike_if_one_is_in_the_orbit_of_the_other(seeds):
 
 def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(monkeypatch):
     def stop(_):
-        raise Stopped(StopReason.TIME)
+        raise LimitReached(StopReason.TIME)
 
     monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
     monkeypatch.setattr(
@@ -172,7 +179,7 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
         lambda _: monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", stop),
     )
     system = interpreter(model(Pointers, {Node: 3}))
-    found = native(system, PropertyChecker(system), code=Interpreted)
+    found = native(system, PropertyChecker(system), code=InterpretedProgram)
     assert (found.stopped, found.states) == (StopReason.TIME, 9)
 
 
@@ -196,7 +203,7 @@ def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
     symmetry = system.symmetry()
     monkeypatch.setattr(symmetry, "in_same_orbit", lambda *_: False)
     (finding,) = native(
-        system, PropertyChecker(system), code=Interpreted, symmetry=symmetry
+        system, PropertyChecker(system), code=InterpretedProgram, symmetry=symmetry
     ).findings
     assert len(finding.path.steps) == 4
 
@@ -204,4 +211,4 @@ def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
 @pytest.mark.slow
 @pytest.mark.parametrize("one", MODELS, ids=lambda m: m.name)
 def test_assorted_specifications(one):
-    agree(one, Limits(states=2_000), Compiled)
+    agree(one, Limits(states=2_000), CompiledProgram)

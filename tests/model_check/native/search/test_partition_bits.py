@@ -9,7 +9,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.native.machine.runtime import Compiled
+from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search import partition_bits, program_search, rounds, store
 from ballotproof.model_check.native.search.checkpoint import read_header
 
@@ -50,7 +50,7 @@ def test_any_bits_will_do(share, parities, threads, monkeypatch):
     monkeypatch.setattr(partition_bits, "choose_masks", drawn)
     assert figures(searched(threads=threads)) == figures(searched(threads=1))
     (broken,) = find_models("broken.paxos_own_value/3-acceptors-2-ballots")
-    agree(broken.model, Limits(), Compiled, None, Resources(threads=2))
+    agree(broken.model, Limits(), CompiledProgram, None, Resources(threads=2))
 
 
 def test_boxes_grow_between_two_rounds(monkeypatch):

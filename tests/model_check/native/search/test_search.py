@@ -19,7 +19,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.layout import Layout
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation, search, store
 from ballotproof.model_check.native.search.search import native
 from ballotproof.model_check.passes.inline import inline
@@ -112,7 +112,9 @@ def interpreter(model: Model) -> Interpreter:
 def run(model: Model, limits: Limits | None = None, *, keep_going: bool = False) -> Exploration:
     system = interpreter(model)
     claims = PropertyChecker(system, deadlock=model.deadlock)
-    return native(system, claims, limits or Limits(), keep_going=keep_going, code=Interpreted)
+    return native(
+        system, claims, limits or Limits(), keep_going=keep_going, code=InterpretedProgram
+    )
 
 
 def counting(most: int, nodes: int = 2, protocol: type[Protocol] = Counting) -> Model:
@@ -151,9 +153,9 @@ def test_states_survive_packing() -> None:
             states += [step.target for step in system.successors(state)]
         for state in states:
             whole = system.cells.cells_to_fields(state)  # type: ignore[arg-type]  # a tuple of cells
-            words = made.pack(whole)
+            words = made.state_to_words(whole)
             assert all(0 <= word < 1 << layout.WORD_BITS for word in words)
-            assert made.unpack(words) == whole
+            assert made.words_to_state(words) == whole
 
 
 def test_limits_of_states_and_depth_are_exact() -> None:

@@ -4,7 +4,7 @@ import pytest
 
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.machine.runtime import Compiled, Interpreted
+from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import carry_over, store, thin_levels
 from ballotproof.spec.lang import Model, Protocol, action, invariant, reachable, require
 
@@ -53,7 +53,7 @@ def test_a_deep_search_that_is_widened_on_the_way(claim, limits, monkeypatch):
     monkeypatch.setattr(store, "STATES", 64)
     monkeypatch.setattr(carry_over, "WORTH", 0)
     monkeypatch.setattr(thin_levels, "DEEP", 0)
-    agree(Model(name="m", protocol=Window), limits, Compiled, (claim,), Resources())
+    agree(Model(name="m", protocol=Window), limits, CompiledProgram, (claim,), Resources())
     assert 0 < len(calls) < 50
 
 
@@ -61,4 +61,4 @@ def test_a_deep_search_that_is_widened_on_the_way(claim, limits, monkeypatch):
 def test_with_messages_and_a_constraint(claims, monkeypatch):
     monkeypatch.setattr(thin_levels, "DEEP", 0)
     monkeypatch.setattr(thin_levels, "TRAILED", 3)
-    agree(counting(2, protocol=Broken), Limits(), Interpreted, claims, Resources())
+    agree(counting(2, protocol=Broken), Limits(), InterpretedProgram, claims, Resources())

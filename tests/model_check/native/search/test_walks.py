@@ -25,10 +25,10 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.random_walk import RandomWalks
 from ballotproof.model_check.explore.search import (
     Exploration,
+    LimitReached,
     Limits,
     Path,
     RuntimeErrorFound,
-    Stopped,
     StopReason,
 )
 from ballotproof.model_check.explore.system import State, Transition
@@ -36,7 +36,7 @@ from ballotproof.model_check.frontend.discover import find_models, shipped_model
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.bounds import Bounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program.programs import build_program
 from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.bound_estimation import cells_of, estimate_bounds
@@ -85,7 +85,7 @@ class Order:
         estimate_bounds(system, self.bounds)
         self.bounds.equalise_related_ints()
         self.source = build_program(system, PropertyChecker(system), self.bounds, None, walks=True)
-        self.code = Interpreted(self.source.text)
+        self.code = InterpretedProgram(self.source.text)
 
     def steps(self, state: State) -> list[Transition]:
         source, memory, layout = self.source, self.code.allocate, self.source.layout
@@ -93,14 +93,14 @@ class Order:
         out = memory(source.successors * source.words)
         tags = memory(source.successors, half=True)
         st = memory(source.words)
-        for i, word in enumerate(layout.pack(whole(cells_of(state)))):
+        for i, word in enumerate(layout.state_to_words(whole(cells_of(state)))):
             st[i] = word
         end = self.code.function("all_successors")(
             st, 0, out, 0, tags, memory(5 * source.actions), memory(source.scratch)
         )
         left = list(self.system.successors(state))  # which raises a mistake
         assert end >= 0
-        packed = [(t.action, layout.pack(whole(cells_of(t.target)))) for t in left]
+        packed = [(t.action, layout.state_to_words(whole(cells_of(t.target)))) for t in left]
         made = []
         for x in range(end):
             words = [out[x * source.words + i] for i in range(source.words)]
@@ -126,17 +126,17 @@ class Reference(RandomWalks):
         self._taken: list[Transition] = []
         self._seen: dict[State, bool] = {}
         self._expanded: dict[State, None] = {}
-        self._judged: set[tuple[State, State]] = set()
+        self._checked_steps: set[tuple[State, State]] = set()
         self._step_constraint, self._reevaluates = None, False
         initial = self.system.initial()
         self.result.initial = len(initial)
         if not initial:
-            raise Stopped(StopReason.SAMPLED)
+            raise LimitReached(StopReason.SAMPLED)
         for number in range(self.plan.first, self.plan.first + self.plan.walks):
             self.generator = Generator(self.plan.seed, number)
             self._one(initial[self.generator.below(len(initial))])
             self.result.walks += 1
-        raise Stopped(StopReason.SAMPLED)
+        raise LimitReached(StopReason.SAMPLED)
 
     def _one(self, state: State) -> None:
         self._start, self._taken = state, []
@@ -233,8 +233,8 @@ IDENTITIES = (
 )
 
 
-def by_cpython(source: str) -> Interpreted:
-    return Interpreted(source)
+def by_cpython(source: str) -> InterpretedProgram:
+    return InterpretedProgram(source)
 
 
 @pytest.mark.parametrize("identity", IDENTITIES)

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.observed.logs.json_values import (
-    decode_exact,
+    decode_if_unambiguous,
     encode_value,
     matches_value,
     mismatches,
@@ -80,7 +80,7 @@ def sayings(draw: st.DrawFn) -> Any:
 def test_what_looks_quickly_refuses_nothing_that_fits(said: Any, value: Any) -> None:
     found = list(mismatches(said, value, "it"))
     assert matches_value(said, value) is not bool(found)
-    for only in decode_exact(said, type(value)):
+    for only in decode_if_unambiguous(said, type(value)):
         assert (only == value) is not bool(found)
 
 
@@ -88,14 +88,14 @@ def test_what_looks_quickly_refuses_nothing_that_fits(said: Any, value: Any) -> 
 def test_what_is_said_whole_is_so(value: Any) -> None:
     """And can be nothing else, unless it has a set, of which a log may say less."""
     assert matches_value(encode_value(value), value)
-    known = decode_exact(encode_value(value), type(value))
+    known = decode_if_unambiguous(encode_value(value), type(value))
     assert known == (() if value is None or isinstance(value, Message) else (value,))
 
 
 def test_a_value_of_several_kinds() -> None:
-    assert decode_exact(None, Entry | None) == (None,)
-    assert decode_exact({"term": 1, "value": 2}, Entry | Other) == ()
-    assert decode_exact({"is": "Other", "index": 1}, Entry | Other) == (Other(1),)
-    assert decode_exact([1, 2], tuple[int, ...]) == ((1, 2),)
-    assert decode_exact([1, True], tuple[int, bool]) == ((1, True),)
-    assert decode_exact([1], tuple[int, bool]) == ()
+    assert decode_if_unambiguous(None, Entry | None) == (None,)
+    assert decode_if_unambiguous({"term": 1, "value": 2}, Entry | Other) == ()
+    assert decode_if_unambiguous({"is": "Other", "index": 1}, Entry | Other) == (Other(1),)
+    assert decode_if_unambiguous([1, 2], tuple[int, ...]) == ((1, 2),)
+    assert decode_if_unambiguous([1, True], tuple[int, bool]) == ((1, True),)
+    assert decode_if_unambiguous([1], tuple[int, bool]) == ()
