@@ -95,6 +95,11 @@ class Inferrer:
                 raise UsageError("--time and --write are for inferred proofs; add --auto")
         elif options.cells:
             raise UsageError("inference needs every proof obligation; leave out --cell")
+        if ranked := next((f for f in found if f.proof.rankings and starts.start_of(f)), None):
+            raise UsageError(
+                f"{ranked.identity} has rankings, and lemmas are inferred for safety only; "
+                "leave out --auto"
+            )
         if options.write is not None:
             _check_proof_file(Path(options.write), found)
 

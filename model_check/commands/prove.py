@@ -300,6 +300,9 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     elif w.dead and not w.false and not w.broken:
         names = ", ".join(w.dead)
         yield paint("open", f"  no instance was seen to take {names}; a larger one may")
+    elif w.untriggered and not w.false and not w.broken:
+        names = ", ".join(w.untriggered)
+        yield paint("open", f"  no instance was seen to wait for the conclusion of {names}")
     elif w.rule_out_vacuity:
         yield (
             f"  assumptions hold and every action happens in "
@@ -310,7 +313,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     if p.scope is not None and p.scope.absences:
         kind = "a set that only grows"
     if any(f.network is not None for f in p.conditions.spec.fields):
-        yield f"  network: {kind}"
+        is_reliable = p.conditions.rankings and network is None
+        yield f"  network: {kind}{'; for liveness, it loses nothing' if is_reliable else ''}"
     if p.conditions.proof.restarts:
         yield "  nodes restart any number of times"
     if p.scope is not None:
@@ -468,6 +472,10 @@ def format_open_obligations(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     yield ""
     for r in p.unproved:
         yield f"  {paint('open', r.name)}: {r.reason}"
+    if all(r.name.partition("/")[2] in p.conditions.premises for r in p.unproved):
+        yield "  The ranking may be wrong, a lemma may be missing, or the property may be false;"
+        yield "  `ballotproof check` looks for a counterexample in a model with this fairness."
+        return
     if all(r.reason.startswith(NOT_INDUCTIVE) for r in p.unproved):
         yield "  A lemma may be missing; `--auto` looks for one."
         return
@@ -613,7 +621,7 @@ def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
         module=one.module,
         proof=one.proof.name,
         protocol=one.proof.of.__name__,
-        goals=list(p.conditions.goals),
+        goals=[*p.conditions.safety_goals, *(x.goal.name for x in p.conditions.rankings)],
         exit_code=int(p.code),
         proved=p.code is ExitCode.HOLDS,
         conditions=cells,

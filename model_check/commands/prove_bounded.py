@@ -118,6 +118,8 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
         if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
         raise
+    if proof.rankings and not options.json:
+        click.echo(f"{found.identity}: --bounded checks the invariants, not the rankings", err=True)
     conditions.select_obligations(options.cells)
     return conditions
 

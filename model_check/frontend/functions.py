@@ -34,6 +34,7 @@ __all__ = [
     "resolve_super_method",
     "translate_action",
     "translate_effect_call",
+    "translate_helper",
     "translate_parameters",
     "translate_value_call",
 ]  # fmt: skip
@@ -129,6 +130,11 @@ def _unique_function_name(d: ProtocolContext, method: Function, after: bool = Fa
         name = method.__name__ if resolved is method else method.__qualname__
         d.names[method] = NameAllocator(set(d.names.values())).fresh(name)
     return f"{d.names[method]}'" if after else d.names[method]
+
+
+def translate_helper(d: ProtocolContext, method: Function) -> n.Function:
+    """Translate a helper that no action or property needs to call."""
+    return _get_or_translate_function(d, method, False, span_of(method))
 
 
 def _get_or_translate_function(

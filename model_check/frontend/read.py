@@ -11,7 +11,7 @@ import inspect
 import sys
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
@@ -24,11 +24,11 @@ from .context import ProtocolContext
 from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
 from .field_flow import check_field_reads, definitely_assigned_fields
-from .functions import translate_action
+from .functions import translate_action, translate_helper
 from .properties import translate_property, translate_refinement
 from .special_methods import check_protocol_class
 
-__all__ = ["read"]
+__all__ = ["read", "read_helper"]
 
 T = TypeVar("T")
 
@@ -51,6 +51,19 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
             sys.setrecursionlimit(RECURSION_LIMIT)  # not restored: the passes recurse as deeply
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
+
+
+def read_helper(
+    protocol: type[Protocol], model: Model, method: Callable[..., Any]
+) -> tuple[n.Function, ...]:
+    """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
+    helpers that it calls. **Errors** SpecError."""
+    d = ProtocolContext(protocol, model)
+    read_constants(d)
+    read_fields(d)
+    function = translate_helper(d, method)
+    d.errors.raise_if_any()
+    return function, *(f for f in d.functions.values() if f is not function)
 
 
 _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")

@@ -20,11 +20,12 @@ This module does not decide obligations; the back ends read the actions and prop
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
+from dataclasses import field, replace
 from difflib import get_close_matches
 from enum import Enum
 from functools import cached_property, partial
+from typing import TYPE_CHECKING
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -44,11 +45,18 @@ from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from .ghosts import check_ghosts
 
+if TYPE_CHECKING:
+    from .ranking import Premise
+    from .ranking_arguments import RankingArgument
+
 __all__ = [
+    "ANY_STATE",
     "ObligationKind",
     "ProofObligation",
     "VerificationConditions",
     "conditions_of",
+    "is_premise_hint",
+    "model_of",
     "read_specification",
 ]
 
@@ -56,6 +64,9 @@ BACKQUOTED_NAME = re.compile(r"`(\w+)`")
 
 RESTARTS = "restarts"
 """The field in which the front end counts restarts. A proof allows any number of restarts."""
+
+ANY_STATE = n.Action("any state", (), ())
+"""A step that is always enabled and changes nothing: what holds of it holds in every state."""
 
 
 class ObligationKind(Enum):
@@ -123,7 +134,8 @@ class VerificationConditions:
     ``spec`` has its helpers inlined, no limit on restarts and no search bounds. ``invariants`` are
     the conjuncts of Inv in source order, and ``steps`` the step invariants to prove. ``goals``
     names the protocol's own properties that the proof establishes. ``candidates`` are invariants
-    that are neither assumed nor proved, and are not part of ``spec``.
+    that are neither assumed nor proved, and are not part of ``spec``. ``premises`` are the steps
+    and goals that :func:`~.ranking.with_rankings` has added for liveness, by name.
     """
 
     proof: Proof
@@ -133,6 +145,23 @@ class VerificationConditions:
     assumptions: tuple[n.Property, ...]
     goals: tuple[str, ...]
     candidates: tuple[n.Property, ...] = ()
+    premises: Mapping[str, Premise] = field(default_factory=dict)
+
+    @cached_property
+    def rankings(self) -> tuple[RankingArgument, ...]:
+        """The ranking arguments whose premises are among the obligations."""
+        return tuple({x.argument.goal.name: x.argument for x in self.premises.values()}.values())
+
+    @property
+    def safety_goals(self) -> tuple[str, ...]:
+        """The goals that are invariants or step invariants of the protocol."""
+        return tuple(x for x in self.goals if x not in self.premises)
+
+    def steps_for(self, action: n.Action) -> list[n.Property]:
+        """Return the step invariants and premises that the steps of an action must satisfy."""
+        only = {name: x.action for name, x in self.premises.items() if x.action is not None}
+        default = None if action is ANY_STATE else action
+        return [p for p in self.steps if only.get(p.name, default) is action]
 
     @cached_property
     def obligations(self) -> tuple[ProofObligation, ...]:
@@ -153,8 +182,11 @@ class VerificationConditions:
                 namesake=action.name == self.spec.init.name,
             )
             made += [cell(ObligationKind.CONSECUTION, action, p) for p in self.invariants]
-            made += [cell(ObligationKind.STEP, action, p) for p in self.steps]
+            made += [cell(ObligationKind.STEP, action, p) for p in self.steps_for(action)]
             made.append(cell(ObligationKind.DEFINED, action, None))
+        made += [
+            ProofObligation(ObligationKind.STEP, ANY_STATE, p) for p in self.steps_for(ANY_STATE)
+        ]
         taken = {a.name for a in (self.spec.init, *self.spec.actions)}
         made += [
             ProofObligation(
@@ -373,6 +405,7 @@ def _check_lemma_hints(
     for cell, names in proof.lemmas.items():
         action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
+        fits = fits or is_premise_hint(proof, cell)  # `with_rankings` checks these names
         wrong = [cell] if not fits else [x for x in names if x.removesuffix("'") not in known]
         if wrong:
             raise Diagnostic.PROOF_LEMMA.error(
@@ -380,19 +413,29 @@ def _check_lemma_hints(
             )
 
 
-def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
-    """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
+def is_premise_hint(proof: Proof, key: str) -> bool:
+    """Return whether a key of ``Proof.lemmas`` may name a premise of one of the rankings."""
+    prefixes = tuple(f"{getattr(r.of, '__name__', '')}_" for r in proof.rankings)
+    return key.rpartition("/")[2].startswith(prefixes)
 
-    **Errors** SpecError when the protocol cannot be read.
-    """
-    model = Model(
+
+def model_of(proof: Proof, protocol: type[Protocol]) -> Model:
+    """Return a model without sizes that has the proof's network and restarts."""
+    return Model(
         name=proof.name,
         protocol=protocol,
         network=proof.network or SetNetwork(),
         restarts=1 if proof.restarts else 0,
         span=proof.span,
     )
-    spec = inline(inline_effects(read(protocol, model)))
+
+
+def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
+    """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
+
+    **Errors** SpecError when the protocol cannot be read.
+    """
+    spec = inline(inline_effects(read(protocol, model_of(proof, protocol))))
     if proof.restarts:
         spec = _remove_restart_limit(spec)
     check_wellformed(spec, Stage.INLINED)

@@ -60,6 +60,8 @@ class OnDemand:
         """
         if self._impossible or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
+        if cell.property_name in self.conditions.premises:
+            return None
         name = self._cache_key(cell)
         if (found := self._store.get(name)) is not None:
             return found

@@ -18,7 +18,7 @@ from ...spec.lang.proof import Proof
 from ..ir import nodes as n
 from ..ir import walk
 
-__all__ = ["check_ghosts", "erase_ghosts", "ghost_fields"]
+__all__ = ["check_ghosts", "erase_ghosts", "ghost_fields", "is_same_property"]
 
 Block = tuple[n.Stmt, ...]
 Stays = Callable[[n.Stmt], bool]
@@ -79,13 +79,18 @@ def _check_same_properties(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     for name, p in old.items():
         if name not in new:
             raise Diagnostic.PROOF_CLAIM.error(proof.at("protocol"), name=name, protocol=of.name)
-        if new[name].kind is not p.kind or _alpha_normalise(new[name].body) != _alpha_normalise(
-            p.body
-        ):
+        if not is_same_property(p, new[name]):
             raise Diagnostic.PROOF_CLAIM.error(new[name].span, name=name, protocol=of.name)
     for name, p in new.items():
         if p.kind is n.PropertyKind.ASSUMPTION and name not in old:
             raise Diagnostic.PROOF_ASSUMPTION.error(p.span, name=name, protocol=of.name)
+
+
+def is_same_property(a: n.Property, b: n.Property) -> bool:
+    """Return whether two properties are equal up to the names of their locals."""
+    own = {x.name: x.name for x in a.parameters}
+    bodies = [_alpha_normalise(p.body, own) for p in (a, b)]
+    return (a.kind, a.parameters, bodies[0]) == (b.kind, b.parameters, bodies[1])
 
 
 def _check_same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:

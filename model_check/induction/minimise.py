@@ -76,6 +76,8 @@ class SubproofCores(OnDemand):
         finite = self.finite()
         if finite is None or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
+        if cell.property_name in self.conditions.premises:
+            return None
         names = tuple(self.conditions.invariants_by_name)
         match finite.check_obligation(cell, names):
             case ObligationStatus.HOLDS:
@@ -139,6 +141,7 @@ class LemmaMinimiser:
                 c
                 for c in conditions.obligations
                 if c.part is not ObligationKind.INITIATION
+                and c.property_name not in conditions.premises
                 and not self.has_cached_proof(conditions, c)
                 and finite.check_obligation(c, names) is ObligationStatus.FAILS
             )

@@ -30,7 +30,7 @@ from ..backends.fol.solver import (
 )
 from ..backends.fol.terms import Term, conjuncts, negate
 from .cache import CachedProof, CachedProofs, query_digest
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .conditions import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
 from .cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from .file_names import unique_file_names
 from .queries import Query, QueryEncoder, is_trivially_preserved
@@ -263,7 +263,7 @@ class Prover:
     def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
         """Return the primed invariants that may be assumed in the post-state: those whose
         preservation does not depend on this obligation."""
-        if cell.part is ObligationKind.STEP:
+        if cell.part is ObligationKind.STEP and cell.action is not ANY_STATE:
             return [f"{x}'" for x in self.conditions.invariants_by_name]
         if cell.part is not ObligationKind.CONSECUTION:
             return []

@@ -176,11 +176,16 @@ class QueryEncoder:
             return self.evaluator.evaluate_formula(
                 self.prepare(goal).value, SymbolicEnvironment({}, case.fields)
             )
-        env = SymbolicEnvironment({}, self.before, case.fields)
+        arguments = {p.name: case.parameters[p.name] for p in goal.parameters}
+        env = SymbolicEnvironment(arguments, self.before, case.fields)
+        return t.conjunction(self.encode_with_definedness(goal, env))
+
+    def encode_with_definedness(self, p: n.Property, env: SymbolicEnvironment) -> tuple[Term, Term]:
+        """Return the formulas that evaluating a property raises no error, and that it is true."""
         held, obligations = self._collect_definedness(
-            lambda: self.evaluator.evaluate_formula(self.prepare(goal).value, env)
+            lambda: self.evaluator.evaluate_formula(self.prepare(p).value, env)
         )
-        return t.conjunction((*obligations, held))
+        return t.conjunction(obligations), held
 
     def _changed_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
         """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and

@@ -9,6 +9,7 @@ from itertools import combinations
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
+from ...spec.lang.fairness import Strength
 from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of, persistence
@@ -54,6 +55,8 @@ class ProofScope:
     """The sizes of the sets that the protocol enumerates, as declared with ``restrict``."""
     restrictions: tuple[str, ...] = ()
     """The conditions under which the protocol represents its original, from ``restrict``."""
+    liveness: str = ""
+    """The liveness properties that are proved, with all that they assume beyond safety."""
 
     def __str__(self) -> str:
         """For example, ``every size if quorums intersect, without crashes``."""
@@ -68,7 +71,7 @@ class ProofScope:
             said += ", on a network that keeps every message"
         if self.network is not None:
             said += f", on the network {self.network}"
-        return said
+        return f"{said}; {self.liveness}" if self.liveness else said
 
     @property
     def is_restricted(self) -> bool:
@@ -113,7 +116,25 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,
+        liveness=_describe_liveness(conditions, keeps_messages=sends and keeps),
     )
+
+
+def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
+    """Name the proved liveness properties and their assumptions. Unlike safety, liveness on the set
+    network says nothing about a network that loses messages."""
+    if not conditions.rankings:
+        return ""
+    proof = conditions.proof
+    assumed = [
+        f"{strength.value} fairness of {', '.join(subjects)}"
+        for strength in Strength
+        if (subjects := [f.subject for f in proof.fairness if f.strength is strength])
+    ]
+    names = ", ".join(x.goal.name for x in conditions.rankings)
+    said = f"liveness ({names}) under {' and '.join(assumed) or 'no fairness'}"
+    provided = [*proof.timing, *["no message is lost"] * keeps_messages]
+    return f"{said}, if {' and '.join(provided)}" if provided else said
 
 
 def relies_on_stuttering(conditions: VerificationConditions, scope: ProofScope) -> bool:
@@ -145,7 +166,7 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
     for p in conditions.steps:
         with suppress(Unsupported):
             if (
-                p.name not in conditions.goals
+                p.name not in conditions.safety_goals
                 or holds_when_stuttering(p, ())
                 or holds_when_stuttering(p, None)
             ):
@@ -155,6 +176,7 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
 
 def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
     part = {p.name for p in (*conditions.invariants, *conditions.steps)}
+    part |= {x.goal.name for x in conditions.rankings}
     bounds = (n.PropertyKind.ASSUMPTION, n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL)
     for p in conditions.spec.properties:
         if p.name not in part and p.kind not in bounds:

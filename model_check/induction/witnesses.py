@@ -20,6 +20,7 @@ from ..explore.reachable import ReachableStates
 from ..explore.search import Path
 from ..explore.system import State, Transition
 from ..frontend.read import read
+from ..ir.nodes import PropertyKind
 from .conditions import VerificationConditions
 
 __all__ = ["InvariantViolation", "VacuityWitnesses", "find_witnesses"]
@@ -52,20 +53,23 @@ class VacuityWitnesses:
     action to an instance in which it was taken, and ``dead`` lists the actions never taken.
     ``broken`` is a reachable violation, which means that the invariants are false and not merely
     unproved. ``enabling`` has, for each action in ``fired``, a reachable state that enables it,
-    with its system.
+    with its system. ``untriggered`` lists the ranked ``leads_to`` properties whose premise was
+    never seen true while the conclusion was false.
     """
 
     instances: tuple[str, ...] = ()
     false: dict[str, str] = field(default_factory=dict)
     fired: dict[str, str] = field(default_factory=dict)
     dead: tuple[str, ...] = ()
+    untriggered: tuple[str, ...] = ()
     broken: InvariantViolation | None = None
     enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
 
     @property
     def rule_out_vacuity(self) -> bool:
         """Whether the assumptions hold, every action was taken, and no invariant was violated."""
-        return bool(self.instances) and not (self.false or self.dead or self.broken)
+        missing = self.dead or self.untriggered
+        return bool(self.instances) and not (self.false or missing or self.broken)
 
 
 def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
@@ -75,7 +79,10 @@ def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
     """
     proof = conditions.proof
     wanted = {a.name for a in conditions.spec.actions}
-    found = VacuityWitnesses()
+    goals = (x.goal for x in conditions.rankings)
+    found = VacuityWitnesses(
+        untriggered=tuple(p.name for p in goals if p.kind is PropertyKind.LEADS_TO)
+    )
     models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
     found.instances = tuple(m.name for m in models)
     for model in models:
@@ -83,7 +90,7 @@ def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
             if not holds and name not in found.false:
                 found.false[name] = model.name
     for model in models:
-        if wanted <= found.fired.keys() or found.false or found.broken:
+        if (wanted <= found.fired.keys() and not found.untriggered) or found.false or found.broken:
             break
         system = Interpreter(read(model.protocol, model), model)
         _WitnessSearch(system, model, wanted, frozenset(conditions.invariants_by_name), found).run()
@@ -116,7 +123,8 @@ class _WitnessSearch:
 
     @property
     def is_done(self) -> bool:
-        return self.wanted <= self.found.fired.keys() or bool(self.found.broken)
+        found = self.found
+        return (self.wanted <= found.fired.keys() and not found.untriggered) or bool(found.broken)
 
     def run(self) -> None:
         if not self.system.initial():
@@ -168,8 +176,18 @@ class _WitnessSearch:
             self.found.fired[step.action] = self.model.name
             self.found.enabling[step.action] = self.system, source
 
+    def record_premises(self, state: State) -> None:
+        system = self.system
+        self.found.untriggered = tuple(
+            name
+            for name in self.found.untriggered
+            if (True, False)
+            not in (system.evaluate_liveness(x, state) for x in system.liveness_instances(name))
+        )
+
     def check_invariants(self, path: Path) -> bool:
         """Record the path if its last state violates an invariant; return whether any path has."""
+        self.record_premises(path.last)
         false = self.system.broken_invariants(path.last)
         claims = tuple(name for name in false if name in self.claims)  # the others are candidates
         if claims and self.found.broken is None:

@@ -124,17 +124,19 @@ class ElectionProof(ElectionWithHistory):
         )
 
 
+LEMMAS = {
+    "votes_given": ("votes_counted", "votes_remembered", "no_votes_ahead"),
+    "election_safety": ("elected_by_quorum",),
+    "one_leader_at_a_time": ("leaders_elected", "election_safety"),
+}
+
 PROOFS = [
     Proof(
         name="any size",
         protocol=ElectionProof,
         of=ElectionWithHistory,
         restarts=True,
-        lemmas={
-            "votes_given": ("votes_counted", "votes_remembered", "no_votes_ahead"),
-            "election_safety": ("elected_by_quorum",),
-            "one_leader_at_a_time": ("leaders_elected", "election_safety"),
-        },
+        lemmas=LEMMAS,
         instances=[
             Model(
                 name="3 servers, 3 terms",

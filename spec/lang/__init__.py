@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     )
     from .protocol import Durable, Protocol, Volatile, action, implies, require
     from .quorum import any_set, at_least, columns, explicit, grid, majority, rows, weighted
+    from .ranking import Ranking
     from .recursion import recursive
     from .restriction import restrict
     from .values import Bag, Const, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder, fill, record
@@ -48,6 +49,7 @@ __all__ = [
     "Proof",
     "Protocol",
     "QuorumOf",
+    "Ranking",
     "Set",
     "SetNetwork",
     "Sort",
@@ -101,6 +103,7 @@ if not TYPE_CHECKING:  # otherwise type checkers would accept any name
         "recursion",
         "model",
         "proof",
+        "ranking",
         "restriction",
     )
 

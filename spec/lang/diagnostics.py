@@ -964,6 +964,7 @@ class Diagnostic(Enum):
         "two proofs of {protocol} are called {name}",
         "give each a unique name",
     )
+    RANKING = ("BP815", "the ranking {problem}", "{fix}")
 
     def __init__(self, code: str, message: str, advice: str) -> None:
         self.code = code

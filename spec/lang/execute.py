@@ -328,6 +328,12 @@ class Execution:
                 return bool(found[0]), bool(found[1])
             return bool(found)
 
+    def call(self, name: str, arguments: tuple[Any, ...], snapshot: Snapshot) -> Any:
+        """Return the value of a method that only reads the state."""
+        with self.universe:
+            method = partial(getattr(self.protocol, name), self.thaw(snapshot), *arguments)
+            return self._run_with_diagnostics(lambda: self._evaluate_property(method))
+
     def image(self, name: str, snapshot: Snapshot) -> Protocol:
         """Return the abstract state to which a ``@refines`` method maps a state."""
         with self.universe:

@@ -9,9 +9,11 @@ from typing import Any, Literal
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Span
+from .fairness import Fairness
 from .model import Model, is_class
 from .network import NetworkModel
 from .protocol import Protocol
+from .ranking import Ranking
 from .source import called_from, part_of_call
 
 __all__ = ["Proof"]
@@ -19,7 +21,7 @@ __all__ = ["Proof"]
 
 @dataclass(frozen=True, kw_only=True)
 class Proof:
-    """A parameterized safety proof: for any number of nodes, ballots, terms, values and entries.
+    """A parameterized proof: for any number of nodes, ballots, terms, values and entries.
 
     ``protocol`` extends the specification ``of`` with invariants and *ghost* fields: history
     variables on which no guard and no other field depends. All invariants of ``protocol``,
@@ -45,6 +47,9 @@ class Proof:
     ``candidates`` names invariants of ``protocol`` that are neither assumed nor proved.
     ``prove --bounded`` says which of them would exclude the first state of a counterexample to
     induction.
+
+    ``rankings`` prove liveness properties of ``of``, for the behaviours that satisfy ``fairness``.
+    ``timing`` says in words what the guards of ``of`` assume about time; the verdict quotes it.
     """
 
     name: str
@@ -57,6 +62,9 @@ class Proof:
     order: Literal["axioms", "int"] = "axioms"
     lemmas: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     candidates: Iterable[str] = ()
+    fairness: Sequence[Fairness] = ()
+    rankings: Sequence[Ranking] = ()
+    timing: Sequence[str] = ()
     slow: bool = False
     span: Span | None = field(default=None, compare=False, repr=False)  # where it is written
 
@@ -106,6 +114,11 @@ class Proof:
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
         yield "lemmas", _is_lemma_mapping, "a dict of tuples of names", example
+        example = "fairness=[weakly_fair(...)]"
+        yield "fairness", _is_list_of(Fairness), "a list of fairness assumptions", example
+        example = "rankings=[Ranking(of=..., rank=..., helpful={...})]"
+        yield "rankings", _is_list_of(Ranking), "a list of rankings", example
+        yield "timing", _is_list_of(str), "a list of strings", 'timing=["timeouts settle"]'
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Return the span of an argument of the proof, or of one entry of a dict argument."""

@@ -22,6 +22,9 @@ one is therefore left to the server with the quick clock. That is what an instan
 the terms run out: all servers stand in the last one that is left to them, and refuse each other for
 ever.
 
+**For every size** :class:`SettledElection` has a timing assumption that also makes sense with
+infinitely many terms, and only one server and one quorum have to go on. Its liveness is proved.
+
 **Left out** Crashes, and leaders that are cut off and deposed: who leads here does so for good, as
 there is nobody left to time out.
 """
@@ -39,7 +42,7 @@ from ..lang import (
     strongly_fair,
     weakly_fair,
 )
-from .election import Election, Role, Server, Term
+from .election import Election, Quorum, RequestVote, Role, Server, Term, Vote
 
 
 class LiveElection(Election):
@@ -70,6 +73,79 @@ class LiveElection(Election):
         return any(self.role[s] == Role.LEADER for s in Server)
 
 
+class SettledElection(Election):
+    """Raft without logs, in which time-outs may settle."""
+
+    quickest: Server | None  # the only server that still times out, once time-outs have settled
+    final_term: Term  # the term in which it waits long enough for its votes
+    responsive: Quorum | None  # the servers that answer it
+
+    def init(self) -> None:
+        super().init()
+        self.quickest = None
+        self.final_term = Term.first()
+        self.responsive = None
+
+    @action
+    def settle(self, s: Server, t: Term, q: Quorum) -> None:
+        """From now on only s times out, and no longer once it is in t, a term that is still new."""
+        require(self.quickest is None)
+        require(all(self.term[r] < t for r in Server))
+        self.quickest = s
+        self.final_term = t
+        self.responsive = q
+
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        """As before, until time-outs have settled."""
+        require(self.quickest is None or self.quickest == s)
+        require(self.quickest is None or t <= self.final_term)
+        super().timeout(s, t)
+
+    # The next four actions add no step. They name the steps that fairness is assumed of.
+    @action
+    def quickest_asks(self, s: Server, r: Server) -> None:
+        """The quickest server asks a responsive one for its vote."""
+        require(s == self.quickest and self.responds(r))
+        self.request_vote(s, r)
+
+    @action
+    def quorum_answers(self, m: RequestVote) -> None:
+        """A responsive server answers a request."""
+        require(m in self.network)
+        require(self.responds(m.dest))
+        self.handle_request_vote(m)
+
+    @action
+    def quickest_counts(self, m: Vote) -> None:
+        """The quickest server receives the answer of a responsive one."""
+        require(m in self.network)
+        require(m.dest == self.quickest and self.responds(m.source))
+        self.handle_vote(m)
+
+    @action
+    def quickest_leads(self, s: Server, q: Quorum) -> None:
+        """The quickest server finds that it has won."""
+        require(s == self.quickest)
+        self.become_leader(s, q)
+
+    def responds(self, r: Server) -> bool:
+        """Server r is in the responsive quorum."""
+        return self.responsive is not None and r in self.responsive
+
+    @eventually_always
+    def elects(self) -> bool:
+        """If time-outs settle, the quickest server leads from some time on (L3)."""
+        return self.quickest is None or self.role[self.quickest] == Role.LEADER
+
+
+QUICKEST_AND_QUORUM_RESPOND = [
+    weakly_fair(SettledElection.timeout),
+    weakly_fair(SettledElection.quickest_asks, each=("s", "r")),
+    weakly_fair(SettledElection.quorum_answers, each="m"),
+    weakly_fair(SettledElection.quickest_counts, each="m"),
+    weakly_fair(SettledElection.quickest_leads),
+]
 SERVERS_GO_ON = [
     weakly_fair(LiveElection.timeout, each="s"),
     weakly_fair(LiveElection.become_leader, each="s"),
@@ -110,5 +186,12 @@ MODELS = [
         network=BagNetwork(capacity=1, loses=True),
         fairness=[*SERVERS_GO_ON, *NETWORK_OWES_NOTHING, *ONE_IS_QUICKEST],
         expect=Violated("led", steps=2, cycle=2),
+    ),
+    Model(
+        name="time-outs settle",
+        protocol=SettledElection,
+        sizes={Server: 2, Term: 3},
+        fairness=QUICKEST_AND_QUORUM_RESPOND,
+        expect=Holds(states=845, depth=15),
     ),
 ]

@@ -30,12 +30,15 @@ and, for every property, the formula that says it holds ``after`` the step (its 
 precondition). ``defined`` says that evaluating an action or invariant raises no error.
 ``stuttering`` has step invariants for a step that changes nothing, where the verdict relies on
 that. ``proof``, ``goals`` and ``scope`` say what is claimed of the specification.
+``liveness`` lists the premises of the ranking rule for each liveness property. They are step
+invariants, or are under ``ranking``: in an action if about its steps, else about the state.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
     initiation   I holds after each initial case   its guard; other invariants after it (*)
     consecution  I holds after each case           its guard; invariants before; others after (*)
     step         S holds of each case              its guard; invariants before and after
+    ranking      as for step, or in the state      invariants
     definedness, stuttering                        invariants, except for the initial action
     implication  I holds                           other invariants (*)
 
@@ -392,7 +395,10 @@ class System:
         self.invariants = {name: x["holds"] for name, x in data["invariants"].items()}
         properties = [*self.invariants, *data["step_invariants"]]
         require(len(set(properties)) == len(properties), "two properties have the same name")
-        require(data["goals"] and set(data["goals"]) <= set(properties), "a goal is not stated")
+        properties += [x for p in (data, *data["actions"].values()) for x in p.get("ranking", ())]
+        self.liveness: dict[str, list[str]] = data.get("liveness", {})
+        goals = {*data["goals"], *(x for premises in self.liveness.values() for x in premises)}
+        require(goals and goals <= set(properties), "a goal is not stated")
 
     def formula(self, number: int) -> int:
         term = self.known[number]
@@ -434,8 +440,11 @@ class System:
             for name in [*self.invariants, *data["step_invariants"]]:
                 kind = "consecution" if name in self.invariants else "step"
                 yield (kind, action, name), [denied(p, after[name]) for p, after in steps]
-        for name, goal in data["stuttering"].items():
-            yield ("stuttering", "", name), [denied(before, goal)]
+            for name in description.get("ranking", ()):
+                yield ("ranking", action, name), [denied(p, after[name]) for p, after in steps]
+        for kind in ("stuttering", "ranking"):
+            for name, goal in data.get(kind, {}).items():
+                yield (kind, "", name), [denied(before, goal)]
 
 
 def title(obligation: Obligation) -> str:
@@ -482,10 +491,12 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
         raise Rejected(f"circular use of lemmas: {' -> '.join(error.args[1])}") from None
     kinds = ", ".join(f"{number} {kind}" for kind, number in sorted(verified.items()))
     return [
-        f"hold in every reachable state or step: {', '.join(system.data['goals'])}",
+        f"hold in every reachable state or step: {', '.join(system.data['goals']) or 'lemmas'}",
+        *(f"premises of the ranking rule for {x}: {len(p)}" for x, p in system.liveness.items()),
         f"for {system.data['scope']}",
         f"{sum(verified.values())} proof obligations: {kinds}",
         *(f"trusted axiom: {name}" for name in sorted(axioms)),
+        *(f"trusted rule: {x} follows from its premises and fairness" for x in system.liveness),
     ]
 
 

@@ -58,7 +58,7 @@ def produce_certificate(
     style = first_attempt_style(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
-    stuttering = conditions.goals if relies_on_stuttering(conditions, scope) else ()
+    stuttering = conditions.safety_goals if relies_on_stuttering(conditions, scope) else ()
     statement = CertifiedSystem(name, str(scope), conditions, style, stuttering)
     producer = _RefutationProducer(statement, style, settings.resources)
     wanted: list[tuple[Obligation, ProofObligation]] = []

@@ -7,15 +7,14 @@ anything that the property reads.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
 
 from ...backends.fol import terms as t
 from ...backends.fol.signature import EncodingOptions, display_name
 from ...backends.fol.terms import Function
-from ...ir import nodes as n
-from ..conditions import ObligationKind, ProofObligation, VerificationConditions
+from ..conditions import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
 from ..queries import QueryEncoder
 from .checker import TRUE, Obligation
 from .formulas import FormulaTranslator, Vocabulary
@@ -67,10 +66,12 @@ class CertifiedSystem:
                 }
                 for x in conditions.invariants_by_name
             },
-            "step_invariants": [p.name for p in conditions.steps],
-            "initial": self._encode_action(self.cells[INITIAL], ()),
+            "step_invariants": [
+                p.name for p in conditions.steps if not _is_restricted(conditions, p.name)
+            ],
+            "initial": self._encode_action(self.cells[INITIAL]),
             "actions": {
-                a.name: self._encode_action(self.cells["definedness", a.name, ""], conditions.steps)
+                a.name: self._encode_action(self.cells["definedness", a.name, ""])
                 for a in conditions.spec.actions
             },
             "stuttering": {
@@ -79,10 +80,12 @@ class CertifiedSystem:
                 for case in lowering.action_cases(still)
             },
         }
+        if conditions.rankings:
+            stated |= self._encode_liveness()
         axioms = self._encode_axioms()
         self.data = {
             "proof": name,
-            "goals": list(conditions.goals),
+            "goals": list(conditions.safety_goals),
             "scope": scope,
             "sorts": dict(self.vocabulary.terms.members),
             "functions": dict(self.vocabulary.terms.functions),
@@ -105,26 +108,44 @@ class CertifiedSystem:
             )
         )
 
-    def _encode_action(
-        self, definedness: ProofObligation, steps: Iterable[n.Property]
-    ) -> dict[str, Any]:
+    def _encode_liveness(self) -> dict[str, Any]:
+        """List the premises of each ranking, and encode those that are about a state."""
+        conditions, lowering = self.conditions, self.lowering
+        (case,) = lowering.action_cases(ANY_STATE)
+        return {
+            "liveness": {
+                r.goal.name: [name for name, x in conditions.premises.items() if x.argument is r]
+                for r in conditions.rankings
+            },
+            "ranking": {
+                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
+                for cell in conditions.obligations
+                if cell.action is ANY_STATE
+            },
+        }
+
+    def _encode_action(self, definedness: ProofObligation) -> dict[str, Any]:
         lowering = self.lowering
+        steps = {
+            key: cell
+            for key, cell in self.cells.items()
+            if key[0] in ("step", "ranking") and cell.action is definedness.action
+        }
         cases = []
         for case in self._translate.action_cases(definedness):
             after = {
                 x: lowering.invariant_after(x, case) for x in self.conditions.invariants_by_name
             }
-            for p in steps:
-                after[p.name] = lowering.goal_formula(
-                    self.cells["step", definedness.action_name, p.name], case
-                )
+            after |= {x.property_name: lowering.goal_formula(x, case) for x in steps.values()}
             cases.append(
                 {
                     "guard": self._term_number(t.conjunction((*case.facts, case.guard))),
                     "after": {x: self._term_number(f) for x, f in after.items()},
                 }
             )
-        return {"defined": self._definedness_term(definedness), "cases": cases}
+        encoded = {"defined": self._definedness_term(definedness), "cases": cases}
+        own = [name for kind, _, name in steps if kind == "ranking"]
+        return {**encoded, "ranking": own} if own else encoded
 
     def _encode_axioms(self) -> dict[str, int]:
         """Encode the protocol's assumptions, and the axioms of the symbols that the formulas
@@ -144,7 +165,14 @@ class CertifiedSystem:
 INITIAL = ("definedness of initial states", "", "")
 
 
+def _is_restricted(conditions: VerificationConditions, name: str) -> bool:
+    """Return whether this is a premise of a ranking that is about states, or about one action."""
+    return name in conditions.premises and conditions.premises[name].action is not None
+
+
 def _checker_obligation(conditions: VerificationConditions, cell: ProofObligation) -> Obligation:
+    if _is_restricted(conditions, cell.property_name):
+        return "ranking", "" if cell.action is ANY_STATE else cell.action_name, cell.property_name
     if not conditions.is_initial(cell):
         return cell.part.value, cell.action_name, cell.property_name
     return (

@@ -26,6 +26,7 @@ from ..disagreement import Disagreement
 from ..reference import Arguments, Outcome, PythonReference
 from .encoding import InconsistentEncoding, StateEncoding
 from .finite_structure import Assignment, UndeterminedFormula
+from .rankings import RankingValidator
 
 __all__ = ["FormulaValidator"]
 
@@ -58,7 +59,14 @@ class FormulaValidator:
         self._hypothesis = cache(self._hypothesis_formula)
         self._goals: dict[tuple[str, ObligationKind, str], Mapping[Term, Term]] = {}
         self._cells: dict[tuple[str, ObligationKind], list[ProofObligation]] = {}
+        self._rankings = None
+        if self.conditions.rankings:
+            self._rankings = RankingValidator(
+                lowering, self.encoding, reference, self._negated_goal, chance
+            )
         for cell in self.conditions.obligations:
+            if cell.property_name in self.conditions.premises:
+                continue
             kind = ObligationKind.CONSECUTION if cell.part is ObligationKind.STEP else cell.part
             self._cells.setdefault((cell.action_name, kind), []).append(cell)
 
@@ -67,6 +75,8 @@ class FormulaValidator:
         self._state = state
         with self._handle_evaluation_errors(None):
             self.encoding.load_state(state)
+            if self._rankings is not None:
+                self._rankings.compare_state(state)
 
     @contextmanager
     def _handle_evaluation_errors(self, span: Span | None) -> Iterator[None]:
@@ -169,6 +179,9 @@ class FormulaValidator:
             if steps:
                 step = self._random.choice(moving or [*steps.values()])
                 self._compare_goals(action, ObligationKind.CONSECUTION, step)
+                if self._rankings is not None:
+                    arguments = next(x for x in steps if steps[x] is step)
+                    self._rankings.compare_step(action, *step[:2], self._state, arguments, step[2])
             compared = targets
         return compared
 

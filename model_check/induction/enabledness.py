@@ -1,0 +1,158 @@
+"""Express the steps of an action as a formula about the state before them (TLA's ENABLED).
+
+The statements of the action become one expression, as in Dijkstra's weakest precondition: a guard
+is a conjunct or a premise, an assignment is a local definition, and a parameter is a quantifier.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+
+from ...spec.lang.errors import Unsupported
+from ..ir import nodes as n
+from ..ir import walk
+from ..ir.sorts import BOOL, SetSort, Sort
+
+__all__ = ["TRUE", "FormulaBuilder", "Variables", "in_next_state", "quantify"]
+
+TRUE = n.Literal(True, BOOL)
+
+Variables = Mapping[str, n.Var]
+
+NONE: Variables = {}
+
+
+def quantify(op: n.Op, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
+    """Quantify a formula with ALL or ANY over the whole sort of each variable."""
+    generators = tuple(
+        n.Generator(x.name, x.sort, n.All(x.sort, SetSort(x.sort)), None) for x in variables
+    )
+    return n.Fold(op, body, generators, BOOL) if generators else body
+
+
+def in_next_state(e: n.Expr) -> n.Expr:
+    """Return an expression that reads the state after the step, and not the one before."""
+    if isinstance(e, n.Field):
+        return n.After(e.name, e.sort, span=e.span)
+    return walk.map_children(in_next_state, e)
+
+
+class FormulaBuilder:
+    """Builds formulas from inlined IR. Every variable gets a new name, so none is captured."""
+
+    def __init__(self) -> None:
+        self._numbers = itertools.count()
+
+    def variable(self, name: str, sort: Sort) -> n.Var:
+        """Return a variable whose name no Python identifier and no other variable has."""
+        return n.Var(f"{name}#{next(self._numbers)}", sort)
+
+    def instantiate(self, e: n.Expr, variables: Variables, fields: Variables = NONE) -> n.Expr:
+        """Copy an expression, with variables in place of its free names and of some fields."""
+
+        def copy(e: n.Expr, scope: Mapping[str, str]) -> n.Expr:
+            match e:
+                case n.Var():
+                    if e.name not in scope:
+                        raise Unsupported(f"{e.span}: `{e.name}` is not assigned on every path")
+                    return replace(e, name=scope[e.name])
+                case n.Field() if e.name in fields:
+                    return fields[e.name]
+                case n.Bind():
+                    inner = extend(scope, [e.name])
+                    value, body = copy(e.value, scope), copy(e.body, inner)
+                    return replace(e, name=inner[e.name], value=value, body=body)
+                case n.MapOf():
+                    inner = extend(scope, e.names)
+                    names = tuple(inner[x] for x in e.names)
+                    return replace(e, names=names, value=copy(e.value, inner))
+                case n.Fold():
+                    default = e.default and copy(e.default, scope)
+                    generators = []
+                    for g in e.generators:
+                        domain, scope = copy(g.domain, scope), extend(scope, [g.name])
+                        where = g.where and copy(g.where, scope)
+                        generators.append(n.Generator(scope[g.name], g.sort, domain, where))
+                    body = copy(e.body, scope)
+                    return replace(e, body=body, generators=tuple(generators), default=default)
+                case _:
+                    return walk.map_children(lambda x: copy(x, scope), e)
+
+        def extend(scope: Mapping[str, str], names: Iterable[str]) -> Mapping[str, str]:
+            return {**scope, **{x: self.variable(x, BOOL).name for x in names}}
+
+        return copy(e, {name: x.name for name, x in variables.items()})
+
+    def over_steps(
+        self,
+        op: n.Op,
+        action: n.Action,
+        body: Callable[[Variables], n.Expr],
+        given: Variables = NONE,
+    ) -> n.Expr:
+        """Build the formula that ALL or ANY of the enabled steps of an action satisfy ``body``,
+        which gets their arguments by name. ``given`` fixes some of the arguments.
+
+        **Errors** Unsupported for a guard in or after a loop.
+        """
+        guarded = [i for i, s in enumerate(action.body) if any(walk.guards_of([s]))]
+        guards = action.body[: max(guarded, default=-1) + 1]
+        return self._execute(op, replace(action, body=guards), given, lambda xs, _: body(xs))
+
+    def is_initial(self, spec: n.Spec) -> n.Expr:
+        """Build the formula that the state is initial. **Errors** Unsupported for a loop."""
+
+        def has_these_values(_: Variables, fields: Variables) -> n.Expr:
+            return n.And(tuple(n.Eq(n.Field(f.name, f.sort), fields[f.name]) for f in spec.fields))
+
+        return self._execute(n.Op.ANY, spec.init, {}, has_these_values)
+
+    def _execute(
+        self,
+        op: n.Op,
+        action: n.Action,
+        given: Variables,
+        finish: Callable[[Variables, Variables], n.Expr],
+    ) -> n.Expr:
+        """Quantify over the steps; ``finish`` gets the arguments and the assigned fields."""
+        chosen = [p for p in action.parameters if p.name not in given]
+        arguments = {**given, **{p.name: self.variable(p.name, p.sort) for p in chosen}}
+
+        def guard(condition: n.Expr, rest: n.Expr) -> n.Expr:
+            return n.And((condition, rest)) if op is n.Op.ANY else n.Implies(condition, rest)
+
+        def run(block: tuple[n.Stmt, ...], names: Variables, fields: Variables) -> n.Expr:
+            if not block:
+                return finish(arguments, fields)
+            s, rest = block[0], block[1:]
+            match s:
+                case n.Require():
+                    condition = self.instantiate(s.condition, names, fields)
+                    return guard(condition, run(rest, names, fields))
+                case n.Choose():
+                    x, domain = arguments[s.name], self.instantiate(s.domain, names, fields)
+                    if s.name in given:
+                        return guard(n.In(x, domain), run(rest, names, fields))
+                    drawn = n.Generator(x.name, s.sort, domain, None)
+                    return n.Fold(op, run(rest, names, fields), (drawn,), BOOL)
+                case n.Let():
+                    x = self.variable(s.name, s.value.sort)
+                    value = self.instantiate(s.value, names, fields)
+                    return n.Bind(x.name, value, run(rest, {**names, s.name: x}, fields), BOOL)
+                case n.Assign():
+                    x = self.variable(s.field, s.value.sort)
+                    value = self.instantiate(s.value, names, fields)
+                    return n.Bind(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
+                case n.Branch():
+                    then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
+                    return n.If(self.instantiate(s.test, names, fields), then, orelse, BOOL)
+                case _:
+                    raise Unsupported(
+                        f"{s.span}: a ranking needs to know when {action.name} is enabled, which "
+                        "is not derived through a loop; write `require(all(...))` before it"
+                    )
+
+        enumerated = [arguments[p.name] for p in chosen if not p.drawn]
+        return quantify(op, enumerated, run(action.body, arguments, {}))

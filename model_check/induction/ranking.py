@@ -1,0 +1,292 @@
+"""Liveness for every size by ranking functions: the proof rule, and its premises as IR.
+
+**Source** Rule WELL of Z. Manna and A. Pnueli, "Completing the Temporal Picture" (TCS 83, 1991),
+with parameterized helpful actions and with sets as ranks, as in K. McMillan, "Toward Liveness
+Proofs at Scale" (CAV 2024) and R. Lotan and S. Shoham, "Implicit Rankings for Verifying Liveness
+Properties in First-Order Logic" (TACAS 2025).
+
+**The rule** A property has a conclusion Q and a premise P: that of ``leads_to``, "the state is
+initial" for ``eventually``, and true for ``always_eventually``. A state is *waiting* if ``pending``
+holds and Q does not. H(x) says that a weakly fair action is enabled with the values x for its
+``each`` parameters, and that its helpful condition holds of x. For all values of the property's
+parameters, in every state that satisfies the invariants, and for every step from a waiting state
+to a state without Q:
+
+================  ===========================================================================
+becomes_pending   P implies Q or ``pending``
+can_progress      in a waiting state, H(x) holds for some helpful action and some x
+stays_pending     ``pending`` holds after the step
+rank_never_rises  the rank does not rise
+stays_helpful     if H(x) holds before the step, the rank falls or H(x) holds after it
+lowers_rank       if it is a step of the helpful action with x, and H(x) held, the rank falls
+================  ===========================================================================
+
+For ``eventually_always``, every state is pending, and the premises about steps are required of all
+steps, whether or not Q holds before or after them.
+
+**The order is well-founded.** Map a bool to 0 or 1, an int k to max(k, 0), and a set to its size,
+which is finite for every Python value. A rank that does not rise (falls) is then mapped to a tuple
+of natural numbers that does not rise (falls) lexicographically. No sort needs to be finite for
+this. Every sort of an instance is finite, however, so a rank such as "the terms above the present
+one" is admitted, and a proof that uses it says nothing about infinitely many terms.
+
+**Soundness** Take a fair behaviour in which P holds at some point and Q never from then on; for
+``eventually_always``, one in which Q is false infinitely often. Ghost fields block no step, so
+consider all ways to follow the behaviour from that point in the proof's class: by any action that
+leads to the behaviour's next state, or that changes no field of the protocol. All states on these
+ways are pending. Choose one of least rank; after it, no step lowers the rank. In it or later Q is
+false, so some H(x) holds, and then holds for ever. A step of that action with x is thus always
+possible, and would lower the rank. So it cannot be one that changes no field of the protocol, and
+the action is enabled in the sense of :mod:`ballotproof.spec.lang.fairness`. By weak fairness, a
+later pair of states is a step of it, and following that step lowers the rank: a contradiction.
+
+Strong fairness implies weak fairness, and is used as such. Fairness cannot be contradictory: every
+finite behaviour has a fair continuation (machine closure; Abadi and Lamport, "An Old-Fashioned
+Recipe for Real Time", 1994). A premise that never holds is left to :mod:`.witnesses`.
+
+Each premise is a generated step invariant, so the prover, its cache and certificates treat it like
+any other. :mod:`..validation.proofs.rankings` evaluates the same rule in plain Python.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from enum import Enum
+from functools import partial
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import Unsupported
+from ..ir import nodes as n
+from ..ir import walk
+from ..ir.sorts import BOOL, INT, Sort, TupleSort
+from .conditions import ANY_STATE, VerificationConditions, is_premise_hint
+from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
+from .ranking_arguments import HelpfulAction, Method, RankingArgument, read_rankings
+
+__all__ = ["Premise", "PremiseKind", "RankingFormulas", "with_rankings"]
+
+
+class PremiseKind(Enum):
+    """The premises of the rule; the module docstring defines each."""
+
+    BECOMES_PENDING = "becomes_pending"
+    CAN_PROGRESS = "can_progress"
+    STAYS_PENDING = "stays_pending"
+    RANK_NEVER_RISES = "rank_never_rises"
+    STAYS_HELPFUL = "stays_helpful"
+    LOWERS_RANK = "lowers_rank"
+
+
+@dataclass(frozen=True, slots=True)
+class Premise:
+    """One premise of the rule for one ranking.
+
+    ``formula`` must hold of every step, or if ``action`` is given, of the steps of that action; it
+    may then read the action's arguments. The action ``ANY_STATE`` makes it a premise about states.
+    """
+
+    kind: PremiseKind
+    argument: RankingArgument
+    formula: n.Property
+    action: n.Action | None = None
+    helpful: HelpfulAction | None = None
+
+
+def with_rankings(conditions: VerificationConditions) -> VerificationConditions:
+    """Add the premises of a proof's rankings to its goals.
+
+    **Errors** SpecError for an error in a ranking; Unsupported.
+    """
+    spec, premises = conditions.spec, dict[str, Premise]()
+    taken = {p.name for p in (*spec.properties, *conditions.candidates)}
+    for argument in read_rankings(conditions.proof, spec):
+        for premise in RankingFormulas(spec, argument).premises():
+            if (name := premise.formula.name) in taken or name in premises:
+                raise Unsupported(
+                    f"{argument.goal.span}: the ranking of {argument.goal.name} has a premise "
+                    f"called {name}, and that name is taken; rename a property or an action"
+                )
+            premises[name] = premise
+    if not premises:
+        return conditions
+    steps = (*conditions.steps, *(x.formula for x in premises.values()))
+    goals, proof = (*conditions.goals, *premises), conditions.proof
+    ranked = replace(conditions, steps=steps, goals=goals, premises=premises)
+    known = {x for cell in ranked.obligations for x in (cell.name, cell.property_name)}
+    for key in proof.lemmas:
+        if is_premise_hint(proof, key) and key not in known and key.partition("/")[2] not in taken:
+            raise Diagnostic.PROOF_LEMMA.error(
+                proof.at("lemmas", key), name=key, protocol=spec.name
+            )
+    return ranked
+
+
+class RankingFormulas:
+    """The formulas of one ranking. The property's ``parameters`` are free in all but the
+    premises."""
+
+    def __init__(self, spec: n.Spec, argument: RankingArgument) -> None:
+        self.spec, self.argument, self.goal = spec, argument, argument.goal
+        self.builder = FormulaBuilder()
+        self.parameters = [self.builder.variable(p.name, p.sort) for p in self.goal.parameters]
+
+    # ------------------------------------------------------------------------------- premises
+    def premises(self) -> Iterator[Premise]:
+        """Yield the premises of the rule, except those that are true by the default of
+        ``pending``."""
+        argument, rank = self.argument, self.argument.rank
+        if argument.pending is not None:
+            begins = n.Implies(self.premise(), n.Or((self.conclusion(), self.pending())))
+            yield self._name(PremiseKind.BECOMES_PENDING, begins, argument.pending, ANY_STATE)
+        some_helps = n.Or(tuple(map(self.is_helpful, argument.helpful)))
+        # The model checker evaluates the whole property in every state, so it must be defined.
+        progress = n.Bind("#", self._property(), n.Implies(self.is_waiting(), some_helps), BOOL)
+        yield self._name(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
+        if self.pending() != TRUE:
+            stays = self._while_waiting(in_next_state(self.pending()))
+            yield self._name(PremiseKind.STAYS_PENDING, stays, argument.pending or rank)
+        never_rises = self._while_waiting(self.compare_ranks(strictly=False))
+        yield self._name(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
+        for helpful in argument.helpful:
+            kept = self._quantify_helpful(n.Op.ALL, helpful, partial(self._helps_next, helpful))
+            stays = self._while_waiting(n.Or((self.compare_ranks(strictly=True), kept)))
+            yield self._name(PremiseKind.STAYS_HELPFUL, stays, helpful.condition, None, helpful)
+            for action in helpful.actions:
+                lowers = self._while_waiting(self._lowers_rank(helpful, action))
+                yield self._name(
+                    PremiseKind.LOWERS_RANK, lowers, helpful.condition, action, helpful
+                )
+
+    def _name(
+        self,
+        kind: PremiseKind,
+        formula: n.Expr,
+        source: Method,
+        action: n.Action | None = None,
+        helpful: HelpfulAction | None = None,
+    ) -> Premise:
+        """Close a formula and name it. The docstrings of ``source`` and the rank cite lemmas."""
+        words = [self.goal.name, *([helpful.name] if helpful else []), kind.value]
+        if helpful is not None and action is not None and action.name != helpful.name:
+            words += ["by", action.name]
+        cited = [source, self.argument.rank]
+        if kind is PremiseKind.CAN_PROGRESS:
+            cited += [x.condition for x in self.argument.helpful]
+        closed = n.Property(
+            "_".join(words),
+            n.PropertyKind.STEP_INVARIANT,
+            (n.Return(quantify(n.Op.ALL, self.parameters, formula)),),
+            doc="\n".join(x.doc for x in cited),
+            parameters=() if action is None else action.parameters,
+            span=source.span,
+        )
+        return Premise(kind, self.argument, closed, action, helpful)
+
+    def _while_waiting(self, formula: n.Expr) -> n.Expr:
+        """Require a formula of the steps that the rule is about."""
+        if self.goal.kind is n.PropertyKind.EVENTUALLY_ALWAYS:
+            return formula
+        still_waiting = n.Not(in_next_state(self.conclusion()))
+        return n.Implies(n.And((self.is_waiting(), still_waiting)), formula)
+
+    def _lowers_rank(self, helpful: HelpfulAction, action: n.Action) -> n.Expr:
+        arguments = {p.name: n.Var(p.name, p.sort) for p in action.parameters}
+        for s in walk.statements_in(action.body):
+            if isinstance(s, n.Let) and s.name in arguments:
+                raise Unsupported(
+                    f"{s.span}: the helpful action {action.name} assigns its parameter {s.name}; "
+                    "use a new name"
+                )
+        holds = self._call(helpful.condition, [arguments[x] for x in helpful.fairness.each])
+        return n.Implies(holds, self.compare_ranks(strictly=True))
+
+    # --------------------------------------------------------------------------- the property
+    def _property(self) -> n.Expr:
+        names = (p.name for p in self.goal.parameters)
+        return self.builder.instantiate(
+            self.goal.value, dict(zip(names, self.parameters, strict=True))
+        )
+
+    def _call(self, method: Method, each: Sequence[n.Var] = ()) -> n.Expr:
+        names = (p.name for p in method.parameters)
+        arguments = dict(zip(names, (*self.parameters, *each), strict=True))
+        return self.builder.instantiate(method.value, arguments)
+
+    def premise(self) -> n.Expr:
+        """P: the states from which the conclusion must follow."""
+        if self.goal.kind is n.PropertyKind.LEADS_TO:
+            return n.Item(self._property(), 0, BOOL)
+        is_eventually = self.goal.kind is n.PropertyKind.EVENTUALLY
+        return self.builder.is_initial(self.spec) if is_eventually else TRUE
+
+    def conclusion(self) -> n.Expr:
+        """Q: what must come true."""
+        is_pair = self.goal.kind is n.PropertyKind.LEADS_TO
+        return n.Item(self._property(), 1, BOOL) if is_pair else self._property()
+
+    def pending(self) -> n.Expr:
+        """The condition that holds from the premise until the conclusion."""
+        if self.argument.pending is not None:
+            return self._call(self.argument.pending)
+        return self.premise() if self.goal.kind is n.PropertyKind.LEADS_TO else TRUE
+
+    def is_waiting(self) -> n.Expr:
+        """The state is pending, and the conclusion is false."""
+        return n.And((n.Not(self.conclusion()), self.pending()))
+
+    # ------------------------------------------------------------------------ helpful actions
+    def is_helpful(self, helpful: HelpfulAction) -> n.Expr:
+        """H(x) holds for some x."""
+        return self._quantify_helpful(n.Op.ANY, helpful, lambda _: TRUE)
+
+    def _quantify_helpful(
+        self, op: n.Op, helpful: HelpfulAction, body: Callable[[Sequence[n.Var]], n.Expr]
+    ) -> n.Expr:
+        """Say ``body`` of ALL or ANY of the x with H(x)."""
+
+        def of_step(arguments: Variables) -> n.Expr:
+            each = [arguments[x] for x in helpful.fairness.each]
+            parts = self._call(helpful.condition, each), body(each)
+            return n.And(parts) if op is n.Op.ANY else n.Implies(*parts)
+
+        cases = tuple(self.builder.over_steps(op, a, of_step) for a in helpful.actions)
+        return n.Or(cases) if op is n.Op.ANY else n.And(cases)
+
+    def _helps_next(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
+        """H(x) holds after the step."""
+        given = dict(zip(helpful.fairness.each, each, strict=True))
+        enabled = (
+            self.builder.over_steps(n.Op.ANY, a, lambda _: TRUE, given) for a in helpful.actions
+        )
+        return in_next_state(n.And((n.Or(tuple(enabled)), self._call(helpful.condition, each))))
+
+    # ------------------------------------------------------------------------------- the rank
+    def compare_ranks(self, *, strictly: bool) -> n.Expr:
+        """The rank falls in the step, or without ``strictly``, it does not rise."""
+        rank = self.argument.rank
+        old, new = (self.builder.variable("rank", rank.result) for _ in range(2))
+        result: n.Expr = n.Literal(not strictly, BOOL)
+        pairs = zip(_components(new), _components(old), strict=True)
+        for a, b in reversed(list(pairs)):
+            at_most, below = _compare(a, b, a.sort)
+            result = n.And((at_most, n.Or((below, result))))
+        result = n.Bind(new.name, in_next_state(self._call(rank)), result, BOOL)
+        return n.Bind(old.name, self._call(rank), result, BOOL)
+
+
+def _components(rank: n.Expr) -> list[n.Expr]:
+    """Flatten nested tuples, most significant component first."""
+    if not isinstance(rank.sort, TupleSort):
+        return [rank]
+    return [x for i, of in enumerate(rank.sort.items) for x in _components(n.Item(rank, i, of))]
+
+
+def _compare(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Expr, n.Expr]:
+    """Return the formulas that a component does not rise, and that, given this, it falls."""
+    if sort == BOOL:
+        return n.Implies(new, old), n.And((old, n.Not(new)))
+    if sort == INT:
+        return n.Le(new, old), n.And((n.Lt(new, old), n.Lt(n.Literal(0, INT), old)))
+    return n.Within(new, old), n.Not(n.Within(old, new))

@@ -1,0 +1,228 @@
+"""Compare the formulas of a ranking argument with the same proof rule, evaluated in plain Python.
+
+The rule is stated in :mod:`...induction.ranking`. Here its parts are computed a second time, by
+calling the proof's methods and by running the fair actions. The parts must have the same values as
+their formulas, and a premise that is false here must be false as the solver gets it.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache, partial
+from typing import Any
+
+from ....spec.lang.errors import Span, SpecError
+from ....spec.lang.execute import Execution, Snapshot
+from ...backends.codec import State
+from ...backends.fol.evaluate import SymbolicEnvironment
+from ...backends.fol.execute import ActionCase
+from ...backends.fol.terms import Term
+from ...induction.conditions import ANY_STATE, ProofObligation
+from ...induction.queries import QueryEncoder
+from ...induction.ranking import Premise, PremiseKind, RankingFormulas
+from ...induction.ranking_arguments import HelpfulAction, RankingArgument
+from ...ir import nodes as n
+from ...ir.sorts import BOOL, INT, Sort, TupleSort
+from ..reference import PythonReference
+from .encoding import StateEncoding
+from .finite_structure import Assignment
+
+__all__ = ["RankingValidator"]
+
+Values = tuple[Any, ...]
+
+
+class _PythonRanking:
+    """One ranking in plain Python, for one choice of the property's parameters.
+
+    **Errors** SpecError when a method raises an error.
+    """
+
+    def __init__(self, execution: Execution, argument: RankingArgument, chosen: Values) -> None:
+        self.execution, self.argument, self.chosen = execution, argument, chosen
+        self.kind = argument.goal.kind
+
+    def call(self, name: str, state: Snapshot, each: Values = ()) -> Any:
+        return self.execution.call(name, (*self.chosen, *each), state)
+
+    def premise(self, state: Snapshot) -> bool:
+        if self.kind is n.PropertyKind.LEADS_TO:
+            return bool(self.call(self.argument.goal.name, state)[0])
+        if self.kind is n.PropertyKind.EVENTUALLY:
+            return state in self.execution.initial()
+        return True
+
+    def conclusion(self, state: Snapshot) -> bool:
+        value = self.call(self.argument.goal.name, state)
+        return bool(value[1] if self.kind is n.PropertyKind.LEADS_TO else value)
+
+    def pending(self, state: Snapshot) -> bool:
+        if self.argument.pending is not None:
+            return bool(self.call(self.argument.pending.name, state))
+        return self.kind is not n.PropertyKind.LEADS_TO or self.premise(state)
+
+    def is_waiting(self, state: Snapshot) -> bool:
+        return not self.conclusion(state) and self.pending(state)
+
+    def helpful_choices(self, helpful: HelpfulAction, state: Snapshot) -> set[Values]:
+        """Return the values of the ``each`` parameters that are enabled and helpful."""
+        enabled = {
+            tuple(step.arguments[i] for i in places)
+            for name, places in helpful.fairness.places(self.execution.protocol).items()
+            for step in self.execution.steps_of(name, state)
+        }
+        return {x for x in enabled if self.call(helpful.condition.name, state, x)}
+
+    def is_helpful(self, helpful: HelpfulAction, state: Snapshot) -> bool:
+        return bool(self.helpful_choices(helpful, state))
+
+    def compare_ranks(self, state: Snapshot, after: Snapshot, *, strictly: bool) -> bool:
+        rank = self.argument.rank
+        old, new = (_flatten(self.call(rank.name, x), rank.result) for x in (state, after))
+        for a, b in zip(new, old, strict=True):
+            if not a <= b:
+                return False
+            if a < b and (isinstance(b, frozenset) or b > 0):
+                return True
+        return not strictly
+
+    def holds(self, premise: Premise, state: Snapshot, arguments: Values, after: Snapshot) -> bool:
+        """Evaluate a premise for the step with these arguments from ``state`` to ``after``."""
+        kind, helpful = premise.kind, premise.helpful
+        if kind is PremiseKind.BECOMES_PENDING:
+            return not self.premise(state) or self.conclusion(state) or self.pending(state)
+        if kind is PremiseKind.CAN_PROGRESS:
+            every = self.argument.helpful
+            return not self.is_waiting(state) or any(self.is_helpful(x, state) for x in every)
+        if self.kind is not n.PropertyKind.EVENTUALLY_ALWAYS:
+            if not self.is_waiting(state) or self.conclusion(after):
+                return True
+        if kind is PremiseKind.STAYS_PENDING:
+            return self.pending(after)
+        if helpful is None:
+            return self.compare_ranks(state, after, strictly=False)
+        if self.compare_ranks(state, after, strictly=True):
+            return True
+        before = self.helpful_choices(helpful, state)
+        if premise.action is None:
+            return before <= self.helpful_choices(helpful, after)
+        places = helpful.fairness.places(self.execution.protocol)[premise.action.name]
+        return tuple(arguments[i] for i in places) not in before
+
+
+def _flatten(value: Any, sort: Sort) -> Iterator[Any]:
+    if isinstance(sort, TupleSort):
+        for part, of in zip(value, sort.items, strict=True):
+            yield from _flatten(part, of)
+    else:
+        yield bool(value) if sort == BOOL else value if sort == INT else frozenset(value)
+
+
+class RankingValidator:
+    """Compares the rankings of a proof in the state that ``encoding`` has loaded.
+
+    ``negated_goal`` returns the formula that the solver must refute for one case of an obligation.
+    **Errors** Disagreement; UndeterminedFormula.
+    """
+
+    def __init__(
+        self,
+        lowering: QueryEncoder,
+        encoding: StateEncoding,
+        reference: PythonReference,
+        negated_goal: Callable[[ProofObligation, ActionCase], Term],
+        chance: random.Random,
+    ) -> None:
+        self.lowering, self.encoding, self.reference = lowering, encoding, reference
+        self.conditions, self._negated_goal, self._random = (
+            lowering.conditions,
+            negated_goal,
+            chance,
+        )
+        self._execution = Execution(reference.model, reference.codec.universe)
+        self._formula = cache(self._encode_part)
+        self._cases: dict[int, ActionCase] = {}
+        self._parts = {x.goal.name: self._list_parts(x) for x in self.conditions.rankings}
+
+    def _list_parts(self, argument: RankingArgument) -> dict[str, tuple[n.Property, Any]]:
+        """Return the formula and the Python function of each part, by its description."""
+        formulas, python = RankingFormulas(self.conditions.spec, argument), _PythonRanking
+        parts: dict[str, tuple[n.Expr, Callable[[_PythonRanking, Snapshot, Snapshot], bool]]] = {
+            "the conclusion": (formulas.conclusion(), lambda x, s, _: x.conclusion(s)),
+            "pending": (formulas.pending(), lambda x, s, _: x.pending(s)),
+        }
+        for strictly, what in ((True, "that the rank falls"), (False, "that no rank rises")):
+            compare = partial(python.compare_ranks, strictly=strictly)
+            parts[what] = formulas.compare_ranks(strictly=strictly), compare
+        for helpful in argument.helpful:
+            parts[f"that {helpful.name} is enabled and helpful"] = (
+                formulas.is_helpful(helpful),
+                lambda x, s, _, helpful=helpful: x.is_helpful(helpful, s),  # type: ignore[misc]  # default
+            )
+        parameters = tuple(n.Parameter(x.name, x.sort) for x in formulas.parameters)
+        template = n.Property("", n.PropertyKind.STEP_INVARIANT, (), parameters=parameters)
+        return {
+            what: (replace(template, body=(n.Return(e),)), evaluate)
+            for what, (e, evaluate) in parts.items()
+        }
+
+    def compare_state(self, state: State) -> None:
+        """Compare the premises that are about a state."""
+        (case,) = self.lowering.action_cases(ANY_STATE)
+        self.compare_step(ANY_STATE, case, {}, state, (), state)
+
+    def compare_step(
+        self,
+        action: n.Action,
+        case: ActionCase,
+        given: Assignment,
+        state: State,
+        arguments: Values,
+        target: State,
+    ) -> None:
+        """Compare the parts and the premises for a step, which is ``case`` under ``given``."""
+        reference, codec = self.reference, self.reference.codec
+        before, after = map(reference.to_snapshot, (state, target))
+        decoded = tuple(map(codec.decode, (p.sort for p in action.parameters), arguments))
+        self._cases[id(case)] = case
+        for argument in self.conditions.rankings:
+            name, sorts = argument.goal.name, [p.sort for p in argument.goal.parameters]
+            chosen = tuple(self._random.choice(codec.all_values(sort)) for sort in sorts)
+            python = _PythonRanking(
+                self._execution, argument, tuple(map(codec.decode, sorts, chosen))
+            )
+            for what, (_, evaluate) in self._parts[name].items():
+                with suppress(SpecError):  # where it matters, a premise is undefined as well
+                    expected = evaluate(python, before, after)
+                    defined, formula = self._formula(name, what, chosen, id(case))
+                    if self._is_true(defined, given) and self._is_true(formula, given) != expected:
+                        said = f"in the ranking of {name}, {what} is {expected} in plain Python"
+                        raise self._error(said, argument.rank.span, action, state)
+            for cell in self.conditions.obligations:
+                premise = self.conditions.premises.get(cell.property_name)
+                if premise is None or premise.argument is not argument or cell.action is not action:
+                    continue
+                with suppress(SpecError):
+                    if not python.holds(premise, before, decoded, after):
+                        if not self._is_true(self._negated_goal(cell, case), given):
+                            said = f"{cell.name} is False in plain Python"
+                            raise self._error(said, premise.formula.span, action, state)
+
+    def _is_true(self, formula: Term, given: Assignment) -> bool:
+        return bool(self.encoding.structure.evaluate(formula, given))
+
+    def _error(self, said: str, span: Span, action: n.Action, state: State) -> Exception:
+        step = "" if action is ANY_STATE else f" for a step of {action.name}"
+        what = f"{said}{step}, but not in the first-order formula"
+        return self.reference.disagreement_error(what, span, state)
+
+    def _encode_part(self, name: str, what: str, chosen: Values, case: int) -> tuple[Term, Term]:
+        """Return the formulas that a part is defined, and that it is true."""
+        part, lowering = self._parts[name][what][0], self.lowering
+        pairs = zip(part.parameters, chosen, strict=True)
+        names = {p.name: self.encoding.to_symbolic(p.sort, x) for p, x in pairs}
+        env = SymbolicEnvironment(names, lowering.before, self._cases[case].fields)
+        return lowering.encode_with_definedness(part, env)
