@@ -104,6 +104,7 @@ class ProofPage:
         for protocol in text.protocols:
             yield from self.ghosts(protocol)
             yield from self.claims(protocol)
+            yield from self.rankings(protocol)
         yield from self.support()
         yield from self.from_the_specification()
         yield from self.instances()
@@ -143,6 +144,19 @@ class ProofPage:
             yield f"**{method.name}**{kind} &ensp; {self.prose(method.doc)}"
             source = "\n\n".join([method.source, *used(method, helpers)])
             yield claim_sides(formulas.of(protocol.cls, method.name), source)
+
+    def rankings(self, protocol: ProtocolText) -> Iterator[str]:
+        """The rank of each liveness property, and when each fair action lowers it."""
+        methods = {m.name: m for m in protocol.methods if m.kind is None}
+        proofs = [f.proof for f in self.module.proofs if f.proof.protocol is protocol.cls]
+        for ranking in (r for proof in proofs for r in proof.rankings):
+            yield f"## Ranking of {ranking.of.__name__}"
+            roles = {"The rank": ranking.rank}
+            roles |= {f"When `{a.__name__}` is helpful": x for a, x in ranking.helpful.items()}
+            for role, function in roles.items():
+                method = methods[function.__name__]
+                yield f"**{role}** &ensp; {self.prose(method.doc)}"
+                yield code("\n\n".join([method.source, *used(method, methods)]))
 
     def support(self) -> Iterator[str]:
         """Which lemma supports which, as a picture and as text."""

@@ -102,7 +102,7 @@ def status(library: Library, protocol: ProtocolText, claim: Method) -> str:
     if claim.kind in ("assumption", "constraint", "terminal"):
         return ""
     for link, support in proofs_of(library, protocol):
-        if claim.name in support.goals:
+        if {claim.name, f"{claim.name}_can_progress"} & set(support.goals):  # or it has a ranking
             return f"{{.status .proved}}\n**Proved** by {link}, under its assumptions."
     models = [
         m

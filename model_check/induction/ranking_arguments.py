@@ -164,7 +164,7 @@ class _RankingReader:
         """Translate the method of that name in the proof's class, with its helpers inlined."""
         protocol, name = self.proof.protocol, _name_of(given)
         method = inspect.getattr_static(protocol, name, None)
-        function, helpers = None, ()
+        function, helpers = None, list[n.Function]()
         if inspect.isfunction(method):
             function, *helpers = read_helper(protocol, model_of(self.proof, protocol), method)
         if function is None or function.result is None:

@@ -328,7 +328,7 @@ class Execution:
                 return bool(found[0]), bool(found[1])
             return bool(found)
 
-    def call(self, name: str, arguments: tuple[Any, ...], snapshot: Snapshot) -> Any:
+    def evaluate_method(self, name: str, arguments: tuple[Any, ...], snapshot: Snapshot) -> Any:
         """Return the value of a method that only reads the state."""
         with self.universe:
             method = partial(getattr(self.protocol, name), self.thaw(snapshot), *arguments)

@@ -20,6 +20,7 @@ from ballotproof.model_check.explore.system import System
 from ballotproof.model_check.frontend.discover import find_models, find_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.ranking import with_rankings
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 
@@ -46,7 +47,7 @@ def mistakes_in(case: Path) -> Iterator[SpecError]:
         yield raised_by(lambda: find_models(str(case)))
         return
     if code_of(case).startswith("BP8"):
-        yield raised_by(lambda: [conditions_of(f.proof) for f in find_proofs(str(case))])
+        yield raised_by(lambda: [with_rankings(conditions_of(f.proof)) for f in find_proofs(str(case))])
         return
     try:
         module = _load(case)

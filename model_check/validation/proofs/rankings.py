@@ -46,7 +46,7 @@ class _PythonRanking:
         self.kind = argument.goal.kind
 
     def call(self, name: str, state: Snapshot, each: Values = ()) -> Any:
-        return self.execution.call(name, (*self.chosen, *each), state)
+        return self.execution.evaluate_method(name, (*self.chosen, *each), state)
 
     def premise(self, state: Snapshot) -> bool:
         if self.kind is n.PropertyKind.LEADS_TO:

@@ -259,8 +259,10 @@ def test_lemmas_that_only_a_ranking_needs_are_kept(tmp_path: Path) -> None:
 
 
 # ------------------------------------------------------------------------------- random protocols
-CONDITIONS = ["True", "self.open", "not self.open", "self.noise", "not self.noise", "self.all_done()",
-              "not self.all_done()", "self.fuel > 0", "not self.sent"]  # fmt: skip
+CONDITIONS = [
+    "True", "self.open", "not self.open", "self.noise", "not self.noise", "self.all_done()",
+    "not self.all_done()", "self.fuel > 0", "not self.sent",
+]  # fmt: skip
 EFFECTS = ["pass", "self.noise = not self.noise", "self.noise = True", "self.open = False",
            "self.open = True", "self.done.add({})", "self.done.discard({})",
            "self.sent.add(Ping({}))", "self.sent.discard(Ping({}))"]  # fmt: skip
