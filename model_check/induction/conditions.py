@@ -25,7 +25,6 @@ from dataclasses import field, replace
 from difflib import get_close_matches
 from enum import Enum
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -44,10 +43,7 @@ from ..passes.abstract_records import RecordAbstraction, find_sealable_records
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from .ghosts import check_ghosts
-
-if TYPE_CHECKING:
-    from .ranking import Premise
-    from .ranking_arguments import RankingArgument
+from .ranking_ir import Premise, RankingArgument
 
 __all__ = [
     "ANY_STATE",

@@ -52,10 +52,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from enum import Enum
 from functools import partial
 
-from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Unsupported
 from ..ir import nodes as n
@@ -63,35 +61,10 @@ from ..ir import walk
 from ..ir.sorts import BOOL, INT, Sort, TupleSort
 from .conditions import ANY_STATE, VerificationConditions, is_premise_hint
 from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
-from .ranking_arguments import HelpfulAction, Method, RankingArgument, read_rankings
+from .ranking_arguments import read_rankings
+from .ranking_ir import HelpfulAction, Method, Premise, PremiseKind, RankingArgument
 
-__all__ = ["Premise", "PremiseKind", "RankingFormulas", "with_rankings"]
-
-
-class PremiseKind(Enum):
-    """The premises of the rule; the module docstring defines each."""
-
-    BECOMES_PENDING = "becomes_pending"
-    CAN_PROGRESS = "can_progress"
-    STAYS_PENDING = "stays_pending"
-    RANK_NEVER_RISES = "rank_never_rises"
-    STAYS_HELPFUL = "stays_helpful"
-    LOWERS_RANK = "lowers_rank"
-
-
-@dataclass(frozen=True, slots=True)
-class Premise:
-    """One premise of the rule for one ranking.
-
-    ``formula`` must hold of every step, or if ``action`` is given, of the steps of that action; it
-    may then read the action's arguments. The action ``ANY_STATE`` makes it a premise about states.
-    """
-
-    kind: PremiseKind
-    argument: RankingArgument
-    formula: n.Property
-    action: n.Action | None = None
-    helpful: HelpfulAction | None = None
+__all__ = ["RankingFormulas", "with_rankings"]
 
 
 def with_rankings(conditions: VerificationConditions) -> VerificationConditions:

@@ -9,8 +9,7 @@ from typing import Any
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.fairness import Fairness
+from ...spec.lang.errors import SpecError
 from ...spec.lang.proof import Proof
 from ...spec.lang.ranking import Ranking
 from ..frontend.read import read_helper
@@ -19,40 +18,9 @@ from ..ir.sorts import BOOL, INT, SetSort, Sort, TupleSort
 from ..passes.inline import inline
 from .conditions import model_of, read_specification
 from .ghosts import is_same_property
+from .ranking_ir import HelpfulAction, Method, RankingArgument
 
-__all__ = ["HelpfulAction", "Method", "RankingArgument", "read_rankings"]
-
-
-@dataclass(frozen=True, slots=True)
-class Method:
-    """A method of the proof's class as one expression, in which its ``parameters`` are free."""
-
-    name: str
-    parameters: tuple[n.Parameter, ...]
-    value: n.Expr
-    result: Sort
-    doc: str
-    span: Span
-
-
-@dataclass(frozen=True, slots=True)
-class HelpfulAction:
-    """A fairness assumption, the IR of its actions, and the condition under which they help."""
-
-    name: str
-    fairness: Fairness
-    actions: tuple[n.Action, ...]
-    condition: Method
-
-
-@dataclass(frozen=True, slots=True)
-class RankingArgument:
-    """A :class:`Ranking` in IR. ``goal`` is the liveness property."""
-
-    goal: n.Property
-    rank: Method
-    pending: Method | None
-    helpful: tuple[HelpfulAction, ...]
+__all__ = ["read_rankings"]
 
 
 def read_rankings(proof: Proof, spec: n.Spec) -> tuple[RankingArgument, ...]:

@@ -47,7 +47,9 @@ def mistakes_in(case: Path) -> Iterator[SpecError]:
         yield raised_by(lambda: find_models(str(case)))
         return
     if code_of(case).startswith("BP8"):
-        yield raised_by(lambda: [with_rankings(conditions_of(f.proof)) for f in find_proofs(str(case))])
+        yield raised_by(
+            lambda: [with_rankings(conditions_of(f.proof)) for f in find_proofs(str(case))]
+        )
         return
     try:
         module = _load(case)

@@ -395,7 +395,8 @@ class System:
         self.invariants = {name: x["holds"] for name, x in data["invariants"].items()}
         properties = [*self.invariants, *data["step_invariants"]]
         require(len(set(properties)) == len(properties), "two properties have the same name")
-        properties += [x for p in (data, *data["actions"].values()) for x in p.get("ranking", ())]
+        for part in (data, *data.get("actions", {}).values()):
+            properties += part.get("ranking", ())
         self.liveness: dict[str, list[str]] = data.get("liveness", {})
         goals = {*data["goals"], *(x for premises in self.liveness.values() for x in premises)}
         require(goals and goals <= set(properties), "a goal is not stated")

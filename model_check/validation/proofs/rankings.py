@@ -22,8 +22,8 @@ from ...backends.fol.execute import ActionCase
 from ...backends.fol.terms import Term
 from ...induction.conditions import ANY_STATE, ProofObligation
 from ...induction.queries import QueryEncoder
-from ...induction.ranking import Premise, PremiseKind, RankingFormulas
-from ...induction.ranking_arguments import HelpfulAction, RankingArgument
+from ...induction.ranking import RankingFormulas
+from ...induction.ranking_ir import HelpfulAction, Premise, PremiseKind, RankingArgument
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, Sort, TupleSort
 from ..reference import PythonReference

@@ -1,0 +1,150 @@
+"""The liveness proofs state their assumptions, and fail without any one of them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import ExitCode, Violated
+from ballotproof.model_check.check import check
+from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
+from ballotproof.model_check.induction.prover import ProverSettings
+from ballotproof.model_check.prove import prove
+from ballotproof.proofs.paxos import live as paxos
+from ballotproof.proofs.raft import live as raft
+from ballotproof.spec.lang import BagNetwork, Model, Proof, Protocol, action, require
+from ballotproof.spec.lang.errors import SpecError, Unsupported
+from ballotproof.spec.lang.fairness import Fairness
+from ballotproof.spec.paxos.live import UnrivalledPaxos
+from ballotproof.spec.paxos.single_decree import Prepare
+from ballotproof.spec.raft import election
+from ballotproof.spec.raft.election import Server, Term
+from ballotproof.spec.raft.live import SettledElection
+from ballotproof.spec.voting import Ballot, Quorum
+
+PAXOS, ELECTION = paxos.PROOFS[0], raft.PROOFS[0]
+QUICK = ProverSettings(resources=20_000, thorough=False)
+
+
+def small_model(proof: Proof) -> Model:
+    sizes = dict.fromkeys(proof.instances[0].sizes, 2)
+    names = [r.of.__name__ for r in proof.rankings]
+    return Model(
+        name="m", protocol=proof.of, sizes=sizes, fairness=proof.fairness, properties=names
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("proof", "scope"),
+    [
+        (
+            PAXOS,
+            "every size if quorums intersect; liveness (decides) under weak fairness of "
+            "leader_prepares, each quorum_promises(a, m), each leader_proposes(b), each "
+            "quorum_accepts(a, m), if no ballot above the leader's is started",
+        ),
+        (
+            ELECTION,
+            "every size if quorums intersect, without crashes; liveness (elects) under weak "
+            "fairness of timeout, each quickest_asks(s, r), each quorum_answers(m), each "
+            "quickest_counts(m), quickest_leads, if only the quickest server times out and it "
+            "waits for its votes in some new term and no message is lost",
+        ),
+    ],
+    ids=["paxos", "election"],
+)
+def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
+    made = prove(proof, ProverSettings(), cache=False)
+    assert (made.code, str(made.scope)) == (ExitCode.HOLDS, scope)
+
+
+@pytest.mark.parametrize(
+    ("proof", "removed"),
+    [pytest.param(p, f, id=f.actions[0]) for p in (PAXOS, ELECTION) for f in p.fairness],
+)
+def test_each_fairness_assumption_is_needed(proof: Proof, removed: Fairness) -> None:
+    """Without it the ranking is refused, and no other could succeed: the property is false."""
+    weaker = replace(proof, fairness=[f for f in proof.fairness if f != removed])
+    with pytest.raises(SpecError, match=f"calls {removed.actions[0]} helpful, but"):
+        prove(weaker, QUICK, cache=False)
+    assert isinstance(check(small_model(weaker), engine=Engine.INTERPRET), Violated)
+
+
+def test_the_network_must_not_lose_messages() -> None:
+    lossy = BagNetwork(capacity=2, loses=True)
+    verdict = check(replace(small_model(ELECTION), network=lossy), engine=Engine.INTERPRET)
+    assert isinstance(verdict, Violated)
+    try:
+        made = prove(replace(ELECTION, network=lossy), QUICK, cache=False)
+    except Unsupported:
+        return
+    assert made.code is ExitCode.INCONCLUSIVE
+
+
+class LaterRival(UnrivalledPaxos):
+    @action
+    def prepare(self, b: Ballot) -> None:
+        self.sent.add(Prepare(b))
+
+
+class EarlierRival(UnrivalledPaxos):
+    @action
+    def settle(self, b: Ballot, q: Quorum) -> None:
+        require(self.leader is None)
+        self.leader = b
+        self.responsive = q
+
+
+class AllTimeOut(SettledElection):
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        require(self.quickest is None or t <= self.final_term)
+        self.stand(s, t)
+
+    def stand(self, s: Server, t: Term) -> None:
+        require(t > self.term[s] and self.role[s] != election.Role.LEADER)
+        self.term[s] = t
+        self.voted_for[s] = s
+        self.role[s] = election.Role.CANDIDATE
+        self.votes[s] = frozenset({s})
+
+
+class NeverWaits(AllTimeOut):
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        require(self.quickest is None or self.quickest == s)
+        self.stand(s, t)
+
+
+class UsedTerm(SettledElection):
+    @action
+    def settle(self, s: Server, t: Term, q: election.Quorum) -> None:
+        require(self.quickest is None)
+        require(all(self.term[r] <= t for r in Server))
+        self.quickest = s
+        self.final_term = t
+        self.responsive = q
+
+
+@pytest.mark.parametrize(
+    ("proof", "variant", "lemma"),
+    [
+        (PAXOS, LaterRival, "no_rival"),
+        (PAXOS, EarlierRival, "no_rival"),
+        (ELECTION, AllTimeOut, "final_term_unrivalled"),
+        (ELECTION, NeverWaits, "final_term_highest"),
+        (ELECTION, UsedTerm, "final_term_unrivalled"),
+    ],
+)
+def test_each_timing_assumption_is_needed(
+    proof: Proof, variant: type[Protocol], lemma: str
+) -> None:
+    protocol = combine_proof_with_variant(proof.protocol, proof.of, variant)
+    instances = [replace(m, protocol=protocol) for m in proof.instances]
+    made = prove(replace(proof, protocol=protocol, of=variant, instances=instances), QUICK)
+    assert made.code is ExitCode.SAFETY
+    assert made.witnesses.broken is not None
+    assert lemma in made.witnesses.broken.claims
