@@ -16,7 +16,7 @@ from typing import Any
 
 from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.model import Model, constants_of
-from ..spec.lang.protocol import Protocol, fields_of
+from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from .answers.counterexample import behaviour_of
 from .backends.codec import all_records
 from .backends.interpret import Interpreter
@@ -31,7 +31,7 @@ from .languages.python_search import search_natively
 from .passes.inline import inline
 from .validation.inclusion import validate_inclusion
 
-__all__ = ["ProtocolPair", "with_protocol"]
+__all__ = ["ProtocolPair", "base_protocol_of", "with_protocol"]
 
 MOST_PERMUTATIONS = 48
 """The interpreter applies every permutation to every state, so larger groups cost too much."""
@@ -176,6 +176,12 @@ class ProtocolPair(TraceInclusion[Interpreter]):
             return Inclusion(behaviour_of(system, path))
         cross_checked = validate_inclusion(system, (one, other), found, symmetry)
         return Inclusion(None, found.complete, max(0, found.depth - 2), cross_checked)
+
+
+def base_protocol_of(protocol: type[Protocol]) -> type[Protocol] | None:
+    """Return the nearest protocol with actions that this one extends, if there is one."""
+    bases = (cls for cls in protocol.__mro__[1:] if issubclass(cls, Protocol))
+    return next((cls for cls in bases if cls is not Protocol and methods_of(cls, "action")), None)
 
 
 def with_protocol(model: Model, protocol: type[Protocol]) -> Model:

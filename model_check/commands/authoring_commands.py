@@ -103,7 +103,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     return run_compare(Options(**given), None if no_proof else proof_time)
 
 
-@main.command(short_help="Check ever larger instances, until one fails or time runs out.")
+@main.command(short_help="Look for bugs in ever larger instances, until time runs out.")
 @click.argument("target")
 @click.option(
     "--time", type=Duration(), default="60s", show_default=True, help="The total time limit."
@@ -115,19 +115,35 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
 @click.option(
     "--property", "properties", metavar="NAME", multiple=True, help="Check only this property."
 )
+@click.option(
+    "--strategy",
+    type=click.Choice(["models", "exhaustive", "liveness", "random", "bounded"]),
+    multiple=True,
+    help="Use only this search. May be repeated.",
+)
+@click.option("--seed", type=click.IntRange(min=0), default=0, help="Of the random search.")
 @JSON
 @DEBUG
-def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **given: Any) -> int:
-    """Check the invariants and refinements of a protocol over a grid of sizes, networks and
-    restarts, the cheapest instance first. Print what was covered, and which known bugs appear
-    only in larger instances.
+def sweep(
+    target: str,
+    time: float,
+    network: tuple[str, ...],
+    restarts: str,
+    strategy: tuple[str, ...],
+    seed: int,
+    **given: Any,
+) -> int:
+    """Look for bugs with several searches that share the time: the models of TARGET as `check`
+    runs them, exhaustive search of ever larger instances for safety and liveness, and random
+    search and a bounded check of large instances. Print what was exhaustive and what was sampled.
 
     A RANGE is 3, 3..5 or 3.. without an end. A parameter without a range grows from its
     smallest value in the models of TARGET.
 
     \b
-    Exit codes: 0 nothing is violated, and every finite range was covered; 11 to 13 a
-    property is violated; 14 there was no instance; 20 time ran out first.
+    Exit codes: 0 nothing is violated, and the models and every finite range were covered;
+    11 to 13 a property is violated; 14 there was no instance, or no verdict; 20 time ran
+    out first. A model of TARGET that fails has the code that `check` gives it.
 
     \b
     Examples:
@@ -136,7 +152,8 @@ def sweep(target: str, time: float, network: tuple[str, ...], restarts: str, **g
     """
     from .sweep import run_sweep  # noqa: PLC0415  # keeps --help quick
 
-    return run_sweep(Options(targets=(target,), **given), time, network, restarts)
+    options = Options(targets=(target,), **given)
+    return run_sweep(options, time, network, restarts, strategy, seed)
 
 
 @main.command("list", short_help="List the available models.")

@@ -13,7 +13,7 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError, UsageError
 from ...spec.lang.model import Model, sorts_of
-from ...spec.lang.protocol import Protocol, fields_of, methods_of
+from ...spec.lang.protocol import Protocol, fields_of
 from ...spec.lang.restriction import dropped_properties
 from ..answers.bounds import liveness_property_names
 from ..answers.comparison import (
@@ -31,7 +31,7 @@ from ..answers.replay import replay
 from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import CacheKeys, verdict_cache
 from ..check import RuntimeErrorReport, check, property_names
-from ..compare import ProtocolPair, with_protocol
+from ..compare import ProtocolPair, base_protocol_of, with_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
 from ..inclusion import Inclusion
@@ -196,9 +196,8 @@ def nearest_base(mine: type[Protocol], target: str) -> type[Protocol]:
 
 def parent_of(mine: type[Protocol], target: str) -> type[Protocol]:
     """The protocol that a variant extends. **Errors** UsageError if it extends none."""
-    for cls in mine.__mro__[1:]:
-        if issubclass(cls, Protocol) and cls is not Protocol and methods_of(cls, "action"):
-            return cls
+    if (base := base_protocol_of(mine)) is not None:
+        return base
     raise UsageError(
         f"{mine.__name__} extends no protocol; name the one to compare it with: "
         f"ballotproof compare BASE {target}"

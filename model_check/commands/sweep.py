@@ -1,4 +1,4 @@
-"""``ballotproof sweep``: check ever larger instances of a protocol, and tabulate the coverage."""
+"""``ballotproof sweep``: look for bugs with a portfolio of searches, and report the coverage."""
 
 from __future__ import annotations
 
@@ -12,30 +12,39 @@ from typing import Literal
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
-from ..answers.expectation import outcome_of
-from ..answers.paint import colouriser_for
+from ..answers.bounds import liveness_property_names
+from ..answers.paint import paint_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.summary import ModelResult, align_columns, format_full_report
 from ..answers.terminal import width
-from ..answers.verdict import ExitCode, Unknown, Verdict, exit_code_of_verdict, headline
-from ..check import with_options
+from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
+from ..check import property_names, with_options
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network, parse_network
-from ..sweep import Axis, Grid, GridPoint, SweepResult, build_grid, sweep, uncovered_known_bugs
+from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
+from ..sweep.known_bugs import uncovered_known_bugs
+from ..sweep.portfolio import Portfolio
+from ..sweep.strategy import Attempt
 from .common import echo_json, echo_lines
 from .options import Options
-from .run import diagram_characters
+from .run import diagram_characters, select_python_models
 from .targets import models_of_target
 
 __all__ = ["run_sweep"]
 
 
-def run_sweep(options: Options, seconds: float, networks: Sequence[str], restarts: str) -> int:
-    first, *others = models_of_target(options.targets[0])
-    models = [with_options(first.model, properties=options.properties)]
-    models += [f.model for f in others if f.model.protocol is first.model.protocol]
+def run_sweep(
+    options: Options,
+    seconds: float,
+    networks: Sequence[str],
+    restarts: str,
+    strategies: Sequence[str] = (),
+    seed: int = 0,
+) -> int:
+    models = select_properties(models_of_target(options.targets[0]), options.properties)
+    checked = {found.identity for found in select_python_models(options)[0]}
     given = [parse_axis("size", x) for x in options.sizes] + [
         parse_axis("const", x) for x in options.constants
     ]
@@ -43,40 +52,60 @@ def run_sweep(options: Options, seconds: float, networks: Sequence[str], restart
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
-    grid = build_grid(models, given, [format_network(parse_network(x)) for x in networks])
-    for name in options.properties:
-        if name not in (grid.model.properties or ()):
-            raise UsageError(
-                f"sweep checks invariants and refinements, and {name} is neither; "
-                f"use `ballotproof check {shlex.quote(first.identity)} --property {name}`"
-            )
+    swept = Portfolio(
+        models,
+        [found for found in models if found.identity in checked or not found.model.slow],
+        given,
+        [format_network(parse_network(x)) for x in networks],
+        strategies=strategies,
+        requires_liveness=bool(options.properties),
+        seed=seed,
+    )
     progress = Progress(sys.stderr, quiet=options.json)
-    swept = sweep(grid, seconds, lambda model: progress.start_phase(model.name))
+    swept.run(seconds, progress.start_phase)
     progress.clear()
-    missed = []
-    if swept.broken is None:
-        missed = uncovered_known_bugs(
-            grid.model.protocol, [grid.model_at(p) for p in swept.verified_points]
-        )
-    code = exit_code_of(grid, swept)
+    grid, failure, code = swept.grid, swept.failure, swept.exit_code()
+    missed, again = [], ""
+    if failure is None:
+        missed = uncovered_known_bugs(grid.model.protocol, swept.verified_models())
+    else:
+        again = repeating_command(failure, options, networks, restarts, seed)
     if options.json:
-        echo_json(json_document(grid, swept, missed, code))
+        echo_json(json_document(swept, missed, again))
         return code
-    echo_lines([*format_table(grid, swept), ""])
-    if swept.broken is None:
-        echo_lines([*format_conclusion(grid, swept, code), *uncovered_bug_warnings(grid, missed)])
+    echo_lines([*format_table(swept), *format_other_searches(swept)])
+    if failure is None:
+        echo_lines([*format_conclusion(swept), *uncovered_bug_warnings(grid, missed)])
         return code
-    found = replace(first, model=grid.model_at(swept.broken))
-    result = ModelResult(found, outcome_of(swept.verdicts[swept.broken], None))
+    result = ModelResult(replace(failure.origin, model=failure.model), failure.outcome)
     echo_lines(
         format_full_report(
-            result, colouriser_for(sys.stdout), width=width(), marks=diagram_characters(options)
+            result, paint_for(sys.stdout), width=width(), marks=diagram_characters(options)
         )
     )
-    again = [first.identity, *instance_arguments(grid, swept.broken)]
-    again += [word for name in options.properties for word in ("--property", name)]
-    echo_lines(["", f"again: ballotproof check {shlex.join(again)}"])
+    if failure.strategy == "random":
+        echo_lines(["", f"instance: {shlex.join(instance_arguments(failure))}"])
+    echo_lines(["", f"again: {again}"])
     return code
+
+
+def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> list[FoundModel]:
+    """Restrict the models to the named properties, and drop those of protocols that lack one.
+
+    **Errors** UsageError if the first model lacks one, or if one is of a kind that is not swept.
+    """
+    first = with_options(models[0].model, properties=names)
+    for name in names:
+        if name not in (*safety_property_names(first), *liveness_property_names(first)):
+            raise UsageError(
+                f"sweep checks safety and liveness, and {name} is neither; "
+                f"use `ballotproof check {shlex.quote(models[0].identity)} --property {name}`"
+            )
+    return [
+        replace(found, model=with_options(found.model, properties=names))
+        for found in models
+        if set(names) <= set(property_names(found.model))
+    ]
 
 
 def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
@@ -92,21 +121,35 @@ def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     return Axis(kind, name, int(low), None if high == "" else int(high or low))
 
 
-def exit_code_of(grid: Grid, swept: SweepResult) -> ExitCode:
-    if swept.broken is not None:
-        return exit_code_of_verdict(swept.verdicts[swept.broken])
-    if swept.interrupted:
-        return ExitCode.INTERRUPTED
-    if not set(grid.required_points()) <= {*swept.verified_points, *swept.skipped}:
-        return ExitCode.LIMIT
-    return ExitCode.HOLDS if swept.verified_points else ExitCode.INCONCLUSIVE
+def instance_arguments(attempt: Attempt) -> Iterator[str]:
+    """Yield the target and the options that select the instance of an attempt."""
+    changed = attempt.overrides
+    yield attempt.origin.identity
+    for flag, values in (("--size", changed.sizes), ("--const", changed.constants)):
+        yield from (word for value in values for word in (flag, value))
+    if changed.restarts is not None:
+        yield from ("--restarts", str(changed.restarts))
+    if changed.network:
+        yield from ("--network", changed.network)
 
 
-def instance_arguments(grid: Grid, point: GridPoint) -> Iterator[str]:
-    for a, value in zip(grid.axes, point.values, strict=True):
-        yield from (f"--{a.kind}", str(value) if a.kind == "restarts" else f"{a.name}={value}")
-    if point.network:
-        yield from ("--network", point.network)
+def repeating_command(
+    failure: Attempt, options: Options, networks: Sequence[str], restarts: str, seed: int
+) -> str:
+    """Return a command that finds the same failure."""
+    words, names = ["check", *instance_arguments(failure)], options.properties
+    if failure.strategy == "random":
+        flags = {"--size": options.sizes, "--const": options.constants, "--network": networks}
+        flags |= {"--restarts": [restarts] * bool(restarts), "--seed": [str(seed)] * bool(seed)}
+        words = ["sweep", options.targets[0], "--strategy", "random"]
+        words += [word for flag, values in flags.items() for x in values for word in (flag, x)]
+    elif isinstance(failure.verdict, Violated) and failure.strategy in ("bounded", "liveness"):
+        violation = failure.verdict.violations[0]
+        names = (violation.name,)
+        if failure.strategy == "bounded":
+            words = ["bound", *words[1:], "--depth", str(violation.counterexample.steps)]
+    words += [word for name in names for word in ("--property", name)]
+    return f"ballotproof {shlex.join(words)}"
 
 
 def format_verdict(verdict: Verdict) -> str:
@@ -114,9 +157,12 @@ def format_verdict(verdict: Verdict) -> str:
     return "not finished" if postponed else headline(verdict)
 
 
-def format_table(grid: Grid, swept: SweepResult) -> Iterator[str]:
+def format_table(portfolio: Portfolio) -> Iterator[str]:
     """Tabulate the results. Of the instances that hold only the largest are listed, since all
     smaller ones hold too or were skipped."""
+    grid, swept = portfolio.grid, portfolio.safety
+    if not swept.verdicts and not swept.skipped:
+        return
     covered = set(swept.verified_points)
     rows = [["network" * any(grid.networks), *(a.name for a in grid.axes), "states", "time"]]
     words = [""]
@@ -133,9 +179,37 @@ def format_table(grid: Grid, swept: SweepResult) -> Iterator[str]:
         point, reason = next(iter(swept.skipped.items()))
         example = grid.overrides(point).describe()
         yield f"{len(swept.skipped):,} skipped, such as {example}: {reason}"
+    yield ""
 
 
-def format_conclusion(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterator[str]:
+def describe_coverage(attempt: Attempt) -> str:
+    """Say how much of its instance a search has seen."""
+    verdict, seen = attempt.verdict, attempt.verdict.evidence
+    if attempt.strategy == "random" and isinstance(verdict, Unknown):
+        return f"{count(seen.transitions, 'step')} in {count(seen.walks, 'walk')}"
+    if attempt.strategy == "bounded" and not attempt.failed:
+        return f"all behaviours of up to {count(seen.bounds.steps or 0, 'step')}"
+    return format_verdict(verdict)
+
+
+def format_other_searches(portfolio: Portfolio) -> Iterator[str]:
+    """List the searches besides those of the table, under headings that say what they show."""
+    headings = {
+        "models": "Exhaustive, the models as written:",
+        "liveness": "Exhaustive, liveness:",
+        "bounded": "Bounded in depth:",
+        "random": "Sampled by random search, which proves nothing:",
+    }
+    for strategy, heading in headings.items():
+        if attempts := [a for a in portfolio.attempts() if a.strategy == strategy]:
+            yield heading
+            yield from (f"  {a.model.name}: {describe_coverage(a)}{a.note}" for a in attempts)
+            yield ""
+    yield from (line for note in portfolio.notes() for line in (note, ""))
+
+
+def format_conclusion(portfolio: Portfolio) -> Iterator[str]:
+    grid, swept = portfolio.grid, portfolio.safety
     if swept.verified_points:
         claims = _count_properties(len(list(grid.model.properties or ())))
         least = ", ".join(f"{a.name}={a.low}" for a in grid.axes)
@@ -150,10 +224,12 @@ def format_conclusion(grid: Grid, swept: SweepResult, code: ExitCode) -> Iterato
         yield f"{states} cross-checked against plain Python."
         if len(swept.verified_points) > 1 and least:
             yield f"The table has the largest; they begin with {least}."
-    else:
+    elif not portfolio.verified_models():
         yield "No instance was checked to its end."
-    if code is ExitCode.LIMIT:
-        yield "Time ran out before the requested ranges were covered; raise --time."
+    else:
+        yield "No violation was found."
+    if portfolio.exit_code() is ExitCode.LIMIT:
+        yield "Time ran out before the models and the requested ranges were covered; raise --time."
 
 
 def _count_properties(number: int) -> str:
@@ -179,15 +255,36 @@ def uncovered_bug_warnings(grid: Grid, missed: Sequence[FoundModel]) -> Iterator
         )
 
 
-def json_document(
-    grid: Grid, swept: SweepResult, missed: Sequence[FoundModel], code: ExitCode
-) -> object:
+def encode_attempt(attempt: Attempt) -> dict[str, object]:
+    seen = attempt.verdict.evidence
+    return {
+        "strategy": attempt.strategy,
+        "instance": list(instance_arguments(attempt)),
+        "exhaustive": seen.complete,
+        "result": describe_coverage(attempt) + attempt.note,
+        "seconds": seen.seconds,
+        "cross_checked": seen.cross_checked,
+    }
+
+
+def encode_failure(failure: Attempt, again: str) -> dict[str, object]:
+    violation = failure.verdict.violations[0] if isinstance(failure.verdict, Violated) else None
+    return encode_attempt(failure) | {
+        "property": violation and violation.name,
+        "steps": violation and violation.counterexample.steps,
+        "again": again,
+    }
+
+
+def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str) -> object:
+    grid, swept, failure = portfolio.grid, portfolio.safety, portfolio.failure
+
     def encode_point(point: GridPoint) -> dict[str, object]:
         values = dict(zip((a.name for a in grid.axes), point.values, strict=True))
         return {"values": values, "network": point.network or None}
 
     return {
-        "exit_code": code,
+        "exit_code": portfolio.exit_code(),
         "properties": list(grid.model.properties or ()),
         "instances": [
             encode_point(point)
@@ -203,4 +300,7 @@ def json_document(
         "not_covered": {
             found.module: describe_required_instance(grid, found.model) for found in missed
         },
+        "searches": [encode_attempt(a) for a in portfolio.attempts() if a.strategy != "exhaustive"],
+        "notes": portfolio.notes(),
+        "failure": failure and encode_failure(failure, again),
     }

@@ -24,12 +24,19 @@ __all__ = ["shorten"]
 
 
 def shorten(
-    system: System, finding: Finding, *, deadlock: bool = False, limit_s: float = 10.0
+    system: System,
+    finding: Finding,
+    *,
+    deadlock: bool = False,
+    limit_s: float = 10.0,
+    skip_disabled: bool = False,
 ) -> Finding:
     """Return the finding with a path that violates the same property in no more steps.
 
     **Order and cost** about n log n replayed steps for a path of n, repeated while it helps. At the
-    time limit it returns the best path so far.
+    time limit it returns the best path so far. With ``skip_disabled``, the steps that depend on a
+    dropped one are dropped with it. That shortens paths in which several exchanges of messages are
+    interleaved, and takes about n * n steps.
     """
     if finding.path is None or finding.loop is not None:
         return finding
@@ -38,10 +45,13 @@ def shorten(
         system, {finding.name}, deadlock=deadlock or finding.kind is PropertyKind.DEADLOCK
     )
     shortener = _Shortener(system, claims, claim, time.monotonic() + limit_s)
+    shortener.skips_disabled = skip_disabled
     return Finding(finding.kind, finding.name, shortener.shorten(finding.path))
 
 
 class _Shortener:
+    skips_disabled = False
+
     def __init__(
         self, system: System, claims: PropertyChecker, claim: ViolatedProperty, until_s: float
     ) -> None:
@@ -131,6 +141,8 @@ class _Shortener:
                 return None
             found = next(self.matching_steps(state, wanted), None)
             if found is None:
+                if self.skips_disabled:
+                    continue
                 return None
             taken.append(found)
             if self.claim in self.claims.check_step(state, found.target) or self.violates_property(

@@ -23,6 +23,7 @@ __all__ = [
     "Meta",
     "Node",
     "Status",
+    "Swarm",
     "Walk",
 ]
 
@@ -189,6 +190,26 @@ class Walk(IntEnum):
     CHOSEN = 9  # which of them it begins at
     JUDGED = 10  # whether that state has been checked
     FULL = 11  # whether no more states can be kept
+
+
+class Swarm(IntEnum):
+    """The indices of the words that Python and ``run_swarm`` share, besides those of ``Meta`` and
+    ``Walk``."""
+
+    TREE_SIZE = 0  # states stored in the tree
+    TREE_ROOM = 1
+    CELLS = 2
+    REGIONS = 3
+    MEMBERS = 4  # words used for the lists of the regions' cells
+    SLOT_MASK = 5  # the number of slots of the hash table, minus 1
+    REGION_LANES = 6  # how many lanes determine a state's region
+    CELL_LANES = 7  # how many determine its cell
+    PARTIES = 8  # how many nodes there are
+    ANCHOR = 9  # the last state of the current walk that is in the tree
+    ANCHOR_AT = 10  # its position in the trail
+    POLICY = 11  # the seed of the current walk's action weights
+    IDLE_WALKS = 12  # walks since the last new cell
+    CUT_WALKS = 13  # walks that ended at a bound of the state layout
 
 
 class Node(IntEnum):

@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
 from ....spec.lang.errors import InternalError, SpecError
 from ...backends.interpret import Interpreter
@@ -22,11 +23,11 @@ from ...explore.search import (
     NO_LIMITS,
     Exploration,
     Finding,
-    LimitReached,
     Limits,
     Path,
     Report,
     Search,
+    Stopped,
     StopReason,
 )
 from ...explore.system import State, Transition
@@ -34,12 +35,13 @@ from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
-from ..machine.runtime import Code, CompiledProgram
+from ..machine.runtime import Code, Compiled
 from ..program.programs import build_program, selected_properties
+from ..program.source import Source
 from .bound_estimation import BoundExceeded, cells_of, estimate_bounds
 from .probe import WalkProbe
 
-__all__ = ["WalkPlan", "native_walks"]
+__all__ = ["TrailSearch", "WalkPlan", "native_walks"]
 
 MOST_KEPT = 1 << 22
 """The most states that are stored. Further ones are checked but not counted."""
@@ -60,7 +62,7 @@ class WalkPlan:
 
 def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> Code:
     """Compile a program for walks to native code."""
-    return CompiledProgram(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
+    return Compiled(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
 
 
 def native_walks(
@@ -118,10 +120,115 @@ def native_walks(
         claims = PropertyChecker(system, left, deadlock=deadlock)
 
 
-class NativeWalks(Search):
-    """Random walks with fixed bounds. They raise BoundExceeded if those are too narrow."""
+class TrailSearch(Search):
+    """A native search that follows one path at a time. The interpreter confirms its findings.
+
+    The path is in ``trail``: the words of each state, followed by the action that leaves it.
+    """
 
     system: Interpreter
+    trail: Any
+
+    def __init__(
+        self,
+        system: Interpreter,
+        claims: PropertyChecker,
+        limits: Limits,
+        report: Report | None,
+        source: Source,
+        code: Code,
+    ) -> None:
+        super().__init__(system, claims, limits, keep_going=False, report=report)
+        self.source, self.code = source, code
+        self._path: Path | None = None
+        self._interrupted = False
+        self.meta = code.allocate(Meta.WITNESS + 64)
+        self.walk = code.allocate(len(Walk))
+        self.out = code.allocate(source.successors * source.words)
+        self.scratch = code.allocate(source.scratch)
+
+    def _initial_states(self) -> Sequence[State]:
+        """Return the initial states, after writing their words to native memory."""
+        initial = self.system.initial()
+        words = self.source.words
+        self.start = self.code.allocate(max(1, len(initial) * words))
+        for i, state in enumerate(initial):
+            whole = self.system.cells.cells_to_fields(cells_of(state))
+            try:
+                packed = self.source.layout.pack(whole)
+            except OutOfBounds as error:
+                raise BoundExceeded(
+                    self.source.bounds.bound_number(error.which, error.place)
+                ) from None
+            number = self.source.packing.violated_bound(packed)
+            if number is not None:
+                raise BoundExceeded(number)
+            for k, word in enumerate(packed):
+                self.start[i * words + k] = word
+        return initial
+
+    def _interrupt(self) -> None:
+        self._interrupted = True
+
+    def report_progress(self) -> None:
+        if self._interrupted:
+            raise KeyboardInterrupt
+        super().report_progress()
+
+    # -------------------------------------------------------------------------- findings
+    def _state(self, at: int) -> State:
+        """Decode the state after ``at`` steps of the current walk."""
+        words = self.source.words
+        first = at * (words + 1)
+        given = [self.trail[first + i] for i in range(words)]
+        return self.system.cells.fields_to_cells(self.source.layout.unpack(given))
+
+    def _step_taken(self, source: State, at: int) -> Transition:
+        """Return step number ``at`` of the current walk, which leaves ``source``."""
+        words = self.source.words
+        action = self.system.actions[self.trail[at * (words + 1) + words]]
+        target = self._state(at + 1)
+        for step in self.system.successors(source):
+            if step.action == action and step.target == target:
+                return step
+        raise InternalError(
+            f"engines disagree: the interpreter has no step {action} where the native engine has "
+            f"taken one, after {at} steps"
+        )
+
+    def _current_path(self) -> Path:
+        """Return the current walk as a path."""
+        path = Path(self._state(0))
+        for at in range(self.walk[Walk.AT]):
+            path = path.extended_by(self._step_taken(path.last, at))
+        return path
+
+    def _handle_status(self, status: Status) -> None:
+        """Confirm why native code has stopped. **Errors** Stopped, BoundExceeded, SpecError."""
+        code = int(self.meta[Meta.CODE])
+        path = self._path = self._current_path()
+        if status is Status.FAILED and code <= -2:
+            raise BoundExceeded(-2 - code)
+        steps = self.system.successors(path.last)
+        self.record_violations(self.claims.check_deadlock(path.last, len(steps)), lambda: path)
+        if self.meta[Meta.TARGET]:
+            step = self._step_taken(path.last, len(path.steps))
+            further = self._path = path.extended_by(step)
+            broken = self.claims.check_step(path.last, step.target) if self.claims.of_steps else []
+            self.record_violations(broken, lambda: further)
+            self.system.within(step.target)
+            self.record_violations(self.claims.check_state(step.target), lambda: further)
+        raise InternalError(
+            f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
+            f"after {len(path.steps)} steps of a walk, and the interpreter finds no fault"
+        )
+
+    def current_path(self) -> Path | None:
+        return self._path
+
+
+class NativeWalks(TrailSearch):
+    """Random walks with fixed bounds. They raise BoundExceeded if those are too narrow."""
 
     def __init__(
         self,
@@ -136,26 +243,19 @@ class NativeWalks(Search):
         checked: bool,
         most: int,
     ) -> None:
-        super().__init__(system, claims, limits, keep_going=False, report=report)
+        source = build_program(system, claims, bounds, None, checked=checked, walks=True)
+        super().__init__(system, claims, limits, report, source, code(source.text))
         self.plan = plan
-        self.source = build_program(system, claims, bounds, None, checked=checked, walks=True)
-        self.code = code(self.source.text)
         self.most = most
-        self._path: Path | None = None
-        self._interrupted = False
         self._reach = self.source.batch * self.source.successors
         self._room = max(FIRST_KEPT, 2 * self._reach)
-        source, memory = self.source, self.code.allocate
+        memory = self.code.allocate
         self.keys = memory(self._key_words())
         self.flags = memory(self._room, half=True)
-        self.meta = memory(Meta.WITNESS + 64)
-        self.walk = memory(len(Walk))
         self.counts = memory(5 * source.actions)
-        self.out = memory(source.successors * source.words)
         self.tags = memory(source.successors, half=True)
         self.record = memory(source.record)
         self.trail = memory((plan.steps + 2) * (source.words + 1))
-        self.scratch = memory(source.scratch)
         self._walks = self.code.function("run_walks")
         self._rehash = self.code.function("rehash")
 
@@ -184,7 +284,7 @@ class NativeWalks(Search):
         initial = self._initial_states()
         self.result.initial = len(initial)
         if not initial:
-            raise LimitReached(StopReason.SAMPLED)
+            raise Stopped(StopReason.SAMPLED)
         self._prepare(len(initial))
         meta, walk = self.meta, self.walk
         with deferred_interrupts(self._interrupt):
@@ -208,30 +308,10 @@ class NativeWalks(Search):
                     case Status.ENTER:
                         self._check_initial_state(initial[walk[Walk.CHOSEN]])
                     case Status.STATES:
-                        raise LimitReached(StopReason.STATES)
+                        raise Stopped(StopReason.STATES)
                     case _:
                         self._handle_status(status)
-        raise LimitReached(StopReason.SAMPLED)
-
-    def _initial_states(self) -> Sequence[State]:
-        """Return the initial states, after writing their words to native memory."""
-        initial = self.system.initial()
-        words = self.source.words
-        self.start = self.code.allocate(max(1, len(initial) * words))
-        for i, state in enumerate(initial):
-            whole = self.system.cells.cells_to_fields(cells_of(state))
-            try:
-                packed = self.source.layout.state_to_words(whole)
-            except OutOfBounds as error:
-                raise BoundExceeded(
-                    self.source.bounds.bound_number(error.which, error.place)
-                ) from None
-            number = self.source.packing.violated_bound(packed)
-            if number is not None:
-                raise BoundExceeded(number)
-            for k, word in enumerate(packed):
-                self.start[i * words + k] = word
-        return initial
+        raise Stopped(StopReason.SAMPLED)
 
     def _prepare(self, initial: int) -> None:
         plan, walk, meta = self.plan, self.walk, self.meta
@@ -250,14 +330,6 @@ class NativeWalks(Search):
         waiting = {*self.claims.unreached, *self.claims.vacuous}
         names = self.source.pending
         self.meta[Meta.PENDING] = sum(1 << i for i, x in enumerate(names) if x in waiting)
-
-    def _interrupt(self) -> None:
-        self._interrupted = True
-
-    def report_progress(self) -> None:
-        if self._interrupted:
-            raise KeyboardInterrupt
-        super().report_progress()
 
     def _check_initial_state(self, state: State) -> None:
         """Check a chosen initial state with the interpreter."""
@@ -291,57 +363,6 @@ class NativeWalks(Search):
             action.discovered = counts[4 * number + i]
             result.transitions += action.transitions
 
-    # -------------------------------------------------------------------------- findings
-    def _state(self, at: int) -> State:
-        """Decode the state after ``at`` steps of the current walk."""
-        words = self.source.words
-        first = at * (words + 1)
-        given = [self.trail[first + i] for i in range(words)]
-        return self.system.cells.fields_to_cells(self.source.layout.words_to_state(given))
-
-    def _step_taken(self, source: State, at: int) -> Transition:
-        """Return step number ``at`` of the current walk, which leaves ``source``."""
-        words = self.source.words
-        action = self.system.actions[self.trail[at * (words + 1) + words]]
-        target = self._state(at + 1)
-        for step in self.system.successors(source):
-            if step.action == action and step.target == target:
-                return step
-        raise InternalError(
-            f"engines disagree: the interpreter has no step {action} where the native engine has "
-            f"taken one, after {at} steps"
-        )
-
-    def _current_path(self) -> Path:
-        """Return the current walk as a path."""
-        path = Path(self._state(0))
-        for at in range(self.walk[Walk.AT]):
-            path = path.extended_by(self._step_taken(path.last, at))
-        return path
-
-    def _handle_status(self, status: Status) -> None:
-        """Confirm why native code stopped. **Errors** LimitReached, BoundExceeded, SpecError."""
-        code = int(self.meta[Meta.CODE])
-        path = self._path = self._current_path()
-        if status is Status.FAILED and code <= -2:
-            raise BoundExceeded(-2 - code)
-        steps = self.system.successors(path.last)
-        self.record_violations(self.claims.check_deadlock(path.last, len(steps)), lambda: path)
-        if self.meta[Meta.TARGET]:
-            step = self._step_taken(path.last, len(path.steps))
-            further = self._path = path.extended_by(step)
-            broken = self.claims.check_step(path.last, step.target) if self.claims.of_steps else []
-            self.record_violations(broken, lambda: further)
-            self.system.within(step.target)
-            self.record_violations(self.claims.check_state(step.target), lambda: further)
-        raise InternalError(
-            f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
-            f"after {len(path.steps)} steps of a walk, and the interpreter finds no fault"
-        )
-
-    def current_path(self) -> Path | None:
-        return self._path
-
     def widen_for_last_states(self) -> None:
         """Widen the bounds for the successors of the walk's last state."""
         if self._path is not None:
@@ -360,7 +381,7 @@ class NativeWalks(Search):
             if self.flags[number] & 2:
                 with self.code.view(self.keys, number * size, size) as view:
                     words = self.source.packing.unpack(bytes(view))
-                made.append(self.system.cells.fields_to_cells(layout.words_to_state(words)))
+                made.append(self.system.cells.fields_to_cells(layout.unpack(words)))
         self.result.expanded = made
         self.result.probe = WalkProbe(self.system, self.source, self.code)
         if made and self.result.stopped in (StopReason.SAMPLED, StopReason.TIME):

@@ -7,8 +7,10 @@ from dataclasses import replace
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check import sweep
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.sweep import exhaustive
+from ballotproof.model_check.sweep.grid import NETWORKS
+from ballotproof.model_check.sweep.known_bugs import uncovered_known_bugs
 from ballotproof.spec.raft.election import MODELS, Election, Server, Term
 
 SEATS = """\
@@ -49,10 +51,10 @@ def seats(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "few", [sweep.INTERPRETER_STATE_LIMIT, 4], ids=["interpreter", "machine code"]
+    "few", [exhaustive.INTERPRETER_STATE_LIMIT, 4], ids=["interpreter", "machine code"]
 )
 def test_it_grows_past_what_is_no_instance_to_what_breaks(monkeypatch, few):
-    monkeypatch.setattr(sweep, "INTERPRETER_STATE_LIMIT", few)
+    monkeypatch.setattr(exhaustive, "INTERPRETER_STATE_LIMIT", few)
     swept = run("sweep seats.py --time 1h")
     assert swept.exit_code == 12
     assert "1 skipped, such as Guest=2: no_pair is false" in swept.output
@@ -72,7 +74,7 @@ def test_every_point_of_a_grid_is_checked():
     grid = "--size Server=1..2 --size Term=2 --restarts 0..1"
     found = json.loads(run(f"sweep raft.election {grid} --time 1h --json").stdout)
     points = {(*x["values"].values(), x["network"], x["verdict"]) for x in found["instances"]}
-    assert points == {(s, 2, r, n, "holds") for s in (1, 2) for r in (0, 1) for n in sweep.NETWORKS}
+    assert points == {(s, 2, r, n, "holds") for s in (1, 2) for r in (0, 1) for n in NETWORKS}
     assert found["exit_code"] == 0
     assert "Server=3, Term=2, 1 restart" in found["not_covered"]["broken.raft_vote_not_durable"]
     assert not [name for name in found["not_covered"] if "paxos" in name]
@@ -81,7 +83,7 @@ def test_every_point_of_a_grid_is_checked():
 def test_what_is_covered_is_not_warned_of():
     def missed(servers, restarts):
         model = replace(MODELS[0], sizes={Server: servers, Term: 3}, restarts=restarts)
-        return {found.module for found in sweep.uncovered_known_bugs(Election, [model])}
+        return {found.module for found in uncovered_known_bugs(Election, [model])}
 
     assert "broken.raft_double_vote" in missed(2, 0) - missed(3, 0)
     assert "broken.raft_vote_not_durable" in missed(3, 0) - missed(3, 1)
@@ -113,9 +115,12 @@ def test_an_error_in_an_assumption_is_reported_and_not_skipped(tmp_path):
     assert (swept.exit_code, "BP515" in swept.output) == (65, True), swept.output
 
 
-@pytest.mark.parametrize("mark", ["eventually", "reachable"])
-def test_a_requested_property_that_is_not_swept_is_refused(tmp_path, mark):
+@pytest.mark.parametrize(
+    ("mark", "code", "said"),
+    [("eventually", 13, "never violated"), ("reachable", 64, "never is neither")],
+)
+def test_a_requested_property_is_swept_or_refused(tmp_path, mark, code, said):
     never = f"@{mark}\n    def never(self) -> bool:\n        return False\n"
     (tmp_path / f"{mark}.py").write_text(SEATS.replace("@action", f"{never}\n    @action"))
-    swept = run(f"sweep {mark}.py --size Guest=1 --property room --property never")
-    assert (swept.exit_code, "never is neither" in swept.output) == (64, True), swept.output
+    swept = run(f"sweep {mark}.py --size Guest=3 --property room --property never")
+    assert (swept.exit_code, said in swept.output) == (code, True), swept.output

@@ -1,0 +1,1 @@
+"""Find bugs with a portfolio of searches over ever larger instances (:mod:`.portfolio`)."""

@@ -1,0 +1,216 @@
+"""The exhaustive searches of a sweep: the models as they are written, and a grid of instances."""
+
+from __future__ import annotations
+
+import heapq
+import math
+import time
+from collections import deque
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import islice
+
+from ...spec.lang import model as expected
+from ...spec.lang.errors import Unsupported
+from ...spec.lang.model import Model
+from ...spec.lang.values import TotalOrder
+from ..answers.expectation import outcome_of
+from ..answers.verdict import ExitCode, Holds, Unknown, Verdict
+from ..check import check
+from ..compare import MOST_PERMUTATIONS, base_protocol_of
+from ..coverage import find_smallest_covering_instance, measure_coverage, uncovered_in_own_file
+from ..engine import Engine, system_of
+from ..explore.reachable import ReachableStates
+from ..explore.search import Limits, StopReason
+from ..frontend.discover import FoundModel
+from ..frontend.overrides import Overrides
+from .grid import Grid, GridPoint, explain_invalid
+from .strategy import FIRST_TURN_S, TURN_GROWTH, Announce, Attempt, Strategy, is_violation
+
+__all__ = ["GridSearch", "WrittenModels", "is_instructive_failure"]
+
+INTERPRETER_STATE_LIMIT = 5_000
+"""A larger instance waits until the small ones are done, and is then searched in native code."""
+
+COMPILATION_COST_STATES = 50_000
+"""The cost of compiling to native code, as a number of interpreted states."""
+
+COVERAGE_STATES = 1_500
+COVERAGE_S = 1.0
+"""The effort that is spent on finding the axes that the lines of a variant need."""
+
+
+def is_instructive_failure(model: Model, first: Model) -> bool:
+    """Whether a model is expected to fail, in a file whose first model is not."""
+    holding = expected.Holds | None
+    return isinstance(first.expect, holding) and not isinstance(model.expect, holding)
+
+
+class WrittenModels(Strategy):
+    """Checks models exactly as ``check`` does, so that a sweep finds whatever that finds."""
+
+    name = "models"
+
+    def __init__(self, models: Sequence[FoundModel], first: Model) -> None:
+        super().__init__()
+        self._first = first
+        self._waiting = deque((found, FIRST_TURN_S) for found in models)
+
+    @property
+    def has_untried_models(self) -> bool:
+        return self.next_turn_s() == FIRST_TURN_S
+
+    def next_turn_s(self) -> float | None:
+        return self._waiting[0][1] if self._waiting else None
+
+    def take_turn(self, seconds: float, announce: Announce) -> Attempt:
+        found, turn_s = self._waiting.popleft()
+        model = found.model
+        announce(model.name)
+        verdict = check(model, limits=Limits(seconds=seconds))
+        outcome = outcome_of(verdict, model.expect)
+        failed = not isinstance(verdict, Unknown) and outcome.code is not ExitCode.HOLDS
+        failed |= is_violation(verdict) and not is_instructive_failure(model, self._first)
+        if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
+            self._waiting.append((found, turn_s * TURN_GROWTH))
+        note = ", as expected" if outcome.as_expected and not isinstance(verdict, Holds) else ""
+        attempt = Attempt(self.name, found, Overrides(), model, verdict, failed, note)
+        self.attempts[id(found)] = attempt
+        return attempt
+
+
+class GridSearch(Strategy):
+    """Searches the instances of a grid, the cheapest first.
+
+    An instance is checked once its immediate predecessors in the grid are done; their state counts
+    are used to estimate its cost. ``skipped`` has the points that are not valid instances.
+    """
+
+    def __init__(self, name: str, origin: FoundModel, grid: Grid) -> None:
+        super().__init__()
+        self.name, self.grid, self._origin = name, grid, origin
+        self.verdicts: dict[GridPoint, Verdict] = {}
+        self.skipped: dict[GridPoint, str] = {}
+        start = tuple(axis.low for axis in grid.axes)
+        self._waiting = sorted((FIRST_TURN_S, 0.0, GridPoint(start, x)) for x in grid.networks)
+        self._done: dict[GridPoint, int] = {}  # the number of states of each
+        self._needed_axes: set[str] | None = None
+
+    @property
+    def verified_points(self) -> list[GridPoint]:
+        return [point for point, verdict in self.verdicts.items() if isinstance(verdict, Holds)]
+
+    @property
+    def covers_required_points(self) -> bool:
+        return set(self.grid.required_points()) <= {*self.verified_points, *self.skipped}
+
+    def next_turn_s(self) -> float | None:
+        return self._waiting[0][0] if self._waiting else None
+
+    def take_turn(self, seconds: float, announce: Announce) -> Attempt | None:
+        grid, done = self.grid, self._done
+        turn_s, cost, point = heapq.heappop(self._waiting)
+        model, below = grid.model_at(point), list(grid.neighbours(point, -1))
+        states = max((done[p] for p in below), default=0)
+        if reason := explain_invalid(model):
+            self.skipped[point] = reason
+            if not self._is_dead_end(below):
+                self._mark_done(point, states)
+            return None
+        announce(model.name)
+        if point in self.verdicts:
+            states = max(states, INTERPRETER_STATE_LIMIT)
+        verdict = _check_instance(model, seconds, states)
+        attempt = Attempt(
+            self.name, self._origin, grid.overrides(point), model, verdict, is_violation(verdict)
+        )
+        before, states = self.verdicts.get(point), verdict.evidence.states
+        if before is None or not isinstance(verdict, Unknown) or states > before.evidence.states:
+            self.verdicts[point], self.attempts[point] = verdict, attempt
+        match verdict:
+            case Unknown(why=StopReason.STATES):
+                self._prefer_needed_axes()
+                heapq.heappush(self._waiting, (turn_s, self._estimate_cost(point, states), point))
+            case Unknown(why=StopReason.TIME):
+                heapq.heappush(self._waiting, (turn_s * TURN_GROWTH, cost, point))
+            case Unknown(why=why) if why is not StopReason.NOTHING:
+                pass
+            case _:
+                self._mark_done(point, states)
+        return attempt
+
+    def _is_dead_end(self, below: Sequence[GridPoint]) -> bool:
+        """Whether the two layers below a skipped point were skipped too, and nothing is owed."""
+        further = [q for p in below for q in self.grid.neighbours(p, -1)]
+        settled = all(p in self.skipped or p in self._done for p in self.grid.required_points())
+        return bool(further) and settled and all(p in self.skipped for p in (*below, *further))
+
+    def _mark_done(self, point: GridPoint, states: int) -> None:
+        self._done[point] = states
+        for above in self.grid.neighbours(point, 1):
+            if all(p in self._done for p in self.grid.neighbours(above, -1)):
+                heapq.heappush(self._waiting, (FIRST_TURN_S, self._estimate_cost(above), above))
+
+    def _prefer_needed_axes(self) -> None:
+        """Once instances get expensive, grow first the axes that a variant's own lines need."""
+        if self._needed_axes is None:
+            self._needed_axes = find_needed_axes(self.grid) if self.name == "exhaustive" else set()
+            self._waiting = sorted(
+                (turn_s, cost - self._discount(point), point)
+                for turn_s, cost, point in self._waiting
+            )
+
+    def _discount(self, point: GridPoint) -> int:
+        steps = zip(self.grid.axes, point.values, strict=True)
+        return sum(4 * min(2, x - a.low) for a, x in steps if a.name in (self._needed_axes or ()))
+
+    def _estimate_cost(self, point: GridPoint, least: int = 0) -> float:
+        """Return the logarithm of an estimated state count.
+
+        Each step along an axis also adds 1, so that an axis without effect does not take all the
+        time.
+        """
+        grid, done = self.grid, self._done
+        below = list(grid.neighbours(point, -1))
+        growth = (
+            done[p] ** 2 / (done[q] + 1) for p in below for q in grid.neighbours(p, -1) if done[q]
+        )
+        guess = max(least, *(done[p] for p in below), min(growth, default=0))
+        guess += 1_000 if guess < INTERPRETER_STATE_LIMIT else COMPILATION_COST_STATES
+        return math.log2(guess) + sum(point.values) - self._discount(point)
+
+
+def find_needed_axes(grid: Grid, seconds: float = COVERAGE_S) -> set[str]:
+    """Return the axes that must grow before a variant reaches all the lines of its own file."""
+    model = grid.model_at(GridPoint(tuple(axis.low for axis in grid.axes), grid.networks[0]))
+    if base_protocol_of(model.protocol) is None or explain_invalid(model):
+        return set()
+    until_s, system = time.monotonic() + seconds, system_of(model, Engine.INTERPRET)
+    if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):
+        return set()  # a line that only a sample misses says nothing about the axes
+    visits = ReachableStates(system.initial(), system.successors, within=system.within)
+    states = [x.state for x in islice(visits, 10 * COVERAGE_STATES) if system.within(x.state)]
+    words = [
+        word.partition("=")[0].removeprefix("--")
+        for place in uncovered_in_own_file(
+            model, measure_coverage(model, system, states, search=False)
+        )
+        for word in (
+            find_smallest_covering_instance(model, place.span, until_s=until_s) or ""
+        ).split()
+    ]
+    return {axis.name for axis in grid.axes if axis.name in words}
+
+
+def _check_instance(model: Model, seconds: float, least: int) -> Verdict:
+    limits, orbits = Limits(seconds=seconds), model.symmetry is not False
+    free = (size for sort, size in model.sizes.items() if not issubclass(sort, TotalOrder))
+    few = math.prod(map(math.factorial, free)) <= MOST_PERMUTATIONS
+    if least >= INTERPRETER_STATE_LIMIT:
+        try:
+            return check(replace(model, symmetry=orbits), engine=Engine.NATIVE, limits=limits)
+        except Unsupported:
+            pass
+    else:
+        limits = replace(limits, states=INTERPRETER_STATE_LIMIT)
+    return check(replace(model, symmetry=orbits and few), limits=limits)

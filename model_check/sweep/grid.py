@@ -1,0 +1,202 @@
+"""The grid of instances that a sweep covers. Its axes are sizes, constants and restarts."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Literal, NamedTuple
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import SpecError, UsageError
+from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
+from ...spec.lang.network import SetNetwork
+from ...spec.lang.protocol import methods_of
+from ...spec.lang.values import SubsetOf
+from ..answers.bounds import liveness_property_names
+from ..frontend.overrides import Overrides, apply_overrides, format_network
+from ..frontend.read import read
+from ..ir import nodes as n
+from ..ir.walk import subexpressions
+
+__all__ = [
+    "Axis",
+    "Grid",
+    "GridPoint",
+    "build_grid",
+    "build_liveness_grid",
+    "explain_invalid",
+    "safety_property_names",
+    "safety_template",
+]
+
+NETWORKS = ("bag:1:lossy", "bag:2:lossy:duplicating", "set")
+"""The networks for a protocol that must tolerate any network. A search gets deeper with few
+messages in flight."""
+
+
+@dataclass(frozen=True, slots=True)
+class Axis:
+    """A parameter that grows from ``low`` to ``high``, or without limit if ``high`` is None."""
+
+    kind: Literal["size", "const", "restarts"]
+    name: str
+    low: int
+    high: int | None = None
+
+    def value_in(self, model: Model) -> int:
+        """Return this parameter of a model; ``low`` if the model does not have it."""
+        if self.kind == "restarts":
+            return model.restarts
+        sizes = {sort.__name__: size for sort, size in model.sizes.items()}
+        value = (sizes if self.kind == "size" else model.constants).get(self.name)
+        return value if isinstance(value, int) else self.low
+
+    def clamp(self, value: int) -> int:
+        """Return the nearest value in the range."""
+        return max(self.low, value if self.high is None else min(value, self.high))
+
+
+class GridPoint(NamedTuple):
+    """One instance of the grid: a value for each axis, and a network in command-line syntax."""
+
+    values: tuple[int, ...]
+    network: str
+
+    def shifted_along_axis(self, axis: int, by: int) -> GridPoint:
+        return self._replace(values=tuple(v + by * (i == axis) for i, v in enumerate(self.values)))
+
+
+@dataclass(frozen=True, slots=True)
+class Grid:
+    """The instances to check. Everything but the axes and the network is taken from ``model``."""
+
+    model: Model
+    axes: tuple[Axis, ...]
+    networks: tuple[str, ...]
+
+    def overrides(self, point: GridPoint) -> Overrides:
+        pairs = list(zip(self.axes, point.values, strict=True))
+        return Overrides(
+            sizes=[f"{a.name}={v}" for a, v in pairs if a.kind == "size"],
+            constants=[f"{a.name}={v}" for a, v in pairs if a.kind == "const"],
+            restarts=next((v for a, v in pairs if a.kind == "restarts"), None),
+            network=point.network or None,
+        )
+
+    def model_at(self, point: GridPoint) -> Model:
+        said = self.overrides(point)
+        return replace(apply_overrides(self.model, said), name=said.describe() or self.model.name)
+
+    def neighbours(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
+        """Yield the immediate successors (``by`` is 1) or predecessors (``by`` is -1) of a
+        point."""
+        for i, (axis, value) in enumerate(zip(self.axes, point.values, strict=True)):
+            if axis.low <= value + by <= (math.inf if axis.high is None else axis.high):
+                yield point.shifted_along_axis(i, by)
+
+    def required_points(self) -> list[GridPoint]:
+        """Return the largest explicitly requested points: each axis at its upper limit, or at its
+        start if it has none."""
+        ends = tuple(a.low if a.high is None else a.high for a in self.axes)
+        return [GridPoint(ends, network) for network in self.networks]
+
+
+def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[str]) -> Grid:
+    """Build a grid that starts at the smallest parameters of the models; ``given`` axes take
+    precedence.
+
+    **Errors** UsageError, SpecError.
+    """
+    model = models[0]
+    spec = read(model.protocol, model)
+    if not (safety_property_names(model) or model.deadlock or liveness_property_names(model)):
+        raise UsageError(f"{spec.name} has no invariant or refinement to check; add an @invariant")
+    axes = [
+        Axis("size", sort.__name__, min(m.sizes.get(sort, 1) for m in models))
+        for sort in sorts_of(model.protocol)
+        if not issubclass(sort, SubsetOf)
+    ]
+    parts = (
+        e
+        for p in spec.properties_of_kind(n.PropertyKind.CONSTRAINT)
+        for e in subexpressions(p.body)
+    )
+    bounds = {e.name for e in parts if isinstance(e, n.Constant)}
+    axes += [
+        Axis("const", name, min(m.constants.get(name, value) for m in models))
+        for name, value in model.constants.items()
+        if type(value) is int and (name in bounds or name.startswith("max_"))
+    ]
+    forgets = any(f.persistence is n.Persistence.VOLATILE for f in spec.fields)
+    if forgets and "restart" not in methods_of(model.protocol, "action"):
+        axes.append(Axis("restarts", "restarts", 0))
+    if not networks and any(f.network for f in spec.fields):
+        own = [format_network(m.network or SetNetwork()) for m in models]
+        networks = NETWORKS if "set" in own else own
+    return Grid(
+        safety_template(model),
+        tuple({(a.kind, a.name): a for a in (*axes, *given)}.values()),
+        tuple(dict.fromkeys(networks)) or ("",),
+    )
+
+
+def build_liveness_grid(
+    model: Model, grid: Grid, given: Sequence[Axis], networks: Sequence[str], *, requested: bool
+) -> Grid | None:
+    """Build the grid in which the liveness properties of a model are checked; None if it is empty.
+
+    Fairness assumptions are written for one network and one number of restarts, and a smaller
+    instance may lack the room to make progress. So this grid only grows the sizes and constants of
+    the model, unless a liveness property and a range were both ``requested``.
+    """
+    axes = []
+    for axis in grid.axes:
+        own = axis.value_in(model)
+        if requested and axis in given:
+            axes.append(axis)
+        elif (
+            axis in given and axis.clamp(own) != own and (axis.kind == "restarts" or own > axis.low)
+        ):
+            return None
+        else:
+            high = own if axis.kind == "restarts" else axis.high
+            axes.append(replace(axis, low=axis.clamp(own), high=high))
+    own_network = format_network(model.network)
+    if networks and not requested and (own_network or "set") not in networks:
+        return None
+    names = liveness_property_names(model)
+    template = replace(
+        model, properties=names, symmetry=False, lengths=None, integers=None, expect=None
+    )
+    return Grid(
+        template, tuple(axes), tuple(networks) if requested and networks else (own_network,)
+    )
+
+
+def safety_property_names(model: Model) -> list[str]:
+    """Return the names of the selected invariants, step invariants and refinements."""
+    kinds = ("invariant", "step_invariant", "refines")
+    names = [name for kind in kinds for name in methods_of(model.protocol, kind)]
+    return [name for name in names if model.properties is None or name in model.properties]
+
+
+def safety_template(model: Model) -> Model:
+    """Return the model without what holds for its own size only: reachability and liveness
+    properties, limits of sequences and integers, and the expected verdict."""
+    names = safety_property_names(model)
+    return replace(model, properties=names, fairness=(), lengths=None, integers=None, expect=None)
+
+
+def explain_invalid(model: Model) -> str:
+    """Explain why the quorums, constants or assumptions of a model do not fit its sizes; return an
+    empty string if they do.
+
+    **Errors** SpecError when an assumption raises an error, which does not count as being false.
+    """
+    try:
+        universe = model.universe()
+    except SpecError as error:
+        return error.message
+    laws = evaluate_assumptions(model.protocol, universe)
+    return next((f"{x} is false" for x, true in laws.items() if model.assume and not true), "")

@@ -1,0 +1,194 @@
+"""Choose the instances that a sweep samples: each is a few sizes larger than the written models.
+
+A larger instance has nearly all behaviours of a smaller one, and each instance costs a compilation.
+So a few instances grow in all dimensions at once. They differ mostly in the number of nodes, which
+changes the quorums, and in the network.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import count
+from typing import NamedTuple, get_args, get_origin
+
+from ...spec.lang.model import Model, constants_of, is_class
+from ...spec.lang.values import Sort, TotalOrder
+from ..compare import base_protocol_of
+from ..frontend.discover import FoundModel
+from ..frontend.overrides import Overrides, apply_overrides
+from ..frontend.read import read
+from ..native.search.projection import find_node_sort
+from .grid import Axis, Grid, GridPoint, explain_invalid, safety_template
+
+__all__ = ["Instance", "large_instances"]
+
+
+class Instance(NamedTuple):
+    """The model ``origin``, changed by ``overrides``. If it is ``varied``, its sets of nodes were
+    drawn at random, and may be such that the protocol is not meant to work with them."""
+
+    origin: FoundModel
+    overrides: Overrides
+    model: Model
+    varied: bool = False
+
+
+class Growth(NamedTuple):
+    """The number of nodes, what is added to ordered sorts, and what to the other dimensions."""
+
+    nodes: int
+    ordered: int
+    others: int
+    network: int
+
+
+FIRST_GROWTHS = (
+    Growth(3, 1, 0, 0),
+    Growth(5, 1, 0, 0),
+    Growth(3, 2, 1, 1),
+    Growth(5, 1, 0, 1),
+    Growth(4, 2, 0, 0),
+    Growth(3, 1, 0, 2),
+    Growth(2, 2, 1, 1),
+)
+
+MOST_REJECTED = 200
+"""The sequence ends after this many instances in a row that are invalid or repeated."""
+
+
+def large_instances(
+    models: Sequence[FoundModel], grid: Grid, given: Sequence[Axis], seed: int
+) -> Iterator[Instance]:
+    """Yield different valid instances within the ranges of a grid, the most promising first."""
+    seen: list[Model] = []
+    rejected = 0
+    for instance in _candidates(models, grid, given, random.Random(seed)):
+        if instance.model in seen or explain_invalid(instance.model):
+            rejected += 1
+            if rejected == MOST_REJECTED:
+                return
+        else:
+            rejected = 0
+            seen.append(instance.model)
+            yield instance
+
+
+def _candidates(
+    models: Sequence[FoundModel], grid: Grid, given: Sequence[Axis], chance: random.Random
+) -> Iterator[Instance]:
+    families = _group_into_families(models, grid)
+    node_sort = find_node_sort(read(grid.model.protocol, grid.model))
+    nodes = "" if node_sort is None else node_sort.name
+    is_variant = base_protocol_of(grid.model.protocol) is not None
+    for number in count() if families else ():
+        if number < len(FIRST_GROWTHS):
+            growth = FIRST_GROWTHS[number]
+        else:
+            most = 2 + number // 16
+            extra = chance.randint(0, most), chance.randint(0, most - 1)
+            growth = Growth(chance.randint(2, 3 + most), *extra, chance.randrange(6))
+        larger = _grow(families[0], grid, Growth((3, 4, 5)[number % 3], 1, 1, 0), nodes)
+        varied = list(_vary_node_sets(larger, nodes, given, chance)) if is_variant else []
+        if varied:  # a node that the written constants do not name would take no part
+            growth = growth._replace(nodes=min(growth.nodes, 3))
+        if not varied or number % 2 == 0:
+            yield _grow(families[number // (1 + len(varied)) % len(families)], grid, growth, nodes)
+        yield from varied
+
+
+def _group_into_families(models: Sequence[FoundModel], grid: Grid) -> list[list[FoundModel]]:
+    """Group the models that differ only along the axes. The family with the largest comes first."""
+    axes = {axis.name for axis in grid.axes if axis.kind == "const"}
+    keys: list[object] = []
+    families: list[list[FoundModel]] = []
+    for found in sorted(models, key=lambda f: -sum(a.value_in(f.model) for a in grid.axes)):
+        model = safety_template(found.model)
+        constants = {name: x for name, x in model.constants.items() if name not in axes}
+        key = constants, model.quorums, model.properties, model.deadlock, model.assume
+        if not model.properties and not model.deadlock:
+            continue
+        if key not in keys:
+            keys.append(key)
+            families.append([])
+        families[keys.index(key)].append(found)
+    return families
+
+
+def _grow(family: Sequence[FoundModel], grid: Grid, growth: Growth, nodes: str) -> Instance:
+    origin = family[0]
+    ordered = {sort.__name__ for sort in origin.model.sizes if issubclass(sort, TotalOrder)}
+    values = []
+    for axis in grid.axes:
+        written = [axis.value_in(found.model) for found in family]
+        if axis.kind == "restarts":
+            value = max(1, *written) + growth.others
+        elif axis.name == nodes:
+            value = max(growth.nodes, min(written))
+        elif axis.name in ordered:
+            value = max(*written, 3) + growth.ordered
+        else:
+            value = max(*written, 2) + growth.others
+        values.append(axis.clamp(value))
+    point = GridPoint(tuple(values), grid.networks[growth.network % len(grid.networks)])
+    grid = replace(grid, model=safety_template(origin.model))
+    return Instance(origin, grid.overrides(point), grid.model_at(point))
+
+
+def _vary_node_sets(
+    instance: Instance, nodes: str, given: Sequence[Axis], chance: random.Random
+) -> Iterator[Instance]:
+    """Yield the instance with other sets of nodes, if its constants have a table of such sets.
+
+    Such a table, like that of the configurations which a cluster can move to, has the type
+    ``frozenset[tuple[Key, Node]]``. It gets more rows, each of them close to an earlier one. Empty
+    rows and empty constants keep their meaning, so they stay empty.
+    """
+    model, written = instance.model, instance.origin.model
+    sizes = {sort.__name__: size for sort, size in model.sizes.items()}
+    everyone = range(1, sizes.get(nodes, 0) + 1)
+    pool = [set(everyone[: chance.choice((len(everyone), len(everyone), 3))])]
+    constants, has_table = [], False
+    for name, const in constants_of(model.protocol).items():
+        if get_origin(const.annotation()) is not frozenset or not model.constants.get(name):
+            continue
+        (element,) = get_args(const.annotation())
+        *keys, last = get_args(element) or (element,)
+        if getattr(last, "__name__", None) != nodes or len(keys) > 1:
+            continue
+        if not keys:
+            constants.append(f"{name}={','.join(map(str, sorted(pool[0])))}")
+        elif is_class(key := keys[0], Sort) and key is not last and not issubclass(key, TotalOrder):
+            has_table, old_keys = True, written.sizes[key]
+            if all(axis.name != key.__name__ for axis in given):
+                sizes[key.__name__] = old_keys + 3
+            used = {k for k, _ in model.constants[name]}
+            rows = [k for k in range(1, sizes[key.__name__] + 1) if k in used or k > old_keys]
+            pairs = [f"{k}:{x}" for k in rows for x in _draw_nearby_set(pool, everyone, chance)]
+            constants.append(f"{name}={','.join(pairs)}")
+    if has_table:
+        overrides = replace(
+            instance.overrides,
+            sizes=[f"{name}={size}" for name, size in sizes.items()],
+            constants=[*instance.overrides.constants, *constants],
+        )
+        varied = apply_overrides(safety_template(written), overrides)
+        yield Instance(instance.origin, overrides, replace(varied, name=overrides.describe()), True)
+
+
+def _draw_nearby_set(pool: list[set[int]], everyone: range, chance: random.Random) -> list[int]:
+    """Add to the pool a new set that differs from one of its sets in few nodes, and return it.
+
+    Every other set is near the first, and the rest continue from the last, so that the pool has
+    both alternatives and chains.
+    """
+    drawn = near = pool[0] if len(pool) % 2 else pool[-1]
+    for _ in range(20):
+        changes = 1 if len(pool) < 4 else chance.choice((1, 2, 2, 4))
+        candidate = near ^ set(chance.sample(everyone, min(changes, len(everyone))))
+        if candidate and candidate not in pool:
+            drawn = candidate
+            break
+    pool.append(drawn)
+    return sorted(drawn)

@@ -1,0 +1,177 @@
+"""Share a time budget among several searches, until one finds a failure (an algorithm portfolio).
+
+The written models come first. Then the searches take turns by weighted fair queueing: the next turn
+goes to the search that would, after it, have used the least time in proportion to its share.
+
+**Source** C. Gomes, B. Selman, "Algorithm portfolios" (Artificial Intelligence 126, 2001).
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from ...spec.lang.model import Model
+from ..answers.bounds import liveness_property_names
+from ..answers.verdict import ExitCode, Holds, Unknown, code_of, worst_exit_code
+from ..frontend.discover import FoundModel
+from ..frontend.overrides import format_network
+from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
+from .grid import Axis, build_grid, build_liveness_grid
+from .large_instances import large_instances
+from .sampling import BoundedSearch, RandomSearch
+from .strategy import FIRST_TURN_S, Announce, Attempt, Strategy
+
+__all__ = ["Portfolio"]
+
+SHARES = {"models": 4.0, "exhaustive": 0.2, "liveness": 0.25, "random": 0.75, "bounded": 0.06}
+REQUIRED_SHARE = 4.0
+"""The share of a grid until the ranges that the user has asked for are covered."""
+
+HEAD_START = 0.015
+"""The part of the time for which the grid runs alone, because a small instance has the clearest
+counterexample."""
+BOUNDED_PART = 0.04
+
+
+class Portfolio:
+    """A sweep of the protocol of the first of ``models``.
+
+    ``written`` are the models that must be checked as they are, as far as they lie within the
+    ``given`` axes and ``networks``. With ``requires_liveness``, those ranges must be covered for
+    liveness too. ``strategies`` selects searches by name; by default all run.
+
+    **Errors** UsageError, SpecError.
+    """
+
+    def __init__(
+        self,
+        models: Sequence[FoundModel],
+        written: Sequence[FoundModel],
+        given: Sequence[Axis] = (),
+        networks: Sequence[str] = (),
+        *,
+        strategies: Sequence[str] = (),
+        requires_liveness: bool = False,
+        seed: int = 0,
+    ) -> None:
+        first = models[0]
+        own = [found for found in models if found.model.protocol is first.model.protocol]
+        self.grid = grid = build_grid([found.model for found in own], given, networks)
+        own = [found for found in own if not is_instructive_failure(found.model, first.model)]
+        self.failure: Attempt | None = None
+        self._interrupted = False
+        self._selected, self._seed = strategies or list(SHARES), seed
+        self._instances = partial(large_instances, own, grid, given, seed)
+        self.safety = GridSearch("exhaustive", first, grid)
+        if given or networks:
+            written = [f for f in written if f in own and _lies_within(f.model, given, networks)]
+        self._written = WrittenModels(written, first.model)
+        self._has_safety = bool(grid.model.properties or grid.model.deadlock)
+        self._required = [self.safety] * self._has_safety
+        self._strategies: list[Strategy] = [self._written, *self._required]
+        requested = requires_liveness or not self._has_safety
+        for found in _distinct_liveness_models(own):
+            its = build_liveness_grid(found.model, grid, given, networks, requested=requested)
+            if its is not None:
+                self._strategies.append(search := GridSearch("liveness", found, its))
+                self._required += [search] * requested
+
+    def run(self, seconds: float, announce: Announce) -> None:
+        """Search until a failure is found, nothing is left to do, or the time is up."""
+        until_s = time.monotonic() + seconds
+        if self._has_safety:
+            bounded_s = seconds * (1 if set(self._selected) == {"bounded"} else BOUNDED_PART)
+            self._strategies.append(RandomSearch(self._instances(), self._seed))
+            self._strategies.append(BoundedSearch(self._instances(), bounded_s))
+        while (left_s := until_s - time.monotonic()) > 0:
+            if (choice := self._choose_strategy(seconds, left_s)) is None:
+                return
+            strategy, turn_s = choice
+            try:
+                attempt = strategy.take_turn(turn_s, announce)
+            except KeyboardInterrupt:
+                self._interrupted = True
+                return
+            strategy.used_s += left_s - (until_s - time.monotonic())
+            if attempt is not None and (attempt.failed or attempt.was_interrupted):
+                self.failure = attempt if attempt.failed else None
+                self._interrupted = attempt.was_interrupted
+                return
+
+    def _choose_strategy(self, seconds: float, left_s: float) -> tuple[Strategy, float] | None:
+        """Return the search that has the next turn, and the length of that turn."""
+        turns = {}
+        for strategy in self._strategies:
+            is_idle = isinstance(strategy, RandomSearch | BoundedSearch) and (
+                self.safety.next_turn_s() is None  # all instances have been searched exhaustively
+            )
+            turn_s = strategy.next_turn_s()
+            if turn_s is not None and strategy.name in self._selected and not is_idle:
+                # A search that starts over would have no time for another, longer turn.
+                is_last = turn_s > FIRST_TURN_S and turn_s > left_s / 3
+                starts_over = isinstance(strategy, WrittenModels | GridSearch)
+                turns[strategy] = left_s if is_last and starts_over else min(turn_s, left_s)
+        if self._written in turns and self._written.has_untried_models:
+            return self._written, turns[self._written]
+        is_early = self.safety.used_s < HEAD_START * seconds
+        if is_early and self.safety in turns and self.safety.next_turn_s() == FIRST_TURN_S:
+            return self.safety, turns[self.safety]
+        return min(
+            turns.items(), key=lambda x: (x[0].used_s + x[1]) / self._share(x[0]), default=None
+        )
+
+    def _share(self, strategy: Strategy) -> float:
+        is_owed = any(x is strategy and not x.covers_required_points for x in self._required)
+        return REQUIRED_SHARE if is_owed else SHARES[strategy.name]
+
+    # --------------------------------------------------------------------------------- results
+    def attempts(self) -> list[Attempt]:
+        return [x for strategy in self._strategies for x in strategy.attempts.values()]
+
+    def notes(self) -> list[str]:
+        return [note for strategy in self._strategies for note in strategy.notes]
+
+    def verified_models(self) -> list[Model]:
+        """Return the instances of the protocol that were searched to the end, and hold."""
+        return [
+            x.model
+            for x in self.attempts()
+            if isinstance(x.verdict, Holds) and x.verdict.evidence.complete
+            if x.model.protocol is self.grid.model.protocol
+        ]
+
+    def exit_code(self) -> ExitCode:
+        """Return 0 only if the written models and the requested ranges were all covered."""
+        if self.failure is not None:
+            return self.failure.outcome.code
+        if self._interrupted:
+            return ExitCode.INTERRUPTED
+        owed = [x for x in self._required if not x.covers_required_points]
+        unfinished = [self._written] * (self._written.next_turn_s() is not None)
+        verdicts = [x.verdict for x in self._written.attempts.values()]
+        codes = [code_of(verdict) for verdict in verdicts if isinstance(verdict, Unknown)]
+        for strategy in (*owed, *unfinished):
+            ran_out = strategy.next_turn_s() is not None or strategy is self.safety
+            is_limit = ran_out and strategy.name in self._selected
+            codes.append(ExitCode.LIMIT if is_limit else ExitCode.INCONCLUSIVE)
+        if not self.verified_models():
+            codes = codes or [ExitCode.INCONCLUSIVE]
+        return worst_exit_code(codes)
+
+
+def _lies_within(model: Model, given: Sequence[Axis], networks: Sequence[str]) -> bool:
+    in_ranges = all(axis.clamp(axis.value_in(model)) == axis.value_in(model) for axis in given)
+    return in_ranges and (not networks or (format_network(model.network) or "set") in networks)
+
+
+def _distinct_liveness_models(models: Sequence[FoundModel]) -> Iterator[FoundModel]:
+    """Yield the first model for each choice of liveness properties and their assumptions."""
+    seen = []
+    for found in models:
+        model = found.model
+        key = liveness_property_names(model), model.fairness, model.network, model.constants
+        if key[0] and key not in seen:
+            seen.append(key)
+            yield found

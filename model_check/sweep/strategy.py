@@ -1,0 +1,77 @@
+"""What the searches of a sweep have in common: they run in turns, and each turn has a result."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.model import Model
+from ..answers.expectation import Outcome, outcome_of
+from ..answers.verdict import Deadlocked, Unknown, Verdict, Violated
+from ..explore.search import StopReason
+from ..frontend.discover import FoundModel
+from ..frontend.overrides import Overrides
+
+__all__ = ["FIRST_TURN_S", "TURN_GROWTH", "Announce", "Attempt", "Strategy", "is_violation"]
+
+FIRST_TURN_S = 4.0
+TURN_GROWTH = 8
+"""An exhaustive search that does not end in its turn starts over later, with this many times as
+long a turn."""
+
+Announce = Callable[[str], None]
+"""Called with the name of an instance before it is searched."""
+
+
+def is_violation(verdict: Verdict) -> bool:
+    return isinstance(verdict, Violated | Deadlocked)
+
+
+@dataclass(frozen=True, slots=True)
+class Attempt:
+    """The search of one instance, ``model``, which is ``origin`` changed by ``overrides``. If it
+    has ``failed``, the sweep ends and reports it."""
+
+    strategy: str
+    origin: FoundModel
+    overrides: Overrides
+    model: Model
+    verdict: Verdict
+    failed: bool
+    note: str = ""
+
+    @property
+    def outcome(self) -> Outcome:
+        expect = self.model.expect
+        outcome = outcome_of(self.verdict, expect)
+        return outcome_of(self.verdict, None) if self.failed and outcome.as_expected else outcome
+
+    @property
+    def was_interrupted(self) -> bool:
+        return isinstance(self.verdict, Unknown) and self.verdict.why is StopReason.INTERRUPTED
+
+
+class Strategy(ABC):
+    """One search of the portfolio.
+
+    ``attempts`` has the best result for each instance, and ``notes`` what could not be done.
+    """
+
+    name: str
+
+    def __init__(self) -> None:
+        self.attempts: dict[object, Attempt] = {}
+        self.notes: list[str] = []
+        self.used_s = 0.0
+
+    @abstractmethod
+    def next_turn_s(self) -> float | None:
+        """Return how long the next turn may take; None if nothing is left to do."""
+
+    @abstractmethod
+    def take_turn(self, seconds: float, announce: Announce) -> Attempt | None:
+        """Search for at most ``seconds``. Return None if no instance was searched.
+
+        **Errors** SpecError for an error of the specification.
+        """
