@@ -36,6 +36,7 @@ from ballotproof.model_check.sweep.grid import explain_invalid
 from ballotproof.model_check.sweep.portfolio import Portfolio
 from ballotproof.model_check.sweep.strategy import Attempt
 from ballotproof.spec.lang import Holds, Model
+from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import constants_of, sorts_of
 from ballotproof.spec.paxos.egalitarian import Egalitarian, GuidedEgalitarian
 
@@ -127,7 +128,10 @@ def is_due_to_the_bug(failure: Attempt) -> bool:
     behaviour = violation.counterexample.behaviour
     if behaviour is None or violation.counterexample.cycle is not None:
         return not isinstance(check(model), Violated)
-    system, claims = load_with_properties(model)
+    try:
+        system, claims = load_with_properties(model)
+    except SpecError:  # the base has no such instance: the bug is that it forgets on a restart
+        return True
     states = set(system.initial())
     for step in behaviour.steps:
         moves = [

@@ -128,7 +128,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         f"{changed} to be changed.\n\n"
         f"  ballotproof check {module}.py      explore it\n"
         f"  ballotproof compare {module}.py    how it differs from {protocol.__name__}\n"
-        f"  ballotproof sweep {module}.py      ever larger instances, for a minute\n"
+        f"  ballotproof sweep {module}.py      look for deep bugs, for a minute\n"
         f"  pytest test_{module}.py            the same as a test"
     )
     if others:

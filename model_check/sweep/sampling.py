@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ...spec.lang.errors import Unsupported
+from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ..answers.verdict import Unknown, Verdict, Violated
 from ..backends.interpret import Interpreter
@@ -99,7 +99,14 @@ class RandomSearch(Strategy):
             return None
         (origin, overrides, model, varied), sampled = chosen
         announce(f"random search: {model.name}")
-        verdict = sampled.take_turn(seconds)
+        try:
+            verdict = sampled.take_turn(seconds)
+        except SpecError as error:
+            if not varied:
+                raise
+            self._started.remove(chosen)
+            self.notes.append(f"Left out {model.name}, whose constants were drawn: {error.message}")
+            return None
         attempt = Attempt(self.name, origin, overrides, model, verdict, is_violation(verdict))
         if attempt.failed and varied and not self._base_passes(sampled, verdict):
             self._started.remove(chosen)
@@ -120,9 +127,12 @@ class RandomSearch(Strategy):
         names = [v.name for v in verdict.violations] if isinstance(verdict, Violated) else []
         if not set(names) <= set(property_names(model)):
             return False
-        control = SampledProtocol(replace(model, properties=names), self._seed)
-        control.turns = sampled.turns
-        result = control.take_turn(2 * verdict.evidence.seconds + FIRST_TURN_S)
+        try:
+            control = SampledProtocol(replace(model, properties=names), self._seed)
+            control.turns = sampled.turns
+            result = control.take_turn(2 * verdict.evidence.seconds + FIRST_TURN_S)
+        except SpecError:  # the base does not run with these constants
+            return False
         if isinstance(result, Unknown) and result.why is StopReason.INTERRUPTED:
             raise KeyboardInterrupt
         return isinstance(result, Unknown)

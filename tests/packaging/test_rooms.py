@@ -40,6 +40,7 @@ ROAD = (
     "inclusion",
     "compare",
     "compare_tla",
+    "unaltered",
     "bound",
     "sweep",
     "native",

@@ -3,15 +3,20 @@
 import json
 import shlex
 from dataclasses import replace
+from itertools import islice
 
 import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.sweep import exhaustive
-from ballotproof.model_check.sweep.grid import NETWORKS
+from ballotproof.model_check.sweep.grid import NETWORKS, Axis, build_grid
 from ballotproof.model_check.sweep.known_bugs import uncovered_known_bugs
+from ballotproof.model_check.sweep.large_instances import large_instances
 from ballotproof.spec.raft.election import MODELS, Election, Server, Term
+
+from ...soundness.mutants import MUTANTS
 
 SEATS = """\
 from ballotproof import *
@@ -124,3 +129,94 @@ def test_a_requested_property_is_swept_or_refused(tmp_path, mark, code, said):
     (tmp_path / f"{mark}.py").write_text(SEATS.replace("@action", f"{never}\n    @action"))
     swept = run(f"sweep {mark}.py --size Guest=3 --property room --property never")
     assert (swept.exit_code, said in swept.output) == (code, True), swept.output
+
+
+# ------------------------------------------------------------------------------- the portfolio
+def test_the_written_models_come_first_whatever_their_size_and_protocol(tmp_path):
+    (tmp_path / "far.py").write_text(
+        f"{SEATS}\nclass Other(Seats): ...\n"
+        'MODELS += [Model(name="nine", protocol=Other, sizes={Guest: 9})]\n'
+    )
+    found = json.loads(run("sweep far.py --time 1h --json").stdout)
+    assert (found["exit_code"], found["instances"]) == (12, [])
+    assert found["failure"]["again"] == "ballotproof check far.py/nine"
+
+
+def test_random_search_shortens_its_counterexample_and_can_be_repeated():
+    swept = run("sweep seats.py --size Guest=30 --strategy random --time 1h")
+    assert (swept.exit_code, "room violated in 4 steps" in swept.output) == (12, True)
+    assert "instance: seats.py/one --size Guest=30" in swept.output
+    again = swept.output.partition("again: ballotproof ")[2]
+    assert run(again).exit_code == 12
+
+
+def test_the_bounded_check_names_a_command_that_repeats_it():
+    swept = run("sweep seats.py --size Guest=6 --strategy bounded --time 1h")
+    again = swept.output.partition("again: ballotproof ")[2]
+    assert again == "bound seats.py/one --size Guest=6 --depth 4 --property room\n"
+    assert (swept.exit_code, run(again).exit_code) == (12, 12)
+
+
+def test_sampling_alone_is_not_green():
+    swept = run("sweep seats.py --size Guest=3 --strategy bounded --time 1h")
+    assert swept.exit_code == 14
+    assert "Bounded in depth:\n  Guest=3: all behaviours of up to 20 steps" in swept.output
+
+
+def test_random_search_is_validated_against_plain_python(tmp_path):
+    case, reverted = MUTANTS["or_of_sets"]
+    (tmp_path / "sampled_sets.py").write_text(case.read_text(encoding="utf-8"), encoding="utf-8")
+    with reverted():
+        swept = run("sweep sampled_sets.py --strategy random --time 1h")
+    assert (swept.exit_code, "translation validation failed" in swept.output) == (70, True)
+
+
+def test_liveness_is_checked_in_larger_instances(tmp_path):
+    text = SEATS.replace("@invariant\n    def room", "@eventually\n    def full")
+    text = text.replace("<= 3", "== len(Guest)").replace("1})", "1}, fairness=FAIR)")
+    text = text.replace("MODELS", 'FAIR = [weakly_fair(Seats.sit, each="g")]\nMODELS')
+    text = text.replace("self.seated.add", "require(len(self.seated) < 3)\n        self.seated.add")
+    (tmp_path / "live.py").write_text(text)
+    swept = run("sweep live.py --time 1h")
+    assert swept.exit_code == 13, swept.output
+    assert swept.output.endswith("check live.py/one --size Guest=4 --property full\n")
+    assert run("sweep live.py --size Guest=1..3 --time 1h").exit_code == 0
+
+
+CROWDED = f"""{SEATS.replace("<= 3", "<= 9").replace("!= 2", "> 0")}
+class Crowded(Seats):
+    @action
+    def sit(self, g: Guest) -> None:
+        super().sit(g)
+        if len(self.seated) == 2:
+            self.seated = Set()
+
+MODELS = [Model(name="one", protocol=Crowded, sizes={{Guest: 1}})]
+"""
+
+
+def test_check_says_when_a_change_altered_no_step(tmp_path):
+    (tmp_path / "crowded.py").write_text(CROWDED)
+    said = "the change to sit altered no step of Seats in 1 model"
+    checked = run("check crowded.py")
+    assert (checked.exit_code, said in checked.output) == (0, True)
+    assert "`ballotproof sweep crowded.py`" in checked.output
+    assert said in run("check crowded.py --json").stdout
+    assert "altered no step" not in run("check crowded.py --size Guest=2").output
+
+
+def test_the_axis_that_a_changed_line_needs_is_found(tmp_path):
+    (tmp_path / "needs.py").write_text(CROWDED)
+    grid = build_grid([find_models("needs.py")[0].model], [Axis("restarts", "restarts", 0)], [])
+    assert exhaustive.find_needed_axes(grid, seconds=3600) == {"Guest"}
+
+
+def test_tables_of_node_sets_are_varied_only_for_a_variant():
+    def varied(target):
+        models = find_models(target)[:1]
+        instances = large_instances(models, build_grid([models[0].model], [], []), [], seed=0)
+        return [x.model for x in islice(instances, 3) if x.varied]
+
+    assert varied("paxos.vertical") == []
+    rows = {key for key, _ in varied("raft.membership_single")[0].constants["members"]}
+    assert rows == {2, 3, 4, 5}, "the first value stays a plain command"
