@@ -38,6 +38,7 @@ from ballotproof.model_check.sweep.strategy import Attempt
 from ballotproof.spec.lang import Holds, Model
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import constants_of, sorts_of
+from ballotproof.spec.lang.protocol import methods_of
 from ballotproof.spec.paxos.egalitarian import Egalitarian, GuidedEgalitarian
 
 from .process import BYTECODE, Failed, run
@@ -101,8 +102,9 @@ def _adapt_model(model: Model, protocol: Any, bug: FoundModel) -> Model:
     made = replace(model, protocol=protocol, sizes=sizes, constants=constants, expect=None)
     if not made.fairness:  # a liveness property that only the bug's file states
         made = replace(made, fairness=bug.model.fairness)
-    if made.properties is not None:
-        made = replace(made, properties=[x for x in made.properties if hasattr(protocol, x)])
+    # What is unreachable in the instance of another protocol is no sign of the bug.
+    names = [x for x in property_names(made) if x not in methods_of(protocol, "reachable")]
+    made = replace(made, properties=[x for x in names if x in (model.properties or names)])
     match FAULTY_PARAMETERS.get(bug.module.removeprefix("broken.")):
         case "quorums":
             return replace(made, quorums=bug.model.quorums, assume=False)
