@@ -15,14 +15,14 @@ from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from ..spec.lang.source import span_of
 from .answers.phrases import count
 from .compare import ProtocolPair, base_protocol_of, with_protocol
-from .explore.system import NoEffect
+from .explore.system import UnusedCodeWarning
 
 __all__ = ["warn_of_unaltered_steps"]
 
 
 def warn_of_unaltered_steps(
     models: Sequence[Model], target: str, seconds: float
-) -> NoEffect | None:
+) -> UnusedCodeWarning | None:
     """Compare a variant with its base in its ``models``, in turn, until they differ in a step.
 
     Return a warning if they never do within ``seconds``. A protocol that overrides no rule, or that
@@ -48,7 +48,7 @@ def warn_of_unaltered_steps(
             return None
         complete &= found.gained.complete and found.lost.complete
     where = f"in {count(len(models), 'model')}" + ("" if complete else ", as far as compared")
-    return NoEffect(
+    return UnusedCodeWarning(
         f"the change to {', '.join(rules)} altered no step of {base.__name__} {where}",
         span_of(vars(protocol)[rules[0]]),
         f"so it was not tested; `ballotproof sweep {target}` tries larger instances",

@@ -59,7 +59,7 @@ from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_co
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
     from ..answers.space_time import Marks
-    from ..explore.system import NoEffect
+    from ..explore.system import UnusedCodeWarning
     from ..frontend.discover import FoundModel
 
 __all__ = [
@@ -433,7 +433,7 @@ class CommandRun:
             echo_lines([f"warning: {warning.place}: {warning.message}", f"  {warning.advice}"])
         return int(code)
 
-    def find_unaltered_variants(self) -> list[NoEffect]:
+    def find_unaltered_variants(self) -> list[UnusedCodeWarning]:
         """Return a warning for each variant whose change had no effect in any of its models, and
         add it to the JSON answer of the first. Models with an expected verdict are left alone."""
         variants: dict[type, list[tuple[int, FoundModel, Verdict]]] = {}

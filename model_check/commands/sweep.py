@@ -13,7 +13,7 @@ from typing import Literal
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.bounds import liveness_property_names
-from ..answers.paint import paint_for
+from ..answers.paint import colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.summary import ModelResult, align_columns, format_full_report
@@ -80,7 +80,7 @@ def run_sweep(
     result = ModelResult(replace(failure.origin, model=failure.model), failure.outcome)
     echo_lines(
         format_full_report(
-            result, paint_for(sys.stdout), width=width(), marks=diagram_characters(options)
+            result, colouriser_for(sys.stdout), width=width(), marks=diagram_characters(options)
         )
     )
     if failure.strategy == "random":

@@ -14,7 +14,7 @@ from functools import partial
 
 from ...spec.lang.model import Model
 from ..answers.bounds import liveness_property_names
-from ..answers.verdict import ExitCode, Holds, Unknown, code_of, worst_exit_code
+from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network
 from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
@@ -151,7 +151,9 @@ class Portfolio:
         owed = [x for x in self._required if not x.covers_required_points]
         unfinished = [self._written] * (self._written.next_turn_s() is not None)
         verdicts = [x.verdict for x in self._written.attempts.values()]
-        codes = [code_of(verdict) for verdict in verdicts if isinstance(verdict, Unknown)]
+        codes = [
+            exit_code_of_verdict(verdict) for verdict in verdicts if isinstance(verdict, Unknown)
+        ]
         for strategy in (*owed, *unfinished):
             ran_out = strategy.next_turn_s() is not None or strategy is self.safety
             is_limit = ran_out and strategy.name in self._selected

@@ -28,12 +28,12 @@ from typing import Any, NamedTuple
 from ...backends.interpret import Interpreter
 from ...explore.interruption import deferred_interrupts
 from ...explore.property_checks import PropertyChecker
-from ...explore.search import ActionCount, Exploration, Limits, Path, Stopped, StopReason
+from ...explore.search import ActionCount, Exploration, LimitReached, Limits, Path, StopReason
 from ..kernels import kernel_text
 from ..lower.bounds import BRIEF, Bounds
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.interface import Meta, Status, Swarm, Walk
-from ..machine.runtime import Code, Compiled
+from ..machine.runtime import Code, CompiledProgram
 from ..program.programs import build_program
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, estimate_bounds
@@ -61,7 +61,7 @@ VALIDATED = 100
 
 def compile_swarm(text: str) -> Code:
     """Compile a program for swarm search to native code."""
-    code = Compiled(text, exported=EXPORTED)
+    code = CompiledProgram(text, exported=EXPORTED)
     code.expect_more_work(1.0)
     return code
 
@@ -231,7 +231,7 @@ class _Round(TrailSearch):
                 if status != Status.EDGE:
                     self._extend_trail_to_root()
                     self._handle_status(Status(status))
-        raise Stopped(StopReason.SAMPLED)
+        raise LimitReached(StopReason.SAMPLED)
 
     def exceeded_bounds(self) -> list[int]:
         """Return the bounds that have ended walks, if they have ended enough to be widened."""
@@ -272,7 +272,7 @@ class _Round(TrailSearch):
         size, layout = self.swarm[Swarm.TREE_SIZE], self.source.layout
         entries = range(size - 1, -1, -max(1, size // VALIDATED))[::-1]
         self.result.expanded = [
-            self.system.cells.fields_to_cells(layout.unpack(self._words_in_tree(entry)))
+            self.system.cells.fields_to_cells(layout.words_to_state(self._words_in_tree(entry)))
             for entry in entries
         ]
         self.result.probe = WalkProbe(self.system, self.source, self.code)

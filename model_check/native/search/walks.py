@@ -23,11 +23,11 @@ from ...explore.search import (
     NO_LIMITS,
     Exploration,
     Finding,
+    LimitReached,
     Limits,
     Path,
     Report,
     Search,
-    Stopped,
     StopReason,
 )
 from ...explore.system import State, Transition
@@ -35,7 +35,7 @@ from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
-from ..machine.runtime import Code, Compiled
+from ..machine.runtime import Code, CompiledProgram
 from ..program.programs import build_program, selected_properties
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, cells_of, estimate_bounds
@@ -62,7 +62,7 @@ class WalkPlan:
 
 def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> Code:
     """Compile a program for walks to native code."""
-    return Compiled(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
+    return CompiledProgram(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
 
 
 def native_walks(
@@ -155,7 +155,7 @@ class TrailSearch(Search):
         for i, state in enumerate(initial):
             whole = self.system.cells.cells_to_fields(cells_of(state))
             try:
-                packed = self.source.layout.pack(whole)
+                packed = self.source.layout.state_to_words(whole)
             except OutOfBounds as error:
                 raise BoundExceeded(
                     self.source.bounds.bound_number(error.which, error.place)
@@ -181,7 +181,7 @@ class TrailSearch(Search):
         words = self.source.words
         first = at * (words + 1)
         given = [self.trail[first + i] for i in range(words)]
-        return self.system.cells.fields_to_cells(self.source.layout.unpack(given))
+        return self.system.cells.fields_to_cells(self.source.layout.words_to_state(given))
 
     def _step_taken(self, source: State, at: int) -> Transition:
         """Return step number ``at`` of the current walk, which leaves ``source``."""
@@ -204,7 +204,7 @@ class TrailSearch(Search):
         return path
 
     def _handle_status(self, status: Status) -> None:
-        """Confirm why native code has stopped. **Errors** Stopped, BoundExceeded, SpecError."""
+        """Confirm why native code stopped. **Errors** LimitReached, BoundExceeded, SpecError."""
         code = int(self.meta[Meta.CODE])
         path = self._path = self._current_path()
         if status is Status.FAILED and code <= -2:
@@ -284,7 +284,7 @@ class NativeWalks(TrailSearch):
         initial = self._initial_states()
         self.result.initial = len(initial)
         if not initial:
-            raise Stopped(StopReason.SAMPLED)
+            raise LimitReached(StopReason.SAMPLED)
         self._prepare(len(initial))
         meta, walk = self.meta, self.walk
         with deferred_interrupts(self._interrupt):
@@ -308,10 +308,10 @@ class NativeWalks(TrailSearch):
                     case Status.ENTER:
                         self._check_initial_state(initial[walk[Walk.CHOSEN]])
                     case Status.STATES:
-                        raise Stopped(StopReason.STATES)
+                        raise LimitReached(StopReason.STATES)
                     case _:
                         self._handle_status(status)
-        raise Stopped(StopReason.SAMPLED)
+        raise LimitReached(StopReason.SAMPLED)
 
     def _prepare(self, initial: int) -> None:
         plan, walk, meta = self.plan, self.walk, self.meta
@@ -381,7 +381,7 @@ class NativeWalks(TrailSearch):
             if self.flags[number] & 2:
                 with self.code.view(self.keys, number * size, size) as view:
                     words = self.source.packing.unpack(bytes(view))
-                made.append(self.system.cells.fields_to_cells(layout.unpack(words)))
+                made.append(self.system.cells.fields_to_cells(layout.words_to_state(words)))
         self.result.expanded = made
         self.result.probe = WalkProbe(self.system, self.source, self.code)
         if made and self.result.stopped in (StopReason.SAMPLED, StopReason.TIME):

@@ -10,7 +10,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.reachable import ReachableStates
 from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
-from ballotproof.model_check.native.machine.runtime import Interpreted
+from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search.swarm import SwarmSearch, compile_swarm
 from ballotproof.model_check.native.search.walks import WalkPlan, native_walks
 
@@ -56,10 +56,10 @@ def test_restarts_reach_a_depth_that_uniform_walks_do_not():
         assert runs[1].findings == runs[0].findings, "a seed repeats the search"
 
 
-@pytest.mark.parametrize("code", [Interpreted, compile_swarm], ids=["CPython", "native"])
+@pytest.mark.parametrize("code", [InterpretedProgram, compile_swarm], ids=["CPython", "native"])
 def test_random_specifications_have_the_states_and_verdicts_of_exhaustive_search(code):
     compared = violated = 0
-    for seed in range(16 if code is Interpreted else 4):
+    for seed in range(16 if code is InterpretedProgram else 4):
         with loaded(from_seed(seed).text) as (model,):
             system, claims = load(model)
             try:
@@ -75,5 +75,5 @@ def test_random_specifications_have_the_states_and_verdicts_of_exhaustive_search
             unchecked = SwarmSearch(system, PropertyChecker(system, ()), seed, code).run(300, 300)
             assert set(unchecked.expanded) <= {x.state for x in reachable}, f"seed {seed}"
             compared, violated = compared + 1, violated + bool(found.findings)
-    assert compared >= (6 if code is Interpreted else 1)
-    assert violated or code is not Interpreted
+    assert compared >= (6 if code is InterpretedProgram else 1)
+    assert violated or code is not InterpretedProgram
