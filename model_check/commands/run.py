@@ -23,7 +23,6 @@ from ...spec.lang.errors import (
     shown_path,
 )
 from ...spec.lang.model import Expectation, Model
-from ...spec.lang.protocol import Protocol
 from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour
 from ..answers.expectation import format_expectation, outcome_of
@@ -55,11 +54,11 @@ from ..models import AnyModel, FoundModule, TlaModel, is_tla
 from .common import describe_error, echo_lines, note_skipped_slow, search_limits, walk_settings
 from .options import Options
 from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_counterexample_files
+from .unaltered_variants import add_warnings, find_unaltered_variants
 
 if TYPE_CHECKING:
     from ..answers.document import ModelAnswer
     from ..answers.space_time import Marks
-    from ..explore.system import UnusedCodeWarning
     from ..frontend.discover import FoundModel
 
 __all__ = [
@@ -80,9 +79,6 @@ M = TypeVar("M", Model, TlaModel)
 
 EVERY_S = 600.0
 """The default interval between checkpoints."""
-
-COMPARISON_S = 20.0
-"""A variant is compared with its base for this long, plus three times as long as its check took."""
 
 
 # ------------------------------------------------------------------------------- the terminal
@@ -416,53 +412,23 @@ class CommandRun:
         alone = self.alone = len(found) == 1
         self.check_each(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
-        unaltered = self.find_unaltered_variants() if self.command == "check" and not code else []
-        if self.options.strict and unaltered:
+        unaltered = find_unaltered_variants(self.results) if self.command == "check" else {}
+        if self.options.strict and unaltered and not code:
             code = ExitCode.VACUOUS
         if self.options.strict and not code:
             from .targets import has_protocol_without_models  # noqa: PLC0415  # TLA+ does not need it
 
             code = ExitCode.VACUOUS if has_protocol_without_models(self.options.targets) else code
         if self.options.json:
+            self.answers = add_warnings(self.answers, self.results, unaltered, self.options.strict)
             self.print_json(code)
         elif not alone:
             self.print_summary(code, left_out)
         else:
             note_skipped_slow(left_out, "model")
-        for warning in () if self.options.json else unaltered:
+        for warning in () if self.options.json else unaltered.values():
             echo_lines([f"warning: {warning.place}: {warning.message}", f"  {warning.advice}"])
         return int(code)
-
-    def find_unaltered_variants(self) -> list[UnusedCodeWarning]:
-        """Return a warning for each variant whose change had no effect in any of its models, and
-        add it to the JSON answer of the first. Models with an expected verdict are left alone."""
-        variants: dict[type, list[tuple[int, FoundModel, Verdict]]] = {}
-        for number, result in enumerate(self.results):
-            found, outcome = result.found, result.outcome
-            if isinstance(found, FoundModule) or outcome is None or outcome.expect is not None:
-                continue
-            protocol = found.model.protocol
-            extends = any(Protocol in base.__mro__[1:] for base in protocol.__bases__)
-            if extends and not protocol.__module__.startswith("ballotproof.spec."):
-                variants.setdefault(protocol, []).append((number, found, outcome.verdict))
-        warnings = []
-        for checked in variants.values():
-            from ..unaltered import warn_of_unaltered_steps  # noqa: PLC0415  # only for a variant
-
-            number, first, verdict = checked[0]
-            seconds = COMPARISON_S + 3 * sum(v.evidence.seconds for _, _, v in checked)
-            checked.sort(key=lambda x: x[2].evidence.states)
-            models = [found.model for _, found, _ in checked]
-            if (warning := warn_of_unaltered_steps(models, first.module, seconds)) is None:
-                continue
-            warnings.append(warning)
-            if self.options.json:
-                from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
-
-                seen = replace(verdict.evidence, warnings=(*verdict.evidence.warnings, warning))
-                warned = outcome_of(verdict.with_evidence(seen), None, strict=self.options.strict)
-                self.answers[number] = model_answer(first, warned)
-        return warnings
 
     def check_each(self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False) -> None:
         """Check one model after another, and print each result."""

@@ -198,7 +198,7 @@ def format_other_searches(portfolio: Portfolio) -> Iterator[str]:
         "models": "Exhaustive, the models as written:",
         "liveness": "Exhaustive, liveness:",
         "bounded": "Bounded in depth:",
-        "random": "Sampled by random search, which proves nothing:",
+        "random": "Sampled by random search, not exhaustive:",
     }
     for strategy, heading in headings.items():
         if attempts := [a for a in portfolio.attempts() if a.strategy == strategy]:

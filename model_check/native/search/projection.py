@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import ElementSort, MapSort, SetSort, Sort, SubsetSort, TupleSort
+from ...ir.sorts import ElementSort, MapSort, Sort, SubsetSort, TupleSort
 from ..lower.layout import LanePosition, Layout
 from ..lower.shapes import BitSetShape, MapShape, OptionShape, ScalarShape, Shape, SplitSetShape
 
@@ -100,7 +100,7 @@ class Projector:
             yield self.nodes, 0, shape, places
             return
         width, columns = len(shape.of.lanes), shape.keys // self.nodes
-        is_square = shape.sort.key == TupleSort((self._node_sort, self._node_sort))
+        is_square = getattr(shape.sort.key, "items", ()) == (self._node_sort,) * 2
         for key in range(shape.keys):
             node, column = divmod(key, columns)
             yield node, 0 if is_square else column, shape.of, places[key * width :][:width]
@@ -114,7 +114,7 @@ class Projector:
             counted = sizes_only and isinstance(shape, BitSetShape | SplitSetShape)
             kept = places
             if symmetric:  # hide which nodes a value names
-                counted |= isinstance(shape, BitSetShape) and shape.sort == SetSort(self._node_sort)
+                counted |= isinstance(shape, BitSetShape) and shape.sort.of == self._node_sort
                 if isinstance(shape, OptionShape) and isinstance(shape.of, ScalarShape):
                     kept = places[:1] if shape.of.sort == self._node_sort else places
             for number, p in enumerate(kept):

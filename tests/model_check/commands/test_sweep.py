@@ -139,7 +139,7 @@ def test_the_written_models_come_first_whatever_their_size_and_protocol(tmp_path
     )
     found = json.loads(run("sweep far.py --time 1h --json").stdout)
     assert (found["exit_code"], found["instances"]) == (12, [])
-    assert found["failure"]["again"] == "ballotproof check far.py/nine"
+    assert found["failure"]["again"] == "ballotproof check far.py::Other/nine"
 
 
 def test_random_search_shortens_its_counterexample_and_can_be_repeated():
@@ -183,7 +183,7 @@ def test_liveness_is_checked_in_larger_instances(tmp_path):
     assert run("sweep live.py --size Guest=1..3 --time 1h").exit_code == 0
 
 
-CROWDED = f"""{SEATS.replace("<= 3", "<= 9").replace("!= 2", "> 0")}
+CROWDED = f"""{SEATS.replace("<= 3", "<= 9").replace("!= 2", "> 0").partition("MODELS")[0]}
 class Crowded(Seats):
     @action
     def sit(self, g: Guest) -> None:
