@@ -40,5 +40,5 @@ class TurnRecord(Struct, frozen=True, array_like=True):
 def apply_record(stored: DurableState, turn: TurnRecord) -> DurableState:
     groups = dict(stored.groups)
     for group, record in turn.records:
-        groups[group] = raft.written(groups.get(group, raft.Durable()), record)
+        groups[group] = raft.written(groups.get(group) or raft.Durable(), record)
     return DurableState(stored.founders or turn.founders, groups, stored.disk or turn.disk)

@@ -223,7 +223,8 @@ class KeyStore:
                 self._deleted.remove(key)
             elif n:
                 self.versions[key] = versions[n:]  # a new list, for prepare_snapshot
-            freed += sum(map(size_of, versions[:n]))
+            sizes = [len(kv.value) for kv in versions[:n] if kv.version]  # as size_of, but faster
+            freed += sum(sizes) + len(sizes) * (len(key) + VERSION_BYTES)
         self.size -= freed
         self.history_size -= freed
         for some in (changes, self._count_changes):

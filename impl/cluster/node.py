@@ -15,7 +15,6 @@ milliseconds of a monotonic clock, read after all inputs of this turn have arriv
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
-from operator import attrgetter
 from random import Random
 from typing import Any
 
@@ -26,7 +25,7 @@ from ..core import NodeId, SetTimer
 from ..detector import Detector
 from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
-from ..raft.server import Server, Timer
+from ..raft.server import Role, Server, Timer
 from .balance import LoadMeter
 from .directory import Directory
 from .durable_state import DurableState, LogPosition
@@ -45,8 +44,6 @@ __all__ = ["Node", "TurnOutput"]
 
 LARGE_BYTES = 64 << 20
 LEASE_BYTES = 256
-
-_busy, _is_snapshot_due = attrgetter("busy"), attrgetter("is_snapshot_due")
 
 
 class TurnOutput(Struct, frozen=True):
@@ -93,6 +90,8 @@ class Node:
         self._disks = dict(disk.groups)
         self._pulse_at = now
         self._compact_at: int | None = None
+        self._may_snapshot = True
+        """False while nothing has happened that could make a snapshot due."""
         self.replicas: dict[int, Replica] = {}
         self.first = self._open_replica(0, tuple(sorted(disk.founders)))
         self.first.apply_committed()
@@ -137,17 +136,21 @@ class Node:
     # -------------------------------------------------------------------------------- turns
     @property
     def busy(self) -> bool:
-        waiting = self.inbox or self.records or self._early or self._late
-        return bool(waiting) or any(map(_busy, self.replicas.values()))
+        if self.inbox or self.records or self._early or self._late:
+            return True
+        for replica in self.replicas.values():
+            if (replica.queue or replica.readers) and replica.busy:
+                return True
+        return False
 
     @property
     def due(self) -> int:
-        times = [self._pulse_at]
+        due = self._pulse_at
         for replica in self.replicas.values():
-            times += replica.due
+            due = min(due, replica.due)
         for at, _ in self._sleeping:
-            times.append(at)
-        return min(times)
+            due = min(due, at)
+        return due
 
     def run_turn(self, now: int) -> TurnOutput:
         """Process all pending inputs. **Errors** ProtocolError, after which the server must
@@ -171,15 +174,25 @@ class Node:
         if now >= self._pulse_at:
             self._run_heartbeat()
         for replica in list(self.replicas.values()):
-            replica.fire_timers()
+            if replica.due <= now:
+                replica.fire_timers()
             replica.send_to_leader()
-            if (replica.committed or replica.behind) and not replica.announce_slow_entries():
+            if (replica.committed or replica.behind) and not self._should_apply_later(replica):
                 replica.apply_committed()
-        self._snapshot_if_due()
+        if self._may_snapshot:
+            self._snapshot_if_due()
         output = TurnOutput(self._early, self.records, self._late)
-        self._early, self.records, self._late = {}, [], {}
-        self._storing = [(r, r.core) for r in self.replicas.values()]
+        self._early, self.records, self._late, self._storing = {}, [], {}, []
+        for replica in self.replicas.values():
+            self._storing.append((replica, replica.core))
         return output
+
+    def _should_apply_later(self, replica: Replica) -> bool:
+        """Whether committed entries should wait until this turn's messages have left. The leader
+        waits for a follower's acknowledgement, and often nobody waits for its state machine."""
+        if replica.core.role is Role.LEADER:
+            return replica.announce_slow_entries()
+        return bool(self.records) and not (replica.flights or replica.behind or self.watches)
 
     def on_records_synced(self) -> None:
         for replica, core in self._storing:
@@ -194,7 +207,8 @@ class Node:
         large snapshot they take turns, and each first transfers its leaderships.
         """
         replicas, timeout = self.replicas.values(), self.tuning.election_ms
-        due = list(filter(_is_snapshot_due, replicas))
+        due = [r for r in replicas if r.is_snapshot_due]
+        self._may_snapshot = bool(due)
         if due and sum(r.machine.keys.size for r in due) > LARGE_BYTES:
             if self._compact_at is None:
                 self._compact_at = self.now + 5 * timeout * sum(n < self.me for n in self.peers)
@@ -216,7 +230,7 @@ class Node:
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
     def _run_heartbeat(self) -> None:
-        self._pulse_at = self.now + self.tuning.heartbeat_ms
+        self._pulse_at, self._may_snapshot = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
         pulse = replace(self.meter.make_pulse(stopping=self.me in self.stopping), stored=stored)
         for peer in self.peers:
@@ -304,6 +318,7 @@ class Node:
     def on_applied(self, replica: Replica, before: int) -> None:
         """React to a change of a replica's state machine, which was at revision ``before``."""
         groups = replica.machine.state.directory.groups
+        self._may_snapshot = self._may_snapshot or replica.is_log_long
         if len(groups) >= len(self.replicas):
             for group in sorted(groups.keys() - self.replicas.keys()):
                 self._open_replica(group, groups[group]).apply_committed()

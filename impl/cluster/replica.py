@@ -10,18 +10,17 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Awaitable
-from dataclasses import dataclass
 from typing import Protocol
 
-from msgspec import Raw, msgpack
+from msgspec import Raw, Struct, msgpack
 
 from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from ..raft import sessions
 from ..raft.configuration import Configuration
 from ..raft.log import Entry
-from ..raft.messages import AppendEntries
+from ..raft.messages import AppendEntries, AppendReply
 from ..raft.records import Durable, Record
-from ..raft.requests import Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
+from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
 from ..raft.restart import recovered
 from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
@@ -46,6 +45,7 @@ SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
 
 LEADERLESS_TIMEOUTS = 2
+NEVER = 1 << 62
 
 NOTICE_MS = 5
 """How long a pure commit notification waits for the next entry, which would carry it anyway."""
@@ -68,8 +68,7 @@ class ReplicaHost(Protocol):
     def on_applied(self, replica: Replica, before: int) -> None: ...
 
 
-@dataclass(slots=True)
-class InFlightRequest:
+class InFlightRequest(Struct):
     """A request to the leader. It was last sent in ``term``, and is resent at the time
     ``again``."""
 
@@ -165,7 +164,9 @@ class Replica:
             self.flights[0] = InFlightRequest(
                 Forward(_encode(Proposal(self.origin, sessions.Open()))), []
             )
-        if not self._should_delay_batch():
+        if not self.queue:
+            self.held_until = None
+        elif not self._should_delay_batch():
             while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
                 self._make_batch(self.session)
         if self.readers:
@@ -174,16 +175,16 @@ class Replica:
             self.readers = []
             if self.home.tracer is not None:
                 self.home.tracer.record_index_request(self.group, self.name)
-        home, leader, term = self.home, self.core.leader, self.core.term
-        if leader is None:
+        if not (self.flights or self.questions) or (leader := self.core.leader) is None:
             return
+        home, term = self.home, self.core.term
         for flight in (*self.flights.values(), *self.questions.values()):
             if flight.term != term or flight.again <= home.now:
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_loop_back(leader, flight.note)
 
     def _should_delay_batch(self) -> bool:
-        if 0 < len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
+        if len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
             if self.held_until is None:
                 self.held_until = self.home.now + HOLD_MS
             if self.home.now < self.held_until:
@@ -192,13 +193,15 @@ class Replica:
         return False
 
     def _make_batch(self, session: int) -> None:
-        commands, tasks, size = list[Raw](), list[Waiter](), 0
-        while self.queue and size < BATCH_BYTES:
-            data, task = self.queue.popleft()
+        commands: list[Raw] = []
+        tasks: list[Waiter] = []
+        queue, room = self.queue, BATCH_BYTES
+        while queue and room > 0:
+            data, task = queue.popleft()
             if not task.over:
                 commands.append(Raw(data))
                 tasks.append(task)
-                size += len(data)
+                room -= len(data)
         if tasks:
             self.sequence += 1
             oldest = next(iter(self.flights), self.sequence)
@@ -218,9 +221,11 @@ class Replica:
     # --------------------------------------------------------------------------------- Raft
     def receive(self, sender: NodeId, note: Note) -> None:
         match note:
-            case Forward(proposal):
+            case AppendEntries() | AppendReply():  # first, because they are most frequent
+                self.step_core(Receive(sender, note, self.home.now))
+            case Forward():
                 self._flush_commit_notice(sender)
-                self.step_core(Propose(proposal))
+                self.step_core(Propose(note.proposal))
             case AskIndex(name):
                 self._flush_commit_notice(sender)
                 self.name += 1
@@ -242,13 +247,12 @@ class Replica:
             self._send(to, self.notices[to][1])
 
     @property
-    def due(self) -> list[int]:
-        times = list(self.timers.values())
+    def due(self) -> int:
+        """The time of the next timer."""
+        due = min(self.timers.values()) if self.timers else NEVER
         for at, _ in self.notices.values():
-            times.append(at)
-        if self.held_until is not None:
-            times.append(self.held_until)
-        return times
+            due = min(due, at)
+        return due if self.held_until is None else min(due, self.held_until)
 
     def postpone_timeouts(self, stalled_ms: int) -> None:
         """Do not count the time in which this server was stalled as silence of the others.
@@ -289,8 +293,9 @@ class Replica:
                 self._can_send_before_sync,
                 self.askers,
             )
-        commits = self.core.commit > before.commit and self.core.reads is before.reads
-        self._carry_out_effects(effects, commits=commits)
+        if effects:
+            commits = self.core.commit > before.commit and self.core.reads is before.reads
+            self._carry_out_effects(effects, commits=commits)
 
     def _carry_out_effects(self, effects: Effects, *, commits: bool = False) -> None:
         home = self.home
@@ -306,8 +311,10 @@ class Replica:
                 self.timers[effect.timer] = home.now + home.choose_timeout(self, effect)
             elif isinstance(effect, Persist):
                 home.records.append((self.group, effect.record))
-            else:
-                self._on_deliver(effect.value)
+            elif isinstance(value := effect.value, Applied):
+                self.committed.append(value)
+            elif not isinstance(value, Accepted):
+                self._on_deliver(value)
 
     def _send(self, to: NodeId, note: Note) -> None:
         self.notices.pop(to, None)
@@ -331,7 +338,7 @@ class Replica:
 
     def _on_deliver(self, value: object) -> None:
         match value:
-            case Applied() | Restored():
+            case Restored():
                 self.committed.append(value)
             case ReadReady(name, index):
                 asker, name = self.askers.pop(name)
@@ -353,7 +360,7 @@ class Replica:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
         and return True: the entry must wait until those messages have left. All servers then stall
         together, and none misses the leader (:meth:`postpone_timeouts`)."""
-        for x in self.committed if self.is_leader else ():
+        for x in self.committed:
             data = x.entry.payload if isinstance(x, Applied) else None
             if isinstance(data, bytes) and self.machine.may_be_slow(data):
                 break
@@ -439,20 +446,24 @@ class Replica:
             # Without results, the batch may have been executed in entries that this server skipped
             # by installing a snapshot.
             results = results or self.machine.recall_results(outcome)
-            for n, task in enumerate(self.flights.pop(operation.sequence).tasks):
-                task.resume(results[n] if results else EtcdError.TIMEOUT())
+            tasks = self.flights.pop(operation.sequence).tasks
+            results = results or [EtcdError.TIMEOUT() for _ in tasks]
+            for task, result in zip(tasks, results, strict=True):
+                task.resume(result)
 
     @property
-    def is_snapshot_due(self) -> bool:
-        """Whether a snapshot is due. The log since the last one must be at least as large as that
-        snapshot."""
+    def is_log_long(self) -> bool:
+        """Whether the log since the last snapshot is worth replacing. It must be at least as large
+        as that snapshot."""
         last, index = self.core.snapshot, self.machine.snapshot_index
         since, size = (index, 0) if last is None else (index - last.index, len(last.data))
         return (
-            (since >= self.home.tuning.snapshot_entries or self.log_bytes > SNAPSHOT_BYTES)
-            and self.log_bytes + since * ENTRY_BYTES >= size
-            and self.can_compact
-        )
+            since >= self.home.tuning.snapshot_entries or self.log_bytes > SNAPSHOT_BYTES
+        ) and self.log_bytes + since * ENTRY_BYTES >= size
+
+    @property
+    def is_snapshot_due(self) -> bool:
+        return self.is_log_long and self.can_compact
 
     @property
     def can_compact(self) -> bool:

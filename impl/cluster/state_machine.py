@@ -214,9 +214,10 @@ class StateMachine:
                 self.execute_request(Put(key.encode() or b"\0", value.encode()))
             return None
         proposal = _proposal(data)
+        results: list[Result] = []
         state.table, results, outcome = sessions.apply(
             state.table,
-            list[Result](),
+            results,
             self.index,
             proposal.operation,
             partial(self._apply_batch, run),

@@ -74,10 +74,10 @@ class Log(Struct, frozen=True):
     def at(self, n: Index) -> Entry:
         """Return the entry at index n. **Errors** IndexError if there is none."""
         if n > self.base:
-            piece, place = (n - 1) // SIZE - self.base // SIZE, (n - 1) % SIZE
-            if piece < len(self.full):
-                return self.full[piece][place]
-            if piece == len(self.full) and place < len(self.last):
+            piece, full = (n - 1) // SIZE - self.base // SIZE, self.full
+            if piece < len(full):
+                return full[piece][(n - 1) % SIZE]
+            if piece == len(full) and (place := (n - 1) % SIZE) < len(self.last):
                 return self.last[place]
         raise IndexError(f"no entry at index {n}: the log has {self.base + 1}..{self.last_index}")
 
@@ -92,11 +92,17 @@ class Log(Struct, frozen=True):
 
     def between(self, n: Index, m: Index) -> Iterator[Entry]:
         """Yield the entries after index n up to m, which must be in the log."""
+        if n >= self.base:
+            first, last = (self.base // SIZE + len(self.full)) * SIZE, self.last
+            if first <= n <= m <= first + len(last):  # as for nearly all new entries
+                return iter(last[n - first : m - first])
         return map(self.at, range(n + 1, m + 1))
 
     def after(self, n: Index, most: int, most_bytes: int) -> tuple[Entry, ...]:
         """Return as many entries after index n as the limits allow, but at least one if any
         exists."""
+        if most == 1 and n < self.last_index:
+            return (self.at(n + 1),)
         found: list[Entry] = []
         size = 0
         for entry in self.between(n, min(n + most, self.last_index)):
@@ -112,6 +118,8 @@ class Log(Struct, frozen=True):
 
         **Errors** IndexError if index n is neither in the log nor its base.
         """
+        if n == self.last_index and len(self.last) + len(new) < SIZE:
+            return Log(self.base, self.base_term, self.full, self.last + new)
         if not self.base <= n <= self.last_index:
             raise IndexError(f"nothing can follow index {n} in {self.base}..{self.last_index}")
         whole, rest = divmod(n, SIZE)

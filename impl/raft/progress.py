@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from enum import Enum
 
 from msgspec import Struct
@@ -74,18 +75,12 @@ def replicating(p: Progress) -> Progress:
 def succeeded(p: Progress, match: Index, base: Index) -> Progress:
     """Record that the follower's log matches up to ``match``. A snapshot transfer is finished once
     that reaches ``base``, where the leader's log begins."""
+    if p.flow is Flow.REPLICATE:
+        match, inflight = max(match, p.match), p.inflight
+        inflight = inflight[bisect_right(inflight, match) :]
+        return replace(p, next=max(p.next, match + 1), match=match, inflight=inflight)
     if match > p.match:
         p = replace(p, next=max(p.next, match + 1), match=match)
-    match p.flow:
-        case Flow.PROBE:
-            return replicating(p)
-        case Flow.SNAPSHOT:
-            return replicating(p) if p.match >= base else p
-        case Flow.REPLICATE:
-            following = max(p.next, p.match + 1)
-            inflight = p.inflight
-            if inflight and inflight[0] <= p.match:
-                inflight = tuple(n for n in inflight if n > p.match)
-            if inflight is p.inflight and following == p.next:
-                return p
-            return replace(p, next=following, inflight=inflight)
+    if p.flow is Flow.PROBE:
+        return replicating(p)
+    return replicating(p) if p.match >= base else p

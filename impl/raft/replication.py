@@ -42,7 +42,9 @@ def propose(s: Server, asked: Propose) -> tuple[Server, Effects]:
     last = s.log.last_index
     if 0 < s.config.most_uncommitted <= last - s.commit:
         return s, rejected(s, asked, Reason.BUSY)
-    s, sent = replicate(append(s, last, (Entry(s.term, asked.command),)))
+    s = append(s, last, (Entry(s.term, asked.command),))
+    alone = len(s.configuration.voters) == 1  # otherwise appending commits nothing
+    s, sent = replicate(s) if alone else broadcast(s, anyway=False)
     return s, (*sent, Deliver(Accepted(last + 1, s.term)))
 
 
@@ -62,7 +64,8 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
         new = p
         if node != s.me:
             new, messages = next_messages(s, p, anyway)
-            effects += [Send(node, m) for m in messages]
+            for m in messages:
+                effects.append(Send(node, m))  # noqa: PERF401  # a comprehension costs a call
             changed = changed or new is not p
         progress.append((node, new))
     if changed:

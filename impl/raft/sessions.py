@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable
+from operator import attrgetter
 from typing import TypeVar, assert_never
 
 import msgspec
@@ -43,6 +44,8 @@ __all__ = [
 ]
 
 State = TypeVar("State")
+
+_name = attrgetter("name")
 
 
 # --------------------------------------------------------------------------- what clients ask
@@ -116,13 +119,13 @@ class Sessions(Struct, frozen=True):
     open: tuple[Session, ...] = ()
 
     def find(self, name: Index) -> Session | None:
-        place = bisect_left(self.open, name, key=lambda x: x.name)
+        place = bisect_left(self.open, name, key=_name)
         if place < len(self.open) and self.open[place].name == name:
             return self.open[place]
         return None
 
     def having(self, new: Session) -> Sessions:
-        place = bisect_left(self.open, new.name, key=lambda x: x.name)
+        place = bisect_left(self.open, new.name, key=_name)
         return replace(self, open=(*self.open[:place], new, *self.open[place + 1 :]))
 
     def without(self, name: Index) -> Sessions:
@@ -146,24 +149,24 @@ def apply(
     """Apply the entry at this index to the table and the state machine. ``machine`` must depend
     only on its arguments."""
     match operation:
-        case Open():
-            return table.opened(index), state, Opened(index)
-        case Close(name):
-            return table.without(name), state, Closed()
-        case Perform(name, sequence, answered, command):
-            session = table.find(name)
+        case Perform():
+            session, sequence = table.find(operation.session), operation.sequence
             if session is None:
                 return table, state, Closed()
-            session = touch_session(session, index, answered)
+            session = touch_session(session, index, operation.answered)
             if sequence < session.answered:
                 return table.having(session), state, Known()
             for n, response in session.responses:
                 if n == sequence:
                     return table.having(session), state, Answered(response, repeated=True)
-            state, response = machine(state, command)
+            state, response = machine(state, operation.command)
             responses = tuple(sorted((*session.responses, (sequence, response))))
             table = table.having(replace(session, responses=responses))
             return table, state, Answered(response, repeated=False)
+        case Open():
+            return table.opened(index), state, Opened(index)
+        case Close(name):
+            return table.without(name), state, Closed()
         case _:
             assert_never(operation)
 

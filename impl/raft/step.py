@@ -91,12 +91,12 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
     match given:
-        case Receive(sender, message):
-            return handle_message(s, sender, message)
-        case TimerExpired(timer, now):
-            return handle_timer(s, timer, now)
+        case Receive():
+            return handle_message(s, given.sender, given.message)
         case Propose():
             return propose(s, given)
+        case TimerExpired(timer, now):
+            return handle_timer(s, timer, now)
         case Read():
             return read(s, given)
         case ChangeMembership():
@@ -204,7 +204,7 @@ def persist_changes(before: Server, after: Server) -> Effects:
     entries: tuple[Entry, ...] = ()
     if old is not log and snapshot is None:  # a snapshot itself determines the remaining log
         n = parting(old, log)
-        if n < max(old.last_index, log.last_index):
+        if n < log.last_index or n < old.last_index:
             behind, entries = n, tuple(log.between(n, log.last_index))
     record = Record(after.term, after.voted_for, behind, entries, snapshot, base, after.counts)
     return (Persist(record),)
@@ -214,7 +214,8 @@ def deliver_committed(before: Server, after: Server) -> Effects:
     """Deliver the newly committed entries in order."""
     if before.commit == after.commit:
         return ()
-    first, told = before.commit, list[Effect]()
+    first = before.commit
+    told: list[Effect] = []
     snapshot = after.snapshot
     if snapshot is not None and snapshot.index > first:
         told.append(Deliver(Restored(snapshot)))

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 import msgspec
+from msgspec import Struct
 
 from ..access import Manage
 from ..api import Answer, encode_response
@@ -108,13 +109,15 @@ class GatewayState:
 
     def encode_body(self, answer: Answer) -> bytes:
         if len(answer) == 1 and "header" in answer:  # true for nearly every put
-            revision, term = answer["header"]["revision"], self.node.first.core.term
-            return BARE % (self.cluster_id, self.node.me + 1, revision, term)
+            return self.encode_header(answer["header"]["revision"])
         return encode_response(self.with_header(answer))
 
+    def encode_header(self, revision: int) -> bytes:
+        """Encode a response that has only a header."""
+        return BARE % (self.cluster_id, self.node.me + 1, revision, self.node.first.core.term)
 
-@dataclass(slots=True)
-class RequestContext:
+
+class RequestContext(Struct, eq=False):
     """One request in progress.
 
     ``certified`` is the common name in the client's certificate. ``fresh`` is true once the local
@@ -127,10 +130,10 @@ class RequestContext:
     token: str
     certified: str
     client: Client
+    requires_leader: bool = False
     wrote: bool = False
     fresh: bool = False
     counted: bool = False
-    requires_leader: bool = False
     full_since: int | None = None
     """When the request first found the store full."""
     came: int = 0

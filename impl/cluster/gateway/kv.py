@@ -124,19 +124,21 @@ async def handle_put(call: RequestContext) -> Answer:
 
 def try_fast_put(call: RequestContext) -> Put | None:
     """Return the request if :func:`handle_put` would only pass it to the first group."""
-    request, state = parse_plain_put(call.body), call.node.first.machine.state
+    node, request = call.node, parse_plain_put(call.body)
     if request is None or not (key := request.key) or not call.service.informed:
         return None
-    if call.node.store_size + len(call.body) > call.node.limits.store_bytes:
+    state = node.first.machine.state
+    directory = state.directory
+    if node.store_size + len(call.body) > node.limits.store_bytes or directory.move is not None:
         return None
     if state.access.enabled:
         try:
             state.access.check_permission(call.current_user(), request)
         except RequestError:
             return None
-    if state.directory.move is not None or route_span(call, (key, key + b"\0"))[0][1]:
-        return None
-    return request
+    if len(directory.starts) == 1 and not node.tuning.split_requests:
+        return None if directory.owners[0] else request
+    return None if route_span(call, (key, key + b"\0"))[0][1] else request
 
 
 async def handle_range(call: RequestContext) -> Answer:

@@ -7,6 +7,8 @@ import traceback
 from collections.abc import Callable
 from functools import partial
 
+from msgspec import Struct
+
 from ..api import Answer
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..maintenance import Maintenance
@@ -78,12 +80,14 @@ class Gateway:
         else:
             self.waiting += 1
             self.waiting_bytes += len(body)
-            call = RequestContext(self.service, node, body, token, certified, client)
-            call.requires_leader = requires_leader
+            call = RequestContext(
+                self.service, node, body, token, certified, client, requires_leader
+            )
             if node.tracer is not None:
                 call.came = node.tracer.moment
             if route is kv.handle_put and (put := kv.try_fast_put(call)) is not None:
                 putting = PendingPut(self, call, node.now + limits.request_ms)
+                node.tasks[putting] = None
                 node.first.enqueue(put, node.first.machine.state.access.revision, putting)
             else:
                 self.start_task(route, call, LONG_MS if route in LONG else limits.request_ms)
@@ -114,23 +118,27 @@ class Gateway:
             call.client.respond(200, self.service.encode_body(result))
 
 
-class PendingPut:
+class PendingPut(Struct, eq=False):
     """A plain put that waits for its commit. It replaces a task, at a third of the cost."""
 
-    __slots__ = ("call", "deadline", "gateway", "over")
-
-    def __init__(self, gateway: Gateway, call: RequestContext, deadline: int) -> None:
-        self.gateway, self.call, self.deadline, self.over = gateway, call, deadline, False
-        call.node.tasks[self] = None
+    gateway: Gateway
+    call: RequestContext
+    deadline: int
+    over: bool = False
 
     def resume(self, value: Answer | RequestError | RetryRequest | None = None) -> None:
-        if not self.over:
-            self.over, call = True, self.call
-            del call.node.tasks[self]
-            if not isinstance(value, RetryRequest):
-                self.gateway.finish_request(call, value)
-            else:
-                self.gateway.start_task(kv.handle_put, call, self.deadline - call.node.now)
+        if self.over:
+            return
+        self.over, call, gateway = True, self.call, self.gateway
+        del call.node.tasks[self]
+        if isinstance(value, dict):
+            gateway.waiting -= 1
+            gateway.waiting_bytes -= len(call.body)
+            call.client.respond(200, call.service.encode_header(value["header"]["revision"]))
+        elif isinstance(value, RetryRequest):
+            gateway.start_task(kv.handle_put, call, self.deadline - call.node.now)
+        else:
+            gateway.finish_request(call, value)
 
     def end(self, result: RequestError) -> None:
         self.resume(result)

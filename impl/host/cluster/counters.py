@@ -32,7 +32,8 @@ class Counters:
 
     def record_response(self, path: str, status: int, seconds: float) -> None:
         self.requests[path if path in PATHS else "other", status] += 1
-        self.answers.add(seconds)
+        self.answers.counts[bisect_left(BOUNDS_S, seconds)] += 1  # `add`, without a call
+        self.answers.total += seconds
 
     def record_sent_messages(self, letters: list[Letter], size: int) -> None:
         self.sent_bytes += size

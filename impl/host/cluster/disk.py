@@ -170,7 +170,10 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
     """Write and sync one batch of records. A large snapshot of a group replaces the existing files.
     The store's own snapshot threshold is raised, so that all servers do not rewrite their files
     just before that at the same time."""
-    new = sum(len(x.snapshot.data) for _, x in records if x.snapshot is not None)
+    new = 0
+    for _, record in records:
+        if record.snapshot is not None:
+            new += len(record.snapshot.data)
     if new > LARGE_BYTES:
         old = sum(
             len(x.snapshot.data) for x in disk.state.groups.values() if x.snapshot is not None

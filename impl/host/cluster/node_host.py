@@ -4,8 +4,8 @@
 replicated Python object.
 
 Input that arrives during a sync forms the next batch (group commit), so a slower disk or a higher
-load makes each sync carry more. Everything runs on one thread, except that under high load a second
-thread syncs while the first keeps serving clients.
+load makes each sync carry more. Everything runs on one thread, except that under high load on a
+slow disk a second thread syncs while the first keeps serving clients.
 """
 
 from __future__ import annotations
@@ -16,8 +16,9 @@ import socket
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from queue import SimpleQueue
+from threading import Thread
 from typing import BinaryIO
 
 import msgspec
@@ -45,7 +46,12 @@ LOOK_S = 0.1
 HINTS_S, HINTS_BURST = 0.01, 20
 """The least time between two writes of the hints. After that many in a row it is LOOK_S."""
 CROWD = 16
-"""With fewer waiting requests, passing a sync to a thread costs more than it gains."""
+SLOW_SYNC_S = 0.002
+"""With fewer waiting requests or faster syncs, passing a sync to a thread costs more than it
+gains."""
+PROBE_SYNCS = 16
+"""One sync in this many stays on the first thread, where its duration includes no wait for the
+interpreter's lock."""
 
 
 def now_ms() -> int:
@@ -79,7 +85,9 @@ class NodeHost(ABC):
         self.peers = PeerConnections(
             node, config, security, self.counts, self.wake, self._on_rejected_by_peers
         )
-        self._syncer = ThreadPoolExecutor(1)
+        self._unsynced: SimpleQueue[TurnOutput | None] = SimpleQueue()
+        self._sync_s, self._background_syncs = 0.0, 0
+        """A moving average of the syncs on the first thread, and the syncs since the last one."""
         self._awake = self._draining = False
         self._alarm: tuple[int, asyncio.TimerHandle] | None = None
         self._stop_by: int | None = None
@@ -90,16 +98,18 @@ class NodeHost(ABC):
     def waiting_requests(self) -> int:
         """The number of clients' requests that are not answered yet."""
 
-    def _on_batch_started(self, *, crowded: bool) -> None:  # noqa: B027 - an optional hook
-        """Called before each turn. If it is ``crowded``, a second thread will sync it."""
+    def _hold_responses(self) -> None:  # noqa: B027 - an optional hook
+        """Called before a turn with many waiting requests, whose entries should leave first."""
 
-    def _on_batch_sent(self) -> None:  # noqa: B027 - an optional hook
-        """Called when the early messages of a turn have left."""
+    def _release_responses(self) -> None:  # noqa: B027 - an optional hook
+        """Called when the early messages of such a turn have left."""
 
     async def run_node(self, peers: Sequence[socket.socket]) -> None:
         """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
         most = compute_connection_limit() // 8
         listener = Listener(self.config.name, self.security, self.peers.handle_connection, most)
+        syncer = Thread(target=self._persist_in_background, name="sync", daemon=True)
+        syncer.start()
         try:
             listener.open(peers)
             while not self.ended.done():
@@ -109,7 +119,8 @@ class NodeHost(ABC):
             await self.ended
         finally:
             self.ended.cancel()
-            self._syncer.shutdown()
+            self._unsynced.put(None)
+            syncer.join()
             self._hints_changed = True
             self._save_hints()
             self._hint_file.close()
@@ -155,7 +166,8 @@ class NodeHost(ABC):
         if self.ended.done():
             return
         node, crowded = self.node, self.waiting_requests >= CROWD
-        self._on_batch_started(crowded=crowded)
+        if crowded:
+            self._hold_responses()
         try:
             output = node.run_turn(now_ms())
             if self.trace is not None and node.tracer is not None:
@@ -165,34 +177,49 @@ class NodeHost(ABC):
                 if said is not None:
                     self.trace.write(msgspec.json.encode(said) + b"\n")
                     self.trace.flush()
-            self.peers.send(output.early)
-            if output.records and crowded:
-                syncing = self.loop.run_in_executor(self._syncer, self._persist, output)
-                syncing.add_done_callback(lambda _: self._on_persisted(output, syncing))
-                return
+            if output.early:
+                self.peers.send(output.early)
+            if output.records and crowded and self._sync_s >= SLOW_SYNC_S:
+                self._background_syncs += 1
+                if self._background_syncs < PROBE_SYNCS:
+                    self._unsynced.put(output)
+                    return
+            if crowded:
+                self._release_responses()
             if output.records:
-                self._persist(output)
+                self._sync_s += (self._persist(output) - self._sync_s) / 4
+                self._background_syncs = 0
         except Exception as error:
             self._finish(error)
             return
         finally:
-            self._on_batch_sent()
+            if crowded:
+                self._release_responses()
         self._on_persisted(output)
 
-    def _persist(self, output: TurnOutput) -> None:
+    def _persist(self, output: TurnOutput) -> float:
+        """Store a turn's records, and return how many seconds that took."""
         began = time.monotonic()
         persist_records(self.disk, output.records)
-        self.counts.syncs.add(time.monotonic() - began)
+        self.counts.syncs.add(seconds := time.monotonic() - began)
+        return seconds
 
-    def _on_persisted(
-        self, output: TurnOutput, syncing: asyncio.Future[None] | None = None
-    ) -> None:
+    def _persist_in_background(self) -> None:
+        """The second thread. An executor's futures would cost as much as the sync itself."""
+        while (output := self._unsynced.get()) is not None:
+            try:
+                self._persist(output)
+            except Exception as error:
+                self.loop.call_soon_threadsafe(self._finish, error)
+            else:
+                self.loop.call_soon_threadsafe(self._on_persisted, output)
+
+    def _on_persisted(self, output: TurnOutput) -> None:
+        if self.ended.done():
+            return
         try:
-            if syncing is not None:
-                syncing.result()
-            if self.ended.done():
-                return
-            self.peers.send(output.late)
+            if output.late:
+                self.peers.send(output.late)
             self.node.on_records_synced()
         except Exception as error:
             self._finish(error)

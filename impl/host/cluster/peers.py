@@ -38,6 +38,7 @@ from ..transport.frames import (
 from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_payload
 from ..transport.link import Link, PeerRefused, send_refusal_on_error
 from ..transport.security import TlsContexts
+from ..transport.tls import get_plain_transport
 from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
 from .counters import Counters
@@ -94,7 +95,8 @@ class PeerLink(Link):
     def __init__(self, peers: PeerConnections, to: NodeId, address: Address) -> None:
         super().__init__(peers.node.me, to, address, peers.security, peers.belonging)
         self.peers = peers
-        self.writer: StreamWriter | None = None
+        self.transport: asyncio.WriteTransport | None = None
+        self.plain: asyncio.WriteTransport
         self.task = asyncio.ensure_future(self.run())
 
     async def exchange_frames(
@@ -105,7 +107,7 @@ class PeerLink(Link):
         logs = self.peers.node.list_logs()
         ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
         writer.write(encode_batch(replace(self.peers.here, ends=ends)))
-        self.writer = writer
+        self.transport, self.plain = writer.transport, get_plain_transport(writer.transport)
         try:
             await super().exchange_frames(reader, writer, version)
         except PeerRefused as error:
@@ -116,7 +118,7 @@ class PeerLink(Link):
                 self.peers.dismissed(OUTDATED + str(error).partition(OUTDATED)[2])
             raise
         finally:
-            self.writer = None
+            self.transport = None
 
 
 class PeerConnections:
@@ -163,11 +165,13 @@ class PeerConnections:
 
     def send(self, letters: dict[NodeId, list[Letter]]) -> None:
         for to, some in letters.items():
-            writer = self.lines[to].writer if to in self.lines else None
-            if writer is not None and not (transport := writer.transport).is_closing():
-                if transport.get_write_buffer_size() < UNSENT_BYTES:
+            if (line := self.lines.get(to)) is not None and line.transport is not None:
+                if (
+                    not line.plain.is_closing()
+                    and line.plain.get_write_buffer_size() < UNSENT_BYTES
+                ):
                     data = encode_batch(some)
-                    transport.write(data)
+                    line.transport.write(data)
                     self.counts.record_sent_messages(some, len(data))
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
@@ -225,9 +229,12 @@ class PeerReceiver(asyncio.Protocol):
         if self.over:
             return
         self.watch.reset()
-        unread = self.unread
-        unread += data
+        unread, size = self.unread, len(data) - PREFIX_BYTES
         try:
+            if not unread and size == int.from_bytes(data[:PREFIX_BYTES]) <= FRAME_BYTES:
+                self._handle_frame(decode_payload(_decoder, data[PREFIX_BYTES:]))
+                return
+            unread += data
             while len(unread) >= PREFIX_BYTES:
                 end = PREFIX_BYTES + parse_length_prefix(bytes(unread[:PREFIX_BYTES]), FRAME_BYTES)
                 if len(unread) < end:
@@ -244,33 +251,45 @@ class PeerReceiver(asyncio.Protocol):
         self.reader.set_exception(error)
 
     def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
-        peers, node, sender = self.peers, self.peers.node, self.sender
-        if type(frame) is Refusal:
-            raise MalformedFrame(f"it refuses this server: {frame.why}")
-        if type(frame) is Here:
-            self.here = Here(str(parse_address(frame.peer)), frame.disk)
-            if frame.began and peers.here.began not in ("", frame.began):
-                raise MalformedFrame(
-                    f"{format_server_name(sender)} began as {frame.began}, "
-                    f"{format_server_name(node.me)} as "
-                    f"{peers.here.began}; the first servers need the same [peers] and backup"
-                )
-        if self.here is None:
-            raise MalformedFrame("it does not say where it is")
-        member = node.directory.members.get(sender)
-        if member is None and node.directory.is_removed(sender):
-            raise MalformedFrame(REMOVED)
-        disk = 0 if member is None else member.disk
-        if (disk or peers.logged.get(sender, 0)) not in (0, self.here.disk):
-            raise MalformedFrame(FORGETFUL)
-        if type(frame) is Here and frame.ends is not None:
-            cores = {group: replica.core for group, replica in node.replicas.items()}
-            if (loss := node.witness.find_loss(sender, frame.ends, cores)) is not None:
-                name, witness = format_server_name(sender), format_server_name(node.me)
-                raise MalformedFrame(f"{OUTDATED}: {witness} says of {name} that {loss}")
-        peers.said[sender] = self.here.peer
+        peers = self.peers
         if isinstance(frame, list):
-            node.inbox.append((sender, frame))
+            peers.said[self.sender] = self._verify_sender().peer
+            peers.node.inbox.append((self.sender, frame))
             peers.wake()
         elif isinstance(frame, Beat):
+            peers.said[self.sender] = self._verify_sender().peer
             echo_heartbeat(self.transport, peers.belonging)
+        elif isinstance(frame, Here):
+            self._accept_announcement(frame)
+        else:
+            raise MalformedFrame(f"it refuses this server: {frame.why}")
+
+    def _verify_sender(self) -> Here:
+        """Return what the sender announced. **Errors** MalformedFrame if it was removed since, or
+        is known to have had another disk."""
+        here, directory = self.here, self.peers.node.directory
+        if here is None:
+            raise MalformedFrame("it does not say where it is")
+        member = directory.members.get(self.sender)
+        if member is None and directory.is_removed(self.sender):
+            raise MalformedFrame(REMOVED)
+        disk = (member and member.disk) or self.peers.logged.get(self.sender)
+        if disk and disk != here.disk:
+            raise MalformedFrame(FORGETFUL)
+        return here
+
+    def _accept_announcement(self, frame: Here) -> None:
+        peers, node = self.peers, self.peers.node
+        name, me = format_server_name(self.sender), format_server_name(node.me)
+        self.here = Here(str(parse_address(frame.peer)), frame.disk)
+        if frame.began and peers.here.began not in ("", frame.began):
+            raise MalformedFrame(
+                f"{name} began as {frame.began}, {me} as {peers.here.began}; "
+                "the first servers need the same [peers] and backup"
+            )
+        here = self._verify_sender()
+        if frame.ends is not None:
+            cores = {group: replica.core for group, replica in node.replicas.items()}
+            if (loss := node.witness.find_loss(self.sender, frame.ends, cores)) is not None:
+                raise MalformedFrame(f"{OUTDATED}: {me} says of {name} that {loss}")
+        peers.said[self.sender] = here.peer

@@ -14,9 +14,9 @@ from msgspec import Struct
 
 from ...cluster.errors import EtcdError, GrpcCode, RequestError
 
-__all__ = ["RequestHead", "RequestParser"]
+__all__ = ["HEAD_END", "RequestHead", "RequestParser"]
 
-HEAD_BYTES = 16 << 10
+HEAD_BYTES, HEAD_END = 16 << 10, b"\r\n\r\n"
 MOST_KNOWN, KNOWN_BYTES = 4096, 1024
 ABSOLUTE = re.compile(rb"\Ahttps?://[^/]*/?", re.IGNORECASE)
 """The start of a request target in absolute form (RFC 9112, 3.2.2)."""
@@ -59,7 +59,7 @@ class RequestParser:
         further request can be read."""
         if not self.between:
             return self._parse(data)
-        text, _, body = data.partition(b"\r\n\r\n")
+        text, _, body = data.partition(HEAD_END)
         head = self.known.get(text)
         if head is not None and head.length == len(body):
             return [(head, body)]

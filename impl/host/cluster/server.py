@@ -64,10 +64,10 @@ class Server(NodeHost):
     def waiting_requests(self) -> int:
         return self.gateway.waiting
 
-    def _on_batch_started(self, *, crowded: bool) -> None:
-        self.web.deferred = [] if crowded else None  # entries leave before answers do
+    def _hold_responses(self) -> None:
+        self.web.deferred = []
 
-    def _on_batch_sent(self) -> None:
+    def _release_responses(self) -> None:
         self.web.flush()
 
     def _run_in_background(self, work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
@@ -100,7 +100,8 @@ class Server(NodeHost):
             self.gateway.handle_request(
                 head.path, body, x, head.token, who.certified, who.address, head.requires_leader
             )
-            self.wake()
+            if not self._awake:
+                self.wake()
         elif head.path == "/":
             problems = self.node.health.problems
             x.respond(200, render_status_page(self.node, self.config.cluster, problems), HEADERS)

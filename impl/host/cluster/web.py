@@ -18,14 +18,16 @@ from contextlib import suppress
 from http import HTTPStatus
 
 import msgspec
+from msgspec import Struct, field
 
 from ...cluster.errors import EtcdError, RequestError
 from ...cluster.settings import Limits
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.rate_limited_log import RateLimitedLog
 from ..transport.security import Credentials, TlsContexts, get_peer_dns_names
+from ..transport.tls import get_plain_transport
 from .counters import Counters
-from .requests import RequestHead, RequestParser
+from .requests import HEAD_END, RequestHead, RequestParser
 
 __all__ = ["HttpExchange", "HttpServer", "OptionalClientCertificates"]
 
@@ -52,14 +54,15 @@ class OptionalClientCertificates(TlsContexts):
         self.contexts[0].verify_mode = ssl.CERT_OPTIONAL
 
 
-class HttpExchange:
+class HttpExchange(Struct, eq=False):
     """One request and its response."""
 
-    __slots__ = ("began", "connection", "head", "over", "pours", "streams")
-
-    def __init__(self, connection: Connection, head: RequestHead) -> None:
-        self.connection, self.head, self.began = connection, head, time.monotonic()
-        self.over = self.pours = self.streams = False
+    connection: Connection
+    head: RequestHead
+    began: float = field(default_factory=time.monotonic)
+    over: bool = False
+    pours: bool = False
+    streams: bool = False
 
     @property
     def closed(self) -> bool:
@@ -70,22 +73,22 @@ class HttpExchange:
         return self.closed or self.connection.full
 
     def respond(self, status: int, body: bytes, headers: bytes = JSON) -> None:
-        if (deferred := self.connection.web.deferred) is not None:
-            deferred.append((self, status, body, headers))
-            return
         if self.streams:
             if self.pours:  # half of a document must not pass for a whole answer
                 self.connection.abort()
             self.send(b'{"error":%b}\n' % body)
             self.finish()
             return
-        head, now = self.head, time.monotonic()
-        self.connection.web.counts.record_response(head.path, status, now - self.began)
+        head, web, now = self.head, self.connection.web, time.monotonic()
+        web.counts.record_response(head.path, status, now - self.began)
         if head.last:
             headers += CLOSE
         sent = b"" if head.method == b"HEAD" else body
         data = b"%b%bContent-Length: %d\r\n\r\n%b" % (STATUS[status], headers, len(body), sent)
-        self._finish_response(data, now)
+        if web.deferred is None:
+            self.finish_response(data, now)
+        else:
+            web.deferred.append((self, data))
 
     def send(self, part: bytes) -> None:
         head, start = self.head, b""
@@ -105,9 +108,9 @@ class HttpExchange:
         self.send(part)
 
     def finish(self) -> None:
-        self._finish_response(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
+        self.finish_response(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
 
-    def _finish_response(self, data: bytes, now: float) -> None:
+    def finish_response(self, data: bytes, now: float) -> None:
         if not self.over:
             self.over, connection = True, self.connection
             connection.write(data)
@@ -136,7 +139,8 @@ class Connection(asyncio.Protocol):
         self.waiting: deque[tuple[RequestHead, bytes]] = deque()
         self.busy = self.gone = False
         self.held = 0
-        self.unsent = self.transport.get_write_buffer_size
+        plain = get_plain_transport(self.transport)
+        self.unsent, self.is_closing = plain.get_write_buffer_size, plain.is_closing
         self.until = time.monotonic() + REQUEST_S
 
     @property
@@ -156,14 +160,16 @@ class Connection(asyncio.Protocol):
             return
         requests = self.requests
         begins = requests.between
+        if begins and not (self.busy or self.held or self.waiting):
+            text, _, body = data.partition(HEAD_END)  # as in RequestParser.feed, without its lists
+            if (head := requests.known.get(text)) is not None and head.length == len(body):
+                self.busy = True
+                self.web.handle(HttpExchange(self, head), body)
+                return
         try:
             whole = requests.feed(data)
         except RequestError as failure:
             self._refuse(failure)
-            return
-        if len(whole) == 1 and requests.between and not (self.busy or self.held or self.waiting):
-            self.busy, (head, body) = True, whole[0]
-            self.web.handle(HttpExchange(self, head), body)
             return
         if not requests.between and (begins or whole):
             self.until = time.monotonic() + REQUEST_S
@@ -193,7 +199,7 @@ class Connection(asyncio.Protocol):
             self.web.handle(HttpExchange(self, head), body)
 
     def write(self, data: bytes) -> None:
-        if data and not (self.gone or self.transport.is_closing()):
+        if data and not (self.gone or self.is_closing()):
             self.transport.write(data)
             if self.unsent():
                 self.web.enforce_buffer_limit(self)
@@ -231,13 +237,13 @@ class HttpServer:
         self.known: dict[bytes, RequestHead] = {}
         self.held = 0
         self.complaints = RateLimitedLog(log)
-        self.deferred: list[tuple[HttpExchange, int, bytes, bytes]] | None = None
+        self.deferred: list[tuple[HttpExchange, bytes]] | None = None
         """While this is a list, complete answers wait in it until :meth:`flush`."""
 
     def flush(self) -> None:
-        deferred, self.deferred = self.deferred, None
-        for exchange, status, body, headers in deferred or ():
-            exchange.respond(status, body, headers)
+        deferred, self.deferred, now = self.deferred, None, time.monotonic()
+        for exchange, data in deferred or ():
+            exchange.finish_response(data, now)
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Serve a client. **Errors** ClusterMismatch if its certificate is for another cluster."""

@@ -141,12 +141,14 @@ class RealFiles:
 
     def overwrite(self, name: str, offset: int, data: bytes) -> None:
         try:
-            rest = memoryview(data)
+            rest: bytes | memoryview = data
             while rest:  # write(2): a system may write less than it was given
                 written = os.pwrite(self._get_descriptor(name), rest, offset)
+                if written == len(rest):
+                    return
                 if written == 0:
                     raise StorageFailure(f"{self.directory / name}: nothing could be written")
-                rest, offset = rest[written:], offset + written
+                rest, offset = memoryview(rest)[written:], offset + written
         except OSError as error:
             raise self._wrap_os_error(name, error) from error
 

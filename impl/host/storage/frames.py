@@ -53,6 +53,9 @@ def encode_frame(
 
     **Errors** StorageFailure if the length does not fit into four bytes.
     """
+    if not records:
+        checksum = zlib.crc32(HEADER.pack(kind, number, 0, before, 0, 0))
+        return HEADER.pack(kind, number, 0, before, 0, checksum), checksum
     parts: list[bytes] = []
     for record in records:
         parts += _encode_length(record), record

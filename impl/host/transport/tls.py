@@ -12,10 +12,12 @@ import ssl
 from contextlib import suppress
 from typing import Any, cast
 
-__all__ = ["TlsTransport"]
+__all__ = ["TlsTransport", "get_plain_transport"]
 
 RECORD_BYTES = 1 << 14
 """The maximum size of a TLS record (RFC 8446, section 5.1), so one read consumes a whole record."""
+SMALL_BYTES = 448
+"""A read allocates its whole buffer, and up to this size Python does so without ``malloc``."""
 PIECE_BYTES = 1 << 16
 """The most that is encrypted at once, because OpenSSL's buffer never shrinks."""
 
@@ -50,13 +52,14 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
     def data_received(self, data: bytes) -> None:
         if self.closing:
             return
-        incoming, parts, ended = self.incoming, [], False
+        incoming, part, parts, ended = self.incoming, b"", [], False
         incoming.write(data)
+        size = SMALL_BYTES if len(data) < SMALL_BYTES else RECORD_BYTES
         try:
             if not self.secure:
                 self._do_handshake()
-            while incoming.pending:
-                if not (part := self.session.read(RECORD_BYTES)):
+            while incoming.pending or len(part) == SMALL_BYTES:  # the record may have more
+                if not (part := self.session.read(size)):
                     ended = True
                     break
                 parts.append(part)
@@ -153,3 +156,9 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
     def resume_reading(self) -> None:
         if not self.is_closing():
             self.plain.resume_reading()
+
+
+def get_plain_transport(transport: asyncio.WriteTransport) -> asyncio.WriteTransport:
+    """Return the transport below TLS, if there is one. It has the same write buffer, and is
+    cheaper to ask."""
+    return transport.plain if isinstance(transport, TlsTransport) else transport

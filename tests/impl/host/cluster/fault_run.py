@@ -62,7 +62,7 @@ def serve(namespace, file, log, new, crowd):
     steady, day, jumps = server.now_ms, time.time, os.open(file.with_suffix(".jumps"), os.O_CREAT)
     server.now_ms = node_host.now_ms = lambda: steady() + 60_000 * os.fstat(jumps).st_size
     time.time = lambda: day() - 3600 * os.fstat(jumps).st_size
-    node_host.CROWD = crowd
+    node_host.CROWD, node_host.SLOW_SYNC_S = crowd, 0
     quick_handshakes(setattr)
     if read_config(file).trace is None:
         write_all_snapshots_in_background(file.with_name("snapshots"))

@@ -300,7 +300,7 @@ def test_a_leader_hands_over_before_it_stops(tmp_path):
         eventually(
             lambda: (
                 len(node.detectors) == 2
-                and all(x.writer for x in c.processes[0][0].server.peers.lines.values())
+                and all(x.transport for x in c.processes[0][0].server.peers.lines.values())
             )
         )
         c.loop.call_soon_threadsafe(node.inbox.append, (1, [(0, TimeoutNow(0))]))
@@ -428,6 +428,8 @@ def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_p
         raise StorageFailure(threading.current_thread().name)
 
     monkeypatch.setattr(node_host, "CROWD", 0)
+    monkeypatch.setattr(node_host, "SLOW_SYNC_S", 0)
+    monkeypatch.setattr(node_host, "PROBE_SYNCS", 10**6)
     with Threaded(tmp_path, 1) as one:
         one.client(0).ask("/health")
         one.client(0).ask("kv/put", key=b"a", value=b"1")
@@ -435,7 +437,7 @@ def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_p
         monkeypatch.setattr(node_host, "persist_records", fails)
         with pytest.raises(RequestFailed, match="server stopped"):
             one.client(0).ask("kv/put", key=b"a", value=b"2")
-        with pytest.raises(StorageFailure, match="ThreadPoolExecutor"):
+        with pytest.raises(StorageFailure, match=r"^sync$"):
             one.ended(0)
 
 
