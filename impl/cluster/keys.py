@@ -141,6 +141,17 @@ class KeyStore:
             count -= sum([2 * kv.version - 1 for kv in later if start <= kv.key < end])
         return count
 
+    def estimate_scan(self, span: Span, revision: int = 0) -> int:
+        """Return how many keys a read of the whole span looks at, without reading them."""
+        if 0 < revision < self.revision:
+            return (
+                self._live.count(span) + self._deleted.count(span) + len(self._count_changes) // 8
+            )
+        return self._live.count(span)
+
+    def count_changes_until(self, revision: int) -> int:
+        return bisect_right(self.changes, revision, key=_revision)
+
     def find_compaction_revision(self, free_bytes: int, most: int) -> int:
         """Return the lowest revision at which a compaction frees this much. Look at no more than
         ``most`` changes, and return the revision of the last one if they are not enough."""
@@ -212,7 +223,7 @@ class KeyStore:
         if revision > self.revision:
             raise EtcdError.FUTURE()
         self.compacted, changes, freed = revision, self.changes, 0
-        for key in {x.key for x in changes[: bisect_right(changes, revision, key=_revision)]}:
+        for key in {x.key for x in changes[: self.count_changes_until(revision)]}:
             versions = self.versions[key]
             n = bisect_left(versions, revision, key=_revision)
             replaced = n < len(versions) and versions[n].mod_revision == revision

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Hashable
 from contextlib import suppress
 from functools import partial
-from itertools import islice
 
 from ..core import NodeId
 from ..raft.requests import AddLearner, AddVoter, Change, ChangeMembership, Remove, Transfer
@@ -28,6 +27,7 @@ __all__ = ["Maintenance"]
 WITHIN_MS = 600_000
 PIECE_BYTES = 512 << 10
 MOST_AT_ONCE = 1000
+SEARCHED_LEASES = 20_000
 CLOSE_ENTRIES = 32
 """A learner that lacks at most this many entries has caught up."""
 COMPACTION_CHANGES = 10_000
@@ -92,14 +92,10 @@ class Maintenance:
         node, machine, group = self.node, replica.machine, replica.group
         if self.next_membership_change(replica) is not None:
             self.start_unless_running(("members", group), partial(self.reconfigure, replica))
-        if self.searched_at.get(group) != (indices := (machine.index, node.first.machine.index)):
-            ended = machine.keys.leased.keys() - node.state.leases.keys()
-            for lease in islice(ended, MOST_AT_ONCE):
-                self.start_unless_running(
-                    ("release", group, lease), partial(self.release_lease_keys, replica, lease)
-                )
-            if not ended:
-                self.searched_at[group] = indices
+        # With one group, a lease's keys are deleted with it.
+        indices = machine.index, node.first.machine.index
+        if node.directory.groups and machine.keys.leased and self.searched_at.get(group) != indices:
+            self.start_unless_running(("ended", group), partial(self.release_ended_leases, replica))
         if self.is_compaction_due(replica):
             self.start_unless_running(("compact", group), partial(self.trim_history, replica))
 
@@ -148,6 +144,21 @@ class Maintenance:
         overdue = self.lease_timers.find_overdue(self.node.now, MOST_AT_ONCE)
         for name in overdue if first.is_leader else ():
             self.propose(first, Expire(name, self.node.state.leases[name].index))
+
+    async def release_ended_leases(self, replica: Replica) -> None:
+        """Search a group for keys whose lease has ended, in slices, and start deleting them."""
+        node, group, found = self.node, replica.group, False
+        indices = replica.machine.index, node.first.machine.index
+        leases = list(replica.machine.keys.leased)
+        for at in range(0, len(leases), SEARCHED_LEASES):
+            if at:
+                await node.pause()
+            for lease in leases[at : at + SEARCHED_LEASES]:
+                if lease not in node.state.leases:
+                    found, release = True, partial(self.release_lease_keys, replica, lease)
+                    self.start_unless_running(("release", group, lease), release)
+        if not found:
+            self.searched_at[group] = indices
 
     async def release_lease_keys(self, replica: Replica, lease: int) -> None:
         await self.node.first.read_barrier()  # this server may not know of the lease yet

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from random import Random
-from typing import Any
+from typing import Any, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -34,6 +34,7 @@ from .health import HealthMonitor
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
+from .slow_work import SLOW_KEYS, SlowWork
 from .state_machine import GroupState, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
@@ -44,6 +45,8 @@ __all__ = ["Node", "TurnOutput"]
 
 LARGE_BYTES = 64 << 20
 LEASE_BYTES = 256
+
+T = TypeVar("T")
 
 
 class TurnOutput(Struct, frozen=True):
@@ -81,14 +84,14 @@ class Node:
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
-        self.meter = LoadMeter()
+        self.meter, self.slow_work = LoadMeter(), SlowWork()
         self.witness, self.health = Witness(), HealthMonitor(self)
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
         self._storing: list[tuple[Replica, Server]] = []
         self._disks = dict(disk.groups)
-        self._pulse_at = now
+        self._pulse_at, self._is_upkeep_due = now, False
         self._compact_at: int | None = None
         self._may_snapshot = True
         """False while nothing has happened that could make a snapshot due."""
@@ -136,7 +139,7 @@ class Node:
     # -------------------------------------------------------------------------------- turns
     @property
     def busy(self) -> bool:
-        if self.inbox or self.records or self._early or self._late:
+        if self.inbox or self.records or self._early or self._late or self.slow_work.outcome:
             return True
         for replica in self.replicas.values():
             if (replica.queue or replica.readers) and replica.busy:
@@ -148,7 +151,7 @@ class Node:
         due = self._pulse_at
         for replica in self.replicas.values():
             due = min(due, replica.due)
-        for at, _ in self._sleeping:
+        for at, _ in () if self.slow_work.jobs else self._sleeping:
             due = min(due, at)
         return due
 
@@ -159,6 +162,9 @@ class Node:
         if (stalled := now - self._pulse_at) > self.tuning.heartbeat_ms:
             for replica in self.replicas.values():
                 replica.postpone_timeouts(stalled)
+        slow_jobs = self.slow_work.jobs
+        if self.slow_work.outcome:
+            self._finish_slow_job()
         inbox, self.inbox = self.inbox, []
         for sender, letters in inbox:
             for group, note in letters:
@@ -166,20 +172,24 @@ class Node:
                     self._on_pulse(sender, note)
                 elif group in self.replicas:
                     self.replicas[group].receive(sender, note)
-        if self._sleeping:
+        if self._sleeping and not slow_jobs:
             awake = [task for at, task in self._sleeping if at <= now]
             self._sleeping = [x for x in self._sleeping if x[0] > now]
             for task in awake:
                 task.resume()
         if now >= self._pulse_at:
-            self._run_heartbeat()
+            self._send_pulses()
+        if self._is_upkeep_due and self.slow_work.started_at is None:
+            self._run_upkeep()
         for replica in list(self.replicas.values()):
             if replica.due <= now:
                 replica.fire_timers()
             replica.send_to_leader()
             if (replica.committed or replica.behind) and not self._should_apply_later(replica):
                 replica.apply_committed()
-        if self._may_snapshot:
+        if slow_jobs:
+            self.slow_work.start_next(now)
+        elif self._may_snapshot:
             self._snapshot_if_due()
         output = TurnOutput(self._early, self.records, self._late)
         self._early, self.records, self._late, self._storing = {}, [], {}, []
@@ -190,6 +200,8 @@ class Node:
     def _should_apply_later(self, replica: Replica) -> bool:
         """Whether committed entries should wait until this turn's messages have left. The leader
         waits for a follower's acknowledgement, and often nobody waits for its state machine."""
+        if self.slow_work.jobs:
+            return True
         if replica.core.role is Role.LEADER:
             return replica.announce_slow_entries()
         return bool(self.records) and not (replica.flights or replica.behind or self.watches)
@@ -199,6 +211,15 @@ class Node:
             replica.stable = core
             if replica.committed:
                 replica.apply_committed()
+        if self.slow_work.jobs:
+            self.slow_work.start_next(self.now)
+
+    def _finish_slow_job(self) -> None:
+        elapsed = self.slow_work.finish(self.now)
+        for replica in list(self.replicas.values()):
+            if elapsed >= self.tuning.election_ms:  # no lease could be renewed here
+                replica.stalled_ms += elapsed
+            replica.apply_committed()  # before further slow reads can take their place
 
     def _snapshot_if_due(self) -> None:
         """Take the snapshots that are due.
@@ -229,20 +250,25 @@ class Node:
         self.witness.record(sender, pulse.stored)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
-    def _run_heartbeat(self) -> None:
-        self._pulse_at, self._may_snapshot = self.now + self.tuning.heartbeat_ms, True
+    def _send_pulses(self) -> None:
+        self._pulse_at, self._is_upkeep_due = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
         pulse = replace(self.meter.make_pulse(stopping=self.me in self.stopping), stored=stored)
         for peer in self.peers:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)
+        for replica in self.replicas.values():
+            self.witness.record_followers(replica.group, replica.stable)
+            if replica.has_leader:
+                replica.led_at = self.now
+
+    def _run_upkeep(self) -> None:
+        """Do the work of a heartbeat that uses the state machines."""
+        self._is_upkeep_due, self._may_snapshot = False, True
         for task in [t for t in self.tasks if t.deadline <= self.now]:
             task.end(EtcdError.TIMEOUT())
         for replica in self.replicas.values():
             replica.drop_abandoned_requests()
-            self.witness.record_followers(replica.group, replica.stable)
-            if replica.has_leader:
-                replica.led_at = self.now
         self.watch_budget.changes = BUDGET_CHANGES
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
@@ -252,11 +278,28 @@ class Node:
 
     # -------------------------------------------------------------------------------- tasks
     def start_task(
-        self, steps: Coroutine[Any, Any, Any], done: Callable[[Any], object], within_ms: int
+        self,
+        steps: Coroutine[Any, Any, Any],
+        done: Callable[[Any], object],
+        within_ms: int,
+        *,
+        uses_state: bool = True,
     ) -> Task:
+        """Start a task. If it ``uses_state``, it first waits for slow work to end."""
         task = Task(steps, done, self.now + within_ms, self.tasks)
-        task.resume()
+        if uses_state and self.slow_work.jobs:
+            self._sleeping.append((self.now, task))
+        else:
+            task.resume()
         return task
+
+    async def compute(self, keys: int, work: Callable[[], T]) -> T:
+        """Return the result of work that reads about this many keys of the state machines. If they
+        are many, the task is suspended, and heartbeats go on meanwhile."""
+        if keys <= SLOW_KEYS or self.slow_work.start_thread is None:
+            return work()
+        result: T = await suspend(lambda task: self.slow_work.submit(work, task.resume))
+        return result
 
     def pause(self) -> Awaitable[None]:
         """Sleep briefly, before polling again for something that takes a commit or two."""

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Awaitable
+from functools import partial
 from typing import Protocol
 
 from msgspec import Raw, Struct, msgpack
@@ -30,7 +31,8 @@ from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .state_machine import MachineFactory
+from .slow_work import SlowWork
+from .state_machine import EntryOutcome, MachineFactory, changes_directory
 from .tasks import Waiter, suspend
 from .trace import Tracer
 
@@ -61,6 +63,7 @@ class ReplicaHost(Protocol):
     tuning: Tuning
     tracer: Tracer | None
     create_machine: MachineFactory
+    slow_work: SlowWork
     records: list[tuple[int, Record]]
 
     def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
@@ -95,7 +98,7 @@ class Replica:
         self.led_at = home.now
         """When this replica last had a leader, or was started."""
         self.stalled_ms = 0
-        """The total length of the stalls that lasted an election timeout or longer."""
+        """The total length of the stalls and slow jobs of an election timeout or longer."""
         self.log_bytes = 0
         self.notices: dict[NodeId, tuple[int, AppendEntries]] = {}
         self.eager: dict[NodeId, int] = {}
@@ -179,7 +182,8 @@ class Replica:
             return
         home, term = self.home, self.core.term
         for flight in (*self.flights.values(), *self.questions.values()):
-            if flight.term != term or flight.again <= home.now:
+            # During slow work, a proposal may be committed and only wait to be applied.
+            if flight.term != term or (flight.again <= home.now and not home.slow_work.jobs):
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_loop_back(leader, flight.note)
 
@@ -257,7 +261,7 @@ class Replica:
     def postpone_timeouts(self, stalled_ms: int) -> None:
         """Do not count the time in which this server was stalled as silence of the others.
 
-        All servers stall together while they apply a large entry, which must not cause an election.
+        All servers may stall together, as for a large entry, which must not cause an election.
         The longer the stall, the more its length differs between them. Waiting longer is always
         safe, also for a leader's lease.
         """
@@ -358,8 +362,8 @@ class Replica:
     # ------------------------------------------------------------------------ state machine
     def announce_slow_entries(self) -> bool:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
-        and return True: the entry must wait until those messages have left. All servers then stall
-        together, and none misses the leader (:meth:`postpone_timeouts`)."""
+        and return True: the entry must wait until those messages have left. All servers then work
+        on it together, and if they stall, none misses the leader (:meth:`postpone_timeouts`)."""
         for x in self.committed:
             data = x.entry.payload if isinstance(x, Applied) else None
             if isinstance(data, bytes) and self.machine.may_be_slow(data):
@@ -372,8 +376,8 @@ class Replica:
 
     def apply_committed(self) -> None:
         """Apply the committed entries that are also on this server's disk."""
-        committed = self.committed
-        while committed:
+        committed, slow_jobs = self.committed, self.home.slow_work.jobs
+        while committed and not slow_jobs:
             x = committed[0]
             index = x.index if isinstance(x, Applied) else x.snapshot.index
             if index > self.stable.log.last_index:
@@ -388,9 +392,15 @@ class Replica:
                 self.home.on_applied(self, before)
                 self._replay_until(replayed)
             elif index > self.machine.index:
-                self._apply_entry(index, x.entry)
+                if self._needs_thread(x.entry):
+                    work = partial(self._execute_entry, index, x.entry)
+                    self.home.slow_work.submit(
+                        work, partial(self._respond, self.machine.keys.revision)
+                    )
+                else:
+                    self._apply_entry(index, x.entry)
             self.delivered = index
-        if self.behind and self.delivered == self.machine.index:
+        if self.behind and not slow_jobs and self.delivered == self.machine.index:
             waiting, self.behind = self.behind, []
             for index, tasks in waiting:
                 if index > self.machine.index:
@@ -422,16 +432,36 @@ class Replica:
         while log.base <= self.machine.index < last:
             self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1))
 
+    def _needs_thread(self, entry: Entry) -> bool:
+        """Whether to apply an entry as slow work. The first thread goes on using the directory and
+        the tracer, so neither may change on another."""
+        return (
+            isinstance(entry.payload, bytes)
+            and self.machine.may_be_slow(entry.payload)
+            and self.home.slow_work.start_thread is not None
+            and self.home.tracer is None
+            and not changes_directory(entry.payload)
+        )
+
     def _apply_entry(self, index: int, entry: Entry) -> None:
+        before = self.machine.keys.revision
+        done = self._execute_entry(index, entry)
+        if isinstance(entry.payload, bytes):
+            self._respond(before, done)
+
+    def _execute_entry(self, index: int, entry: Entry) -> EntryOutcome | None:
         self.machine.index, data = index, entry.payload
         if not isinstance(data, bytes):
-            return
+            return None
         self.log_bytes += len(data)
-        tracer, before = self.home.tracer, self.machine.keys.revision
-        if tracer is None:
-            done = self.machine.apply(data, type(self.machine).execute_command)
-        else:
-            done = tracer.apply_and_record(self.machine, data)
+        if (tracer := self.home.tracer) is not None:
+            return tracer.apply_and_record(self.machine, data)
+        return self.machine.apply(data, type(self.machine).execute_command)
+
+    def _respond(self, before: int, done: EntryOutcome | Exception | None) -> None:
+        """Notify the watches and requests of an entry that was applied at revision ``before``."""
+        if isinstance(done, Exception):
+            raise done
         self.home.on_applied(self, before)
         if done is None or done[0].origin != self.origin:
             return

@@ -33,13 +33,15 @@ from .commands import (
     Renew,
     Revoke,
 )
-from .directory import Announce, Directory, Move
+from .directory import Announce, Change, Directory, Move
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .keys import KeyStore, SavedKeys
+from .slow_work import SLOW_KEYS, sort_in_slices
 from .spans import ALL, Span, intersect, is_covered, span_of, subtract
-from .transactions import Request, execute_request, key_span
+from .transactions import Request, estimate_keys, execute_request, key_span
 
 __all__ = [
+    "EntryOutcome",
     "FrozenRange",
     "GroupState",
     "HeldRange",
@@ -48,11 +50,13 @@ __all__ = [
     "Result",
     "StateMachine",
     "announced_disks",
+    "changes_directory",
     "find_commands",
 ]
 
 C = TypeVar("C", bound=Command)
 Result = Answer | RequestError | RetryRequest
+EntryOutcome = tuple[Proposal, sessions.Outcome, list[Result]]
 Run = Callable[["StateMachine", Command], Answer]
 MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
 """Creates a group's state machine from the group's number, a log index and the snapshot there."""
@@ -106,10 +110,10 @@ _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
 
-BULK = (b"range_end", *(x.__name__.encode() for x in (Revoke, Expire, Release, Drop)))
-"""The names that show in an entry if it has a command on a range or on the keys of a lease."""
-MANY_KEYS = 20_000
-"""In a smaller store, no entry takes long enough to cause an election."""
+BULK = (b"range_end", *(x.__name__.encode() for x in (Compaction, Revoke, Expire, Release, Drop)))
+"""The names that show in an entry if it has a command on many keys."""
+FEW_KEYS = 2000
+"""In a store with fewer keys, no entry takes long enough to cause an election."""
 
 EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
@@ -119,10 +123,19 @@ def find_commands(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
     """Yield the commands of this kind in these entries, without decoding most of the others."""
     tag = kind.__name__.encode()
     for data in (x.payload for x in entries):
-        if isinstance(data, bytes) and tag in data and data[0] != EARLIER:
-            operation = _proposal(data).operation
-            if isinstance(operation, sessions.Perform):
-                yield from (x for _, x in _commands(operation.command) if isinstance(x, kind))
+        if isinstance(data, bytes) and tag in data:
+            yield from (x for x in _decode_commands(data) if isinstance(x, kind))
+
+
+def _decode_commands(data: bytes) -> list[Command]:
+    if data[0] == EARLIER or not isinstance(x := _proposal(data).operation, sessions.Perform):
+        return []
+    return [command for _, command in _commands(x.command)]
+
+
+def changes_directory(data: bytes) -> bool:
+    """Whether an entry has a command on the members or the ranges."""
+    return any(isinstance(x, Change) for x in _decode_commands(data))
 
 
 def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
@@ -165,8 +178,25 @@ class StateMachine:
         return self.index
 
     def may_be_slow(self, data: bytes) -> bool:
-        """Guess whether an entry takes long to apply. A wrong True costs only a message."""
-        return len(self.keys.versions) > MANY_KEYS and any(name in data for name in BULK)
+        """Guess whether an entry takes long to apply. A wrong True costs a thread's start."""
+        if len(self.keys.versions) < FEW_KEYS or not any(name in data for name in BULK):
+            return False
+        return sum(map(self._estimate_keys, _decode_commands(data))) > SLOW_KEYS
+
+    def _estimate_keys(self, command: Command) -> int:
+        """Return about how many keys or versions a command may look at."""
+        keys = self.keys
+        match command:
+            case Delete() | Txn():
+                return estimate_keys(keys, command)
+            case Compaction():
+                return keys.count_changes_until(command.revision)
+            case Revoke() | Expire() | Release():
+                return len(keys.leased.get(command.id, ()))
+            case Drop():
+                return len(keys.versions) + len(keys.changes)
+            case _:
+                return 1
 
     def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
         """Return the results of a batch that was applied earlier, if the session has kept them."""
@@ -201,9 +231,7 @@ class StateMachine:
         """Whether a lease exists. Groups other than the first trust the proposing server."""
         return self.group != 0 or lease in self.state.leases
 
-    def apply(
-        self, data: bytes, run: Run
-    ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
+    def apply(self, data: bytes, run: Run) -> EntryOutcome | None:
         """Apply the entry at ``index``, and return the result of each command in it. ``run`` is
         :meth:`execute_command`, or a wrapper that observes it."""
         state = self.state
@@ -292,7 +320,7 @@ class StateMachine:
 
     def _delete_lease_keys(self, lease: int) -> None:
         revision, held = self.keys.revision + 1, [x.span for x in self.state.held]
-        for key in sorted(self.keys.leased.get(lease, ())):
+        for key in sort_in_slices(self.keys.leased.get(lease, ())):
             if is_covered(span_of(key), held):
                 self.keys.record_change(KeyValue(key, mod_revision=revision))
 

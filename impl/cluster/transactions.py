@@ -21,6 +21,7 @@ __all__ = [
     "Request",
     "build_response",
     "check_revision",
+    "estimate_keys",
     "execute_request",
     "key_span",
     "leaf_operations",
@@ -120,6 +121,16 @@ def _write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
 
 
 # -------------------------------------------------------------------------------- on a state
+def estimate_keys(keys: KeyStore, request: Request) -> int:
+    """Return about how many keys a request looks at, at most."""
+    return sum(
+        keys.estimate_scan(key_span(x), x.revision if isinstance(x, Range) else 0)
+        if not isinstance(x, Put) and x.range_end
+        else 1
+        for x in leaf_operations(request)
+    )
+
+
 def execute_request(
     keys: KeyStore, request: Request, floor: int, granted: Callable[[int], bool]
 ) -> Answer:

@@ -10,13 +10,15 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import Annotated, Protocol
+from functools import partial
+from typing import Annotated, NamedTuple, Protocol
 
 from msgspec import Meta
 
 from .api import Answer, Int, Key, KeyValue, Message
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .replica import Replica
+from .slow_work import SLOW_KEYS, SlowWork
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
@@ -76,6 +78,14 @@ class CatchUpBudget:
     changes: int = BUDGET_CHANGES
 
 
+class EncodedEvents(NamedTuple):
+    """A message with events, or an empty one. If not all fitted, ``cut`` is the last revision in
+    it; otherwise it is 0."""
+
+    message: bytes
+    cut: int
+
+
 @dataclass(slots=True, eq=False)
 class Watch:
     """One watch. ``permit`` raises a RequestError when the client may no longer read its keys. A
@@ -85,14 +95,22 @@ class Watch:
     asked: WatchCreateRequest
     cursors: list[Cursor]
     stream: Stream
-    send: Callable[[Answer], None]
+    encode: Callable[[Answer], bytes]
     permit: Callable[[], None]
     budget: CatchUpBudget
+    slow_work: SlowWork
     progress_at: int = 0
     fail: Callable[[RequestError], None] | None = None
+    is_waiting: bool = False
+    """Whether its next message is being encoded as slow work."""
 
     def send_response(self, revision: int, **said: object) -> None:
-        self.send({"header": {"revision": revision}, "watch_id": self.asked.watch_id, **said})
+        self.stream.send(self._encode_response(revision, **said))
+
+    def _encode_response(self, revision: int, **said: object) -> bytes:
+        return self.encode(
+            {"header": {"revision": revision}, "watch_id": self.asked.watch_id, **said}
+        )
 
     def cancel(self, **why: object) -> None:
         self.cursors = []
@@ -101,7 +119,7 @@ class Watch:
     def send_new_events(self, machine: StateMachine) -> None:
         """Send the changes of this group that the watch has not yet seen."""
         keys, state = machine.keys, machine.state
-        while not self.stream.full:
+        while not (self.stream.full or self.is_waiting):
             here = [c for c in self.cursors if c.group == machine.group and c.epoch <= state.epoch]
             if not here:
                 return
@@ -115,22 +133,48 @@ class Watch:
                 if self.budget.changes <= 0:
                     return
                 self.budget.changes -= len(changes)
-            mine = [
-                kv
-                for kv in changes
-                for c in here
-                if c.span[0] <= kv.key < c.span[1] and kv.mod_revision >= c.next
-            ]
-            cut = self._send_events(machine, mine)
-            more = bool(cut) or len(changes) >= MOST_EVENTS
-            for cursor in here:
-                reached = (cut or changes[-1].mod_revision) if more else keys.revision
-                if not more and state.frozen is not None and self.cursors:
-                    self._follow_moved_range(machine, cursor)
-                cursor.next = max(cursor.next, reached + 1)
-                cursor.epoch = cursor.epoch if more else state.epoch
-            if not more:
+            if len(changes) > SLOW_KEYS and self.slow_work.start_thread is not None:
+                if not self.slow_work.jobs:  # an earlier job could change the state first
+                    self.is_waiting = True
+                    work = partial(self._encode_events, machine, here, changes)
+                    self.slow_work.submit(work, partial(self._resume, machine, here, changes))
                 return
+            if not self._advance(
+                machine, here, changes, self._encode_events(machine, here, changes)
+            ):
+                return
+
+    def _resume(
+        self,
+        machine: StateMachine,
+        cursors: list[Cursor],
+        changes: list[KeyValue],
+        encoded: EncodedEvents | Exception,
+    ) -> None:
+        if isinstance(encoded, Exception):
+            raise encoded
+        self.is_waiting = False
+        if self.cursors and not self.stream.closed:
+            self._advance(machine, cursors, changes, encoded)
+
+    def _advance(
+        self,
+        machine: StateMachine,
+        cursors: list[Cursor],
+        changes: list[KeyValue],
+        encoded: EncodedEvents,
+    ) -> bool:
+        """Send the events, and move the cursors past them. Return whether more may follow."""
+        if encoded.message and self._check_permission():
+            self.stream.send(encoded.message)
+        more, state = bool(encoded.cut) or len(changes) >= MOST_EVENTS, machine.state
+        for cursor in cursors:
+            reached = (encoded.cut or changes[-1].mod_revision) if more else machine.keys.revision
+            if not more and state.frozen is not None and self.cursors:
+                self._follow_moved_range(machine, cursor)
+            cursor.next = max(cursor.next, reached + 1)
+            cursor.epoch = cursor.epoch if more else state.epoch
+        return more
 
     def _earliest_revision(self, machine: StateMachine, cursor: Cursor) -> int:
         """Return the revision from which this group has the complete history of these keys."""
@@ -146,12 +190,18 @@ class Watch:
                 cursor.next = x.arrived + 1  # skip revisions from before this group held the keys
         return max(floor + 1, machine.keys.compacted)
 
-    def _send_events(self, machine: StateMachine, changes: list[KeyValue]) -> int:
-        """Send changes as events. If they are too large, send only some and return the last
-        revision sent; otherwise return 0."""
+    def _encode_events(
+        self, machine: StateMachine, cursors: list[Cursor], changes: list[KeyValue]
+    ) -> EncodedEvents:
+        """Encode the changes that these cursors have not passed. This changes nothing."""
         events: list[Answer] = []
         size = revision = cut = 0
-        for kv in changes:
+        for kv in [
+            kv
+            for kv in changes
+            for c in cursors
+            if c.span[0] <= kv.key < c.span[1] and kv.mod_revision >= c.next
+        ]:
             if size >= MOST_BYTES and kv.mod_revision > revision:
                 cut = revision
                 break
@@ -160,9 +210,8 @@ class Watch:
                 old = machine.keys.get(kv.key, revision - 1) if self.asked.prev_kv else None
                 events.append({"type": "" if kv.version else "DELETE", "kv": kv, "prev_kv": old})
                 size += len(kv.key) + len(kv.value) + (0 if old is None else len(old.value))
-        if events and self._check_permission():
-            self.send_response(machine.keys.revision, events=events)
-        return cut
+        message = self._encode_response(machine.keys.revision, events=events) if events else b""
+        return EncodedEvents(message, cut)
 
     def _check_permission(self) -> bool:
         """Check the permission, and cancel the watch without it. An invalid token ends the whole
@@ -213,8 +262,9 @@ def notify(watches: Iterable[Watch], machine: StateMachine, first: int) -> None:
     """Notify watches of the changes from revision ``first`` on. **Cost** One binary search for a
     watch that is up to date and unaffected."""
     keys, group, epoch = machine.keys, machine.group, machine.state.epoch
-    changed = [*sorted(kv.key for kv in keys.changes_since(first, len(keys.changes))), END]
-    known = keys.compacted < first
+    changes = keys.changes_since(first, len(keys.changes))
+    known = keys.compacted < first and len(changes) <= SLOW_KEYS
+    changed = [*sorted(kv.key for kv in changes), END] if known else []
     for watch in watches:
         for cursor in watch.cursors:
             if cursor.group == group:

@@ -14,9 +14,9 @@ from typing import Any
 from msgspec import DecodeError, Struct, msgpack
 
 from ..cluster.api import Answer
-from ..cluster.commands import Command, Invoke, Proposal
+from ..cluster.commands import Command, Invoke
 from ..cluster.errors import EtcdError
-from ..cluster.state_machine import Result, Run, StateMachine, find_commands
+from ..cluster.state_machine import EntryOutcome, Result, Run, StateMachine, find_commands
 from ..raft import sessions
 from ..raft.records import Durable
 from .audit import Audit, Check, Report, compute_digests
@@ -136,9 +136,7 @@ class ObjectMachine(StateMachine):
         self._queries: Counter[str] = Counter()
 
     # ------------------------------------------------------------------------------ the log
-    def apply(
-        self, data: bytes, run: Run
-    ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
+    def apply(self, data: bytes, run: Run) -> EntryOutcome | None:
         done = super().apply(data, run)
         if self._check is not None:  # only now is the state that of a whole entry
             check, self._check = self._check, None

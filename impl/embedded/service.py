@@ -182,6 +182,18 @@ class ObjectService:
                 call.sent = True
                 replica.enqueue(call.request.command, None, call)
 
+    def query_locally(self, request: Request, done: Callback, deadline: int) -> None:
+        """Run a query on this replica's state, as soon as no slow work uses it."""
+
+        async def run_query() -> None:
+            self.answer(request, None, done)
+
+        def finish(failure: RequestError | None) -> None:
+            if failure is not None:
+                done(None, self.explain_failure(request.method.title, sent=False))
+
+        self.node.start_task(run_query(), finish, deadline - self.node.now)
+
     def answer(self, request: Request, answer: dict[str, Any] | None, done: Callback) -> None:
         """Pass on a command's answer; without one, run the query on the current state."""
         machine = self.machine

@@ -228,6 +228,8 @@ class RequestContext(Struct, eq=False):
 
     async def run_in_background(self, work: Callable[[], bytes]) -> bytes:
         result: bytes = await suspend(lambda task: self.service.aside(work, task.resume))
+        if self.node.slow_work.jobs:
+            await self.node.pause()
         return result
 
     def write(self, command: Command) -> Awaitable[Answer]:
@@ -235,7 +237,10 @@ class RequestContext(Struct, eq=False):
         return self.node.first.write(command, self.node.state.access.revision)
 
     def send_to_stream(self, answer: Answer) -> None:
-        self.client.send(encode_response({"result": self.service.with_header(answer)}) + b"\n")
+        self.client.send(self.encode_for_stream(answer))
+
+    def encode_for_stream(self, answer: Answer) -> bytes:
+        return encode_response({"result": self.service.with_header(answer)}) + b"\n"
 
     async def wait_for_read_budget(self) -> None:
         """Wait, in first-come order, for a turn that has time for a large read."""

@@ -28,6 +28,7 @@ from ..transactions import (
     Request,
     build_response,
     check_revision,
+    estimate_keys,
     key_span,
     leaf_operations,
     plan_request,
@@ -126,6 +127,8 @@ def try_fast_put(call: RequestContext) -> Put | None:
     """Return the request if :func:`handle_put` would only pass it to the first group."""
     node, request = call.node, parse_plain_put(call.body)
     if request is None or not (key := request.key) or not call.service.informed:
+        return None
+    if node.slow_work.jobs:
         return None
     state = node.first.machine.state
     directory = state.directory
@@ -231,10 +234,17 @@ async def handle_txn(call: RequestContext) -> Answer:
 
 
 async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMachine) -> Answer:
-    """Execute all reads at the present revision, in slices. Only this server executes them, so the
-    others would not pause with it, but elect another leader."""
-    keys, revision = machine.keys, machine.keys.revision
-    path, reads = plan_request(keys, txn, machine.earliest_revision(key_span(txn)), bool)
+    """Evaluate the comparisons, and execute all reads at the same revision, in slices."""
+    keys = machine.keys
+
+    def plan() -> tuple[int, list[bool], list[Request]]:
+        floor = machine.earliest_revision(key_span(txn))
+        return keys.revision, *plan_request(keys, txn, floor, bool)
+
+    is_one_read = not txn.compare and sum(1 for _ in leaf_operations(txn)) == 1
+    revision, path, reads = await call.node.compute(
+        0 if is_one_read else estimate_keys(keys, txn), plan
+    )
     answers: list[Answer] = []
     for read in reads:
         assert isinstance(read, Range)
@@ -350,9 +360,10 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
         asked,
         cursors,
         call.client,
-        call.send_to_stream,
+        call.encode_for_stream,
         check_permission,
         node.watch_budget,
+        node.slow_work,
         node.now,
     )
     if call.requires_leader:

@@ -18,20 +18,28 @@ __all__ = ["PIECE_BYTES", "encode_in_chunks", "response_size", "send_in_chunks"]
 
 PIECE_BYTES = 256 << 10
 """A response counts as large above this size."""
+SAMPLED_ITEMS, ITEM_BYTES = 1 << 15, 32
 
 _encode = msgspec.json.Encoder().encode
 
 
 def response_size(x: Any) -> int:
-    """Return the size of the keys and values in a response, as the store counts it."""
+    """Return the size of the keys and values in a response, as the store counts it. For a
+    long list it is an estimate from a sample."""
     kind = type(x)
     if kind is KeyValue:
         return len(x.key) + len(x.value) + VERSION_BYTES
     if kind is dict:
         return sum([response_size(v) for v in x.values() if type(v) is not int])
-    if kind is list and x and type(x[0]) is KeyValue:
-        return sum([len(kv.key) + len(kv.value) for kv in x]) + VERSION_BYTES * len(x)
-    return sum(map(response_size, x)) if kind is list else 0
+    if kind is not list or not x:
+        return 0
+    sample = x[:: 1 + len(x) // SAMPLED_ITEMS]
+    if type(x[0]) is KeyValue:
+        size = sum([len(kv.key) + len(kv.value) for kv in sample]) + VERSION_BYTES * len(sample)
+    else:
+        size = sum([len(y) if type(y) is bytes else response_size(y) for y in sample])
+        size += ITEM_BYTES * len(sample)
+    return size * len(x) // len(sample)
 
 
 def encode_in_chunks(x: Any) -> Iterator[bytes]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ..api import Answer, Delete, Int, Message, Range, parse_request
 from ..commands import Grant, Release, Renew, Revoke
 from ..errors import EtcdError, GrpcCode, RequestError
+from ..slow_work import sort_in_slices
 from .call import RequestContext, Route
 from .kv import check_quota, split_json_documents
 
@@ -37,18 +38,29 @@ async def grant(call: RequestContext) -> Answer:
     )
 
 
-async def attached_keys(call: RequestContext, lease: int) -> list[bytes]:
+async def list_attached_keys(
+    call: RequestContext, lease: int, access: type[Range | Delete]
+) -> list[bytes]:
+    """Return a lease's keys. **Errors** RequestError unless the user has this access to each."""
     await call.authenticate()
     replicas = list(call.node.replicas.values())
     for replica in replicas[1:]:
         await replica.read_barrier()
-    return sorted({key for r in replicas for key in r.machine.keys.leased.get(lease, ())})
+
+    def list_keys() -> list[bytes]:
+        keys = sort_in_slices({k for r in replicas for k in r.machine.keys.leased.get(lease, ())})
+        user, control = call.current_user(), call.node.state.access
+        for key in keys if control.enabled else ():
+            control.check_permission(user, access(key))
+        return keys
+
+    count = sum(len(r.machine.keys.leased.get(lease, ())) for r in replicas)
+    return await call.node.compute(count, list_keys)
 
 
 async def revoke(call: RequestContext) -> Answer:
     asked = parse_request(call.body, Revoke)
-    for key in await attached_keys(call, asked.id):
-        await call.authorise(Delete(key))
+    await list_attached_keys(call, asked.id, Delete)
     answer = await call.write(asked)
     for replica in list(call.node.replicas.values())[1:]:
         if asked.id in replica.machine.keys.leased:
@@ -67,9 +79,7 @@ async def keep_alive(call: RequestContext) -> None:
 async def time_to_live(call: RequestContext) -> Answer:
     asked = parse_request(call.body, LeaseRequest)
     await call.authenticate()
-    keys = await attached_keys(call, asked.id) if asked.keys else []
-    for key in keys:
-        await call.authorise(Range(key))
+    keys = await list_attached_keys(call, asked.id, Range) if asked.keys else []
     lease = call.node.state.leases.get(asked.id)
     if lease is None:
         return {"ID": asked.id, "TTL": -1}
@@ -81,7 +91,10 @@ async def time_to_live(call: RequestContext) -> Answer:
 
 async def list_leases(call: RequestContext) -> Answer:
     await call.authenticate()
-    return {"leases": [{"ID": name} for name in sorted(call.node.state.leases)]}
+    leases = call.node.state.leases
+    return await call.node.compute(
+        len(leases), lambda: {"leases": [{"ID": name} for name in sort_in_slices(leases)]}
+    )
 
 
 ROUTES: dict[str, Route] = {

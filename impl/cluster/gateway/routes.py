@@ -28,6 +28,8 @@ PATHS: dict[str, Route] = {
 
 LONG = (members.stream_backup, ranges.move, ranges.merge)
 LONG_MS = 600_000
+PROMPT = (members.status, health.report_liveness)
+"""These routes never wait, and read only numbers, so they are also served during slow work."""
 
 
 class Gateway:
@@ -93,9 +95,8 @@ class Gateway:
                 self.start_task(route, call, LONG_MS if route in LONG else limits.request_ms)
 
     def start_task(self, route: Route, call: RequestContext, within_ms: int) -> None:
-        self.node.start_task(
-            _run_with_retries(route, call), partial(self.finish_request, call), within_ms
-        )
+        steps, done = _run_with_retries(route, call), partial(self.finish_request, call)
+        self.node.start_task(steps, done, within_ms, uses_state=route not in PROMPT)
 
     def _count_request(self, address: str) -> int:
         if self._second != self.node.now // 1000:
@@ -104,7 +105,7 @@ class Gateway:
         return self._counts[address]
 
     def finish_request(self, call: RequestContext, result: Answer | RequestError | None) -> None:
-        if isinstance(result, dict) and len(result) > 1:
+        if isinstance(result, dict) and (len(result) > 1 or "header" not in result):
             if (size := large_responses.response_size(result)) > large_responses.PIECE_BYTES:
                 self.start_task(
                     partial(large_responses.send_in_chunks, result, size), call, LONG_MS

@@ -15,7 +15,7 @@ import logging
 import socket
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from queue import SimpleQueue
 from threading import Thread
@@ -76,6 +76,7 @@ class NodeHost(ABC):
         if (hints := self._hint_file.read()).disk == node.disk:
             node.witness.seen = hints.seen
             node.replay_logs(hints.committed)
+        node.slow_work.start_thread = self._start_slow_job
         self._hint_timer: asyncio.TimerHandle | None = None
         self._hints_changed, self._hint_writes = False, 0
         self._problems: list[Problem] = []
@@ -231,6 +232,14 @@ class NodeHost(ABC):
             self.wake()
         else:
             self._schedule_wakeup(self.node.due)
+
+    def _start_slow_job(self, job: Callable[[], None]) -> None:
+        Thread(target=self._run_slow_job, args=(job,), name="slow work", daemon=True).start()
+
+    def _run_slow_job(self, job: Callable[[], None]) -> None:
+        job()
+        with suppress(RuntimeError):  # the server has stopped, and its loop is closed
+            self.loop.call_soon_threadsafe(self.wake)
 
     def _save_hints(self) -> None:
         node, self._hint_timer = self.node, None

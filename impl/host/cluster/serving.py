@@ -8,6 +8,7 @@ import json
 import logging
 import signal
 import socket
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
@@ -34,6 +35,9 @@ __all__ = ["ServerLifecycle", "run"]
 log = logging.getLogger(__name__)
 
 BACKLOG = 1024
+SWITCH_S = 0.0002
+"""How long the first thread waits for the interpreter's lock while another computes. It waits
+several times for each request, so Python's 5 ms would delay heartbeats by seconds."""
 
 
 class JsonLogFormatter(logging.Formatter):
@@ -139,6 +143,7 @@ def run(config: Config, *, new: bool) -> None:
         )
     gc.freeze()
     gc.set_threshold(50_000)  # requests leave few cycles, and a collection stops everything
+    sys.setswitchinterval(SWITCH_S)
     serving = ServerLifecycle(config)
 
     async def main() -> None:

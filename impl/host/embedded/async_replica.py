@@ -260,7 +260,8 @@ class AsyncReplica(Generic[T]):
         if request.command is not None:
             raise InvalidClass(f"{request.method.title} is a command; read_stale takes a query")
         future: asyncio.Future[R] = self._create_future()
-        self._require_running().service.answer(request, None, partial(_resolve_future, future))
+        done = partial(_resolve_future, future)
+        self._require_running().service.query_locally(request, done, self._compute_deadline())
         return await future
 
     async def add_member(self, address: str) -> str:

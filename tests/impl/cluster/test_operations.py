@@ -297,7 +297,8 @@ def test_a_lease_does_not_expire_while_no_server_could_renew_it():
 
 
 def test_a_leader_announces_a_large_deletion_before_it_applies_it(monkeypatch):
-    monkeypatch.setattr(state_machine, "MANY_KEYS", 0)
+    monkeypatch.setattr(state_machine, "FEW_KEYS", 0)
+    monkeypatch.setattr(state_machine, "SLOW_KEYS", 0)
     world, sizes = started(), []
     leader = world.leader()
     world.call(leader, "kv/put", key=b"a")
