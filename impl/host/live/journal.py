@@ -53,6 +53,15 @@ class TimestampedLines(Struct, frozen=True):
     lines: tuple[str, ...] = ()
 
 
+def is_same_log(found: Line, head: Line) -> bool:
+    """Whether a file with the header ``found`` can be continued. An earlier version may have left
+    more actions unseen."""
+    unseen = found.get("unseen")
+    if isinstance(unseen, list) and all(name in unseen for name in head.get("unseen", ())):
+        return {**found, "unseen": None} == {**head, "unseen": None}
+    return found == head
+
+
 class Journal:
     """Writes the trace of a server; it is opened with the last stored step. ``clock`` is the time
     of the last line or the last received message, whichever is later.
@@ -84,7 +93,7 @@ class Journal:
         content, first = path.read_bytes(), msgspec.json.encode(head)
         whole = content[: content.rfind(b"\n") + 1]
         found = [self.parse_line(path, i, text) for i, text in enumerate(whole.splitlines(), 1)]
-        if found[0] != head if found else not first.startswith(content):
+        if not (is_same_log(found[0], head) if found else first.startswith(content)):
             raise IncompleteLog(f"{path}:1: this is a log of something else")
         last = max((line.get("at", 0) for line in found), default=0)
         if last < stored.before:

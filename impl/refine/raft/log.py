@@ -15,7 +15,7 @@ import msgspec
 
 from ....model_check.observed.logs.json_values import encode_value
 from ....spec.raft import replication as text
-from ...core import Receive, TimerExpired
+from ...core import Receive, SetTimer, TimerExpired
 from ...host.simulator.simulator import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
@@ -25,9 +25,9 @@ from .replication import ReplicationCluster
 
 __all__ = ["UNSEEN", "RaftLog"]
 
-UNSEEN = ("become_leader", "client_request", "advance_commit")
-"""The actions for which a server writes no line. In the specification, a leader's initial no-op is
-a client request."""
+UNSEEN = ("become_leader", "advance_commit")
+"""The actions for which a server writes no line. ``client_request`` must not be among them: an
+unseen one would explain any command in an entry."""
 
 SEEN_OF = ("term", "voted_for", "role", "commit")
 
@@ -55,6 +55,8 @@ class RaftLog:
         """Return the lines for one step, without timestamps."""
         lines = list(self.steps_of(x))
         if lines:
+            if lines[-1]["step"] == "client_request" and x.after.commit > x.before.commit:
+                lines.append({})  # a single server commits in an unseen step after the request
             lines[-1]["state"] = {**lines[-1].get("state", {}), **self.state_of(x)}
         return lines
 
@@ -67,6 +69,9 @@ class RaftLog:
         s = cluster.server[x.node]
         if x.given is not None and (x.crashed is None or x.crashed > 0):
             yield from self.given(x)
+            if self.has_won_election(x):  # in the specification, the no-op is a client request
+                no_op = {"s": encode_value(s), "v": encode_value(cluster.nothing)}
+                yield {"step": "client_request", "with": no_op}
             for e in sent_messages(x.effects, x.crashed):
                 m = cluster.message(Packet(x.node, e.to, e.message))
                 if isinstance(m, text.RequestVote | text.AppendEntries):
@@ -78,6 +83,12 @@ class RaftLog:
                     }
         if x.crashed is not None:
             yield {"step": "restart", "with": {"node": encode_value(s)}}
+
+    def has_won_election(self, x: Observed) -> bool:
+        """Whether a step made the server a leader. Its effects show that even after a crash."""
+        return x.before.role is not Role.LEADER and any(
+            isinstance(e, SetTimer) and e.timer is Timer.HEARTBEAT for e in x.effects
+        )
 
     def given(self, x: Observed) -> Iterator[dict[str, Any]]:
         """Yield the line for a step's input, if it has one."""

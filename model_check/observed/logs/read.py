@@ -74,7 +74,8 @@ class MergedLogs(msgspec.Struct):
 
 
 def read_logs(paths: Sequence[Path]) -> MergedLogs:
-    """Read and merge logs. The header must be the same in all files that have one.
+    """Read and merge logs. The header must be the same in all files that have one, except
+    that an action may be unseen if any of them lists it.
 
     **Errors** UsageError, with file and line.
     """
@@ -97,6 +98,8 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
     if not heads:
         raise UsageError(f"{paths[0]}: the log has no header line (with spec and sizes)")
     for head in heads[1:]:
+        if head.unseen is not None and heads[0].unseen is not None:
+            head.unseen = heads[0].unseen = list(dict.fromkeys(heads[0].unseen + head.unseen))
         if msgspec.structs.replace(head, place=heads[0].place) != heads[0]:
             raise UsageError(f"{head.place}: this header differs from the one at {heads[0].place}")
     lines.sort(key=lambda line: line.at)

@@ -10,10 +10,11 @@ from typing import Any
 import pytest
 
 from ballotproof.impl.host.live.disk import Disk, StepRecord, open_disk
-from ballotproof.impl.host.live.journal import IncompleteLog, Journal
+from ballotproof.impl.host.live.journal import IncompleteLog, Journal, TimestampedLines
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
 from ballotproof.impl.refine.raft.live import TERMS, LiveLog, TooManyTerms
+from ballotproof.model_check.observed.logs.read import read_logs
 
 
 class Plain:
@@ -131,6 +132,19 @@ def test_what_was_done_without_a_log_is_missing_in_it(tmp_path: Path) -> None:
     with pytest.raises(IncompleteLog, match="lacks what this server did"):
         Journal(tmp_path / "log", Plain(), stored.state.stamp)
     stored.close()
+
+
+def test_a_log_with_unseen_client_requests_is_continued_and_merged(tmp_path: Path) -> None:
+    """Earlier versions did not log a leader's no-op."""
+    head, old, new = LiveLog(3).head, tmp_path / "old", tmp_path / "new"
+    unseen = ["become_leader", "client_request", "advance_commit"]
+    old.write_text(json.dumps(head | {"unseen": unseen}) + "\n")
+    for path in (old, new):
+        Journal(path, LiveLog(3), TimestampedLines()).close()
+    assert read_logs([new]).head.unseen == ["become_leader", "advance_commit"]
+    assert set(read_logs([new, old]).head.unseen or ()) == set(unseen)
+    with pytest.raises(IncompleteLog, match="a log of something else"):
+        Journal(old, LiveLog(5), TimestampedLines())
 
 
 def test_a_log_has_an_end() -> None:

@@ -257,21 +257,6 @@ def other_command(line: Line, name: str) -> Line | None:
     return {**line, "state": {**line["state"], "network": {"has": [{**message, "entry": entry}]}}}
 
 
-def place_of_entry(line: Line) -> tuple[str, int]:
-    (message,) = line["state"]["network"]["has"]
-    return message["entry"]["term"], message["prev_index"]
-
-
-def with_few_values(logs: Sequence[Path]) -> None:
-    """A refusal tries every value in each unseen step. Those that no line names are all alike, so
-    one of them stays."""
-    texts, value = [log.read_text() for log in logs], re.compile(r'"v\d+"')
-    names = {x: f'"v{n}"' for n, x in enumerate(sorted(set(value.findall("".join(texts)))), 1)}
-    for log, text in zip(logs, texts, strict=True):
-        renamed = value.sub(lambda found: names[found[0]], text)
-        log.write_text(re.sub(r'"Value":\d+', f'"Value":{len(names) + 1}', renamed))
-
-
 def altered_logs_are_refused(logs: Sequence[Path]) -> None:
     """With any one of these lines altered the logs are refused, and that line is named. What came
     later is left out: the clock of the lines is one of all servers."""
@@ -284,16 +269,12 @@ def altered_logs_are_refused(logs: Sequence[Path]) -> None:
             if (altered := change(json.loads(line), log.stem)) is not None
         ]
         found.sort(key=lambda x: int(x[2]["at"]))
-        if change is other_command:  # an unseen request could explain the first copy of an entry
-            places = [place_of_entry(altered) for _, _, altered in found]
-            found = [x for i, x in enumerate(found) if places[i] in places[:i]]
         assert found, change.__name__
         log, n, altered = found[0]
         for other, lines in whole.items():
             before = [x for x in lines if json.loads(x).get("at", 0) < altered["at"]]
             before += [json.dumps(altered)] * (other == log)
             other.write_text("".join(f"{line}\n" for line in before))
-        with_few_values(logs)
         code, output = conform(*logs)
         assert code == 12, f"{change.__name__}: {output}"
         assert f"{log}:{n + 1}: this cannot be explained" in output

@@ -285,6 +285,22 @@ def raft_log(seed: int) -> RaftLog:
     return log
 
 
+@pytest.mark.parametrize("copy_of", ["the no-op", "a command"])
+def test_a_wrong_command_in_the_first_copy_of_an_entry(tmp_path: Path, copy_of: str) -> None:
+    lines = msgspec.json.decode(msgspec.json.encode(raft_log(0).lines))
+    place, entry = next(
+        (i, entry)
+        for i, x in enumerate(lines)
+        if x.get("step") == "append_entries"
+        and (entry := x["state"]["network"]["has"][0]["entry"])
+        and (entry["value"] == "v1") == (copy_of == "the no-op")
+    )
+    entry["value"] = "v1" if entry["value"] != "v1" else "v2"
+    code, output = told(tmp_path, *lines[: place + 1])
+    assert code == 12
+    assert f"trace.ndjson:{place + 1}: this cannot be explained" in output
+
+
 @pytest.mark.parametrize("seed", range(4))
 def test_logs_of_raft(tmp_path: Path, seed: int) -> None:
     """Those of simulated runs are explained; a commit that a server did not tell is noticed at its
