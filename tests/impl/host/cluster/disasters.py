@@ -5,10 +5,8 @@ a majority is lost, and either returns or is restored from the survivor. The cli
 be linearizable through all of it. There are no traces, which a restore would interrupt.
 """
 
-import os
 import resource
 import shutil
-import signal
 import time
 from contextlib import ExitStack, suppress
 from functools import partial
@@ -29,7 +27,10 @@ PATIENCE_S = 60
 
 def is_stopped(pid):
     """Whether all threads have stopped, so that no file changes any more (proc_pid_stat(5))."""
-    return all(") T " in x.read_text() for x in Path(f"/proc/{pid}/task").glob("*/stat"))
+    try:
+        return all(") T " in x.read_text() for x in Path(f"/proc/{pid}/task").glob("*/stat"))
+    except (FileNotFoundError, ProcessLookupError):  # a thread has just ended
+        return False
 
 
 class DisasterRun(Run):
@@ -48,7 +49,8 @@ class DisasterRun(Run):
 
     def fill_disk(self, n, mend):
         """From now on each write of the process to a file fails."""
-        resource.prlimit(self.processes[n].pid, resource.RLIMIT_FSIZE, (0, 0))
+        with suppress(ProcessLookupError):  # as in send_signal
+            resource.prlimit(self.processes[n].pid, resource.RLIMIT_FSIZE, (0, 0))
         mend.callback(self.processes[n].join, 1.0)
 
     def inject_faults(self):
@@ -65,10 +67,6 @@ class DisasterRun(Run):
     def wait_until_ready(self, servers):
         for n in servers:
             eventually(partial(self.client(n, 2).ask, "/readyz"), PATIENCE_S)
-
-    def pause(self, n, mend):
-        os.kill(self.processes[n].pid, signal.SIGSTOP)
-        mend.callback(os.kill, self.processes[n].pid, signal.SIGCONT)
 
     # --------------------------------------------------------------------------- older copy
     def restore_older_copy(self):

@@ -8,6 +8,7 @@ jumps. The seed decides the faults, not the timing.
 
 import ctypes
 import errno
+import faulthandler
 import multiprocessing
 import os
 import signal
@@ -21,12 +22,13 @@ from contextlib import ExitStack, suppress
 from random import Random
 
 from ballotproof.cluster_commands import read_config
+from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.host.cluster import disk, node_host, peers, server, serving
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.storage.failures import DiskFull, StorageFailure
 from ballotproof.impl.host.storage.store import Store
 from ballotproof.impl.host.transport.address import Address
-from ballotproof.impl.refine.cluster.workload import REGISTERS, ConsistencyViolation
+from ballotproof.impl.refine.cluster.workload import REGISTERS
 from benchmarks.servers import Ours
 from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import ip
@@ -51,12 +53,25 @@ TOLD = (
     "answer", "skip",
 )  # fmt: skip
 CLONE_NEWNET, FULL, OUTDATED = 0x40000000, 28, 29
+EXITS = {"kills": (-signal.SIGKILL,), "stops": (0, -signal.SIGTERM), "full disks": (FULL,)}
+LAST_LINES = 15
 FORKS = multiprocessing.get_context("forkserver")  # so that a start costs no imports
+
+
+class UnexpectedExit(Exception):
+    """A server has ended in a way that no injected fault explains."""
+
+
+def describe_exit(code, log):
+    how = f"was killed by {signal.Signals(-code).name}" if code < 0 else f"exited with {code}"
+    last = log.read_text(errors="replace").splitlines()[-LAST_LINES:]
+    return "\n  ".join([f"the server of {log.name} {how}; its last output:", *last])
 
 
 def serve(namespace, file, log, new, crowd):
     """A server whose clocks jump with each byte that is appended to a file."""
     os.dup2(os.open(log, os.O_WRONLY | os.O_CREAT | os.O_APPEND), 2)
+    faulthandler.enable()
     if ctypes.CDLL(None).setns(os.open(f"/run/netns/{namespace}", os.O_RDONLY), CLONE_NEWNET):
         raise OSError(f"cannot enter {namespace}")
     steady, day, jumps = server.now_ms, time.time, os.open(file.with_suffix(".jumps"), os.O_CREAT)
@@ -66,6 +81,7 @@ def serve(namespace, file, log, new, crowd):
     quick_handshakes(setattr)
     if read_config(file).trace is None:
         write_all_snapshots_in_background(file.with_name("snapshots"))
+        StateMachine.may_be_slow = lambda machine, _: machine.index % 5 == 0
     try:
         serving.run(read_config(file), new=new)
     except DiskFull:
@@ -105,6 +121,7 @@ class Run(Ours):
         self.network, self.chance, self.counts = network, Random(seed), Counter()
         self.crowd = node_host.CROWD if seed % 4 < 2 else 1  # else few clients never see the thread
         self.clients = Clients(self, seed)
+        self.expected_exits, self.unexpected_exits = {}, []
 
     def start(self, n, *options):
         arguments = self.network.names[n], self.files[n], self.log(n), bool(options), self.crowd
@@ -113,11 +130,28 @@ class Run(Ours):
 
     def kill(self, n):
         process = self.processes.pop(n)
+        has_ended = not process.is_alive()
         process.kill()
         process.join()
         self.counts["ends on a full disk"] += process.exitcode == FULL
-        if process.exitcode not in (0, FULL, -signal.SIGKILL, -signal.SIGTERM):
-            self.counts["unexpected ends"] += 1
+        expected = self.expected_exits.pop(n, ())
+        if process.exitcode not in expected and (has_ended or process.exitcode != -signal.SIGKILL):
+            self.unexpected_exits.append(describe_exit(process.exitcode, self.log(n)))
+
+    def send_signal(self, n, number):
+        """A server that is gone is reported at the end of the run, with its exit status."""
+        with suppress(ProcessLookupError):
+            os.kill(self.processes[n].pid, number)
+
+    def pause(self, n, mend):
+        self.send_signal(n, signal.SIGSTOP)
+        mend.callback(self.send_signal, n, signal.SIGCONT)
+
+    def __exit__(self, *raised):
+        """An unexpected exit explains whatever else has gone wrong, so it is reported instead."""
+        super().__exit__(*raised)
+        if self.unexpected_exits:
+            raise UnexpectedExit("\n".join(self.unexpected_exits))
 
     def operate(self, chance):
         key = chance.choice(REGISTERS).encode()
@@ -130,7 +164,9 @@ class Run(Ours):
         kind = self.chance.choice(self.kinds)
         process, others = self.processes[n], [k for k in range(3) if k != n]
         self.counts[kind] += 1
-        if kind in ("kills", "stops", "full disks"):
+        if kind in EXITS:
+            if process.is_alive():
+                self.expected_exits[n] = EXITS[kind]
             mend.callback(self.start, n)
             mend.callback(self.kill, n)
         if kind == "kills":
@@ -138,8 +174,7 @@ class Run(Ours):
         elif kind == "stops":
             process.terminate()
         elif kind == "pauses":
-            os.kill(process.pid, signal.SIGSTOP)
-            mend.callback(os.kill, process.pid, signal.SIGCONT)
+            self.pause(n, mend)
         elif kind == "cuts":  # packets go to a card that there is not
             for k in self.chance.sample(others, self.chance.choice((1, 2, 2))):
                 table = "-n", self.network.names[n], "neighbour"
@@ -191,8 +226,6 @@ class Run(Ours):
             for client in clients:
                 client.result()
             self.counts += self.clients.judged(range(3))
-        if self.counts["unexpected ends"]:
-            raise ConsistencyViolation("a server has ended with an error")
         return self.counts + Counter(self.count_steps())
 
     def count_steps(self):

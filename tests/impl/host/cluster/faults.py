@@ -22,11 +22,12 @@ from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.refine.cluster.traces import Nonconforming
 from ballotproof.impl.refine.cluster.workload import ConsistencyViolation
 from tests.impl.host.cluster.disasters import DisasterRun
-from tests.impl.host.cluster.fault_run import FORKS, Run
+from tests.impl.host.cluster.fault_run import FORKS, Run, UnexpectedExit
 from tests.impl.host.live.network import Network, ip
 from tests.impl.host.quick import quick_handshakes
 
 MODULE = "tests.impl.host.cluster.faults"
+FAILURES = ConsistencyViolation, Nonconforming, TimeoutError, RequestFailed, UnexpectedExit
 
 
 def runs(names, seeds, disasters):
@@ -41,7 +42,7 @@ def runs(names, seeds, disasters):
         try:
             counts = (DisasterRun if disasters else Run)(folder, network, seed).judged()
             shutil.rmtree(folder)
-        except (ConsistencyViolation, Nonconforming, TimeoutError, RequestFailed) as error:
+        except FAILURES as error:
             counts = {"wrong": 1}
             print(f"run {seed}, in {folder}: {error}", file=sys.stderr)
         print(json.dumps(counts), flush=True)
