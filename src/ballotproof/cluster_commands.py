@@ -231,6 +231,22 @@ def status(client: Client) -> None:
 
 
 @cluster.command()
+@click.option(
+    "--cluster", "all_members", is_flag=True, help="Ask all members, not only each --url."
+)
+@pass_client
+def health(client: Client, all_members: bool) -> int:
+    """Check each server; exit code 1 if one fails requests."""
+    from .impl.host.cluster import admin
+
+    code = 0
+    for is_healthy, line in admin.check_health(client, all_members=all_members):
+        click.echo(line)
+        code = code if is_healthy else 1
+    return code
+
+
+@cluster.command()
 @KEY
 @click.argument("value")
 @pass_client

@@ -16,10 +16,11 @@ from ...cluster.errors import EtcdError
 from ...cluster.spans import ALL, format_key
 from ...cluster.state_machine import StateMachine
 from ..storage.system import explain_unsupported_platform, sync_directory
-from .client import Client, RequestFailed
+from .client import UNKNOWN_OUTCOME, Client, RequestFailed
 from .config import Misconfigured
 
 __all__ = [
+    "check_health",
     "compact",
     "delete",
     "describe_backup",
@@ -45,7 +46,7 @@ def format_status(client: Client) -> str:
     for member in _list_members(client):
         urls = member.get("clientURLs", [])
         try:
-            said = _ask_status(client, urls)
+            said = _ask_one_server(client, urls, "maintenance/status")
         except RequestFailed:
             found = ["unreachable" if urls else "not started", "", ""]
         else:
@@ -55,6 +56,26 @@ def format_status(client: Client) -> str:
             problems += [f"{member['name']}: {text}" for text in said.get("errors", ())]
         rows.append([member["name"], "".join(urls), *found])
     return "\n".join([_format_table(rows), *problems])
+
+
+def check_health(client: Client, *, all_members: bool) -> Iterator[tuple[bool, str]]:
+    """Ask each of the client's URLs, or each member, for ``/health``. Yield whether the server is
+    healthy, and a line that says so."""
+    servers = [(url, [url]) for url in client.urls]
+    if all_members:
+        members = client.ask("cluster/member/list")["members"]
+        urls = [x.get("clientURLs", []) for x in members]
+        servers = [("".join(at) or x["name"], at) for x, at in zip(members, urls, strict=True)]
+    for name, at in servers:
+        try:
+            if not at:
+                raise RequestFailed("it has never started")
+            problems = _ask_one_server(client, at, "/health").get("problems", [])
+        except RequestFailed as error:
+            why = str(error).removesuffix(UNKNOWN_OUTCOME).partition(f"{name}: ")
+            yield False, f"{name} is unhealthy: {why[2] or why[0]}"
+        else:
+            yield True, f"{name} is healthy" + "".join(f", but {x['message']}" for x in problems)
 
 
 def _list_members(client: Client) -> list[dict[str, Any]]:
@@ -68,15 +89,15 @@ def _list_members(client: Client) -> list[dict[str, Any]]:
     members: list[dict[str, Any]] = []
     for url in client.urls:
         with suppress(RequestFailed):
-            number = _ask_status(client, [url])["header"]["member_id"]
+            number = _ask_one_server(client, [url], "maintenance/status")["header"]["member_id"]
             members.append({"ID": number, "name": f"s{number}", "clientURLs": [url]})
     return members
 
 
-def _ask_status(client: Client, urls: list[str]) -> dict[str, Any]:
+def _ask_one_server(client: Client, urls: list[str], path: str) -> dict[str, Any]:
     one = copy(client)
     one.urls, one.timeout_s, one.probes = urls, STATUS_S, False
-    return one.ask("maintenance/status")
+    return one.ask(path)
 
 
 def format_ranges(answer: dict[str, Any]) -> str:

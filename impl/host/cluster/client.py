@@ -17,13 +17,14 @@ import msgspec
 from ..transport.address import parse_host
 from .config import Misconfigured
 
-__all__ = ["Client", "RequestFailed"]
+__all__ = ["UNKNOWN_OUTCOME", "Client", "RequestFailed"]
 
 CONNECT_S = 5.0
 PROBE_S = (2.0, 15.0)
 """How long each server gets to report its status: at first, and again if none has."""
 READ_S = 15.0
 """How long a read waits for a server's answer before it asks the next."""
+UNKNOWN_OUTCOME = "; it may have been done"
 READS = ("kv/range", "cluster/member/list", "ranges/list", "auth/authenticate")
 
 
@@ -102,9 +103,7 @@ class Client:
                         yield said.get("result", said)
             except (OSError, ValueError, http.client.HTTPException) as error:
                 text = f"no answer from {connection.host}:{connection.port} ({error})"
-                raise RequestFailed(
-                    text + "; it may have been done" * (path not in READS)
-                ) from None
+                raise RequestFailed(text + UNKNOWN_OUTCOME * (path not in READS)) from None
 
     def connect(self) -> http.client.HTTPConnection:
         """Connect to the best server. **Errors** RequestFailed, Misconfigured."""

@@ -34,13 +34,13 @@ def cluster(tmp_path, monkeypatch):
         yield running
 
 
-def follow(cluster, title):
+def follow(cluster, title, backup="rescue.backup"):
     """Run the commands under a heading, and return what they print. Servers run on a thread, and
     the spare server's address stands in for the one on the page."""
     section = RUNBOOKS.partition(f"### {title}\n")[2].partition("\n#")[0]
     script = "".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
     script = script.replace("127.0.0.1:2386", str(cluster.addresses[3][1]))
-    printed = ""
+    script, printed = script.replace("rescue.backup", backup), ""
     for line in script.splitlines():
         match shlex.split(line, comments=True):
             case ["ballotproof", "serve", "--config", file, *options]:
@@ -104,9 +104,13 @@ def test_a_lost_majority_is_restored(cluster, source):
         assert "has no leader" in get(cluster, 0, "/")
         refusal = CliRunner().invoke(main, "cluster backup b --data ballotproof-cluster/s1")
         assert (refusal.exit_code, "another process" in refusal.output) == (1, True)
+        health = CliRunner().invoke(main, "cluster health")
+        assert (health.exit_code, health.output.count(" is unhealthy: ")) == (1, 3)
+        assert "unhealthy: group 0 has no leader" in health.output
         printed = follow(cluster, f"Back up {source}")
         assert re.search(r"s1 .* follower[^$]*s3 .* unreachable[^$]*no leader[^$]*\nred\n", printed)
         cluster.kill(0)
+        follow(cluster, "Back up a data folder")  # one runbook does not block the other
     else:
         files = {x: x.read_bytes() for x in cluster.config(0).data.iterdir()}
         printed = follow(cluster, f"Back up {source}")
@@ -115,8 +119,10 @@ def test_a_lost_majority_is_restored(cluster, source):
         assert CliRunner().invoke(main, both).exit_code == 0
         assert re.search(r" 0 +\d+ +2 +1 +0 ", CliRunner().invoke(main, "cluster inspect b").output)
     assert "no leader confirmed this backup" in printed
-    assert re.search(r" 0 +\d+ +2 +1 +0 ", follow(cluster, "Restore a backup"))
-    assert read_colour(cluster, 2) == "cmVk"
+    backup = "rescue.backup" if source == "a survivor" else "offline.backup"
+    assert re.search(r" 0 +\d+ +2 +1 +0 ", follow(cluster, "Restore a backup", backup))
+    assert [read_colour(cluster, n) for n in range(3)] == ["cmVk"] * 3
+    eventually(lambda: CliRunner().invoke(main, "cluster health --cluster").exit_code == 0)
     assert cluster.client(1).ask("kv/put", key=b"a")["header"]["revision"] == "1000000003"
 
 
