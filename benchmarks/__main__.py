@@ -65,6 +65,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--examples", type=Path, metavar="FOLDER", help="of tlaplus/Examples")
     parser.add_argument("--checkouts", type=Path, metavar="FOLDER", help="of real models")
     parser.add_argument("--tlc-class-path", metavar="JARS", help="of a current TLC, for those")
+    parser.add_argument("--duoai", type=Path, metavar="FOLDER", help="a built checkout of it")
     parser.add_argument("--write", action="store_true", help=f"update {TABLE.name} of the docs")
     given = parser.parse_args(arguments)
     unknown = [x for x in given.row if x not in ROWS]
@@ -80,6 +81,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             given.examples,
             given.checkouts,
             given.tlc_class_path,
+            given.duoai,
         )
         for name in given.row or ROWS:
             start_s = time.monotonic()

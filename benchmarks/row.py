@@ -22,6 +22,7 @@ class Settings:
     examples: Path | None = None
     checkouts: Path | None = None
     tlc_class_path: str | None = None
+    duoai: Path | None = None
 
 
 @dataclass(frozen=True)

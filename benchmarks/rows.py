@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from . import (
     cycles,
     histories,
+    inference,
     others,
     playground,
     programs,
@@ -338,6 +339,8 @@ ROWS: dict[str, Callable[[Settings], list[Row]]] = {
     "prove-raft": proof_rows.raft,
     "second-opinions": proof_rows.second_opinions,
     "certificates": proof_rows.certificates,
+    "inference": inference.all_groups,
+    "duoai": inference.beside_duoai,
     "bounded": proof_rows.bounded,
     "ci": variants.unchanged_project,
     "compare": variants.compared,

@@ -261,6 +261,7 @@ class _Run:
             if not self.add_instance_with_counterexample(search, result):
                 reason = "the lemmas are inductive on all instances that were tried"
                 if any(r.status is ProofStatus.UNSUPPORTED for r in result.unproved):
+                    reason = "small instances are safe, but a proof for every size cannot be stated"
                     break
                 if not self.prove(source, self.settings).unproved:
                     break
@@ -336,14 +337,19 @@ class _Run:
     def give_up(self, reason: str) -> Inference:
         """Return the prover's last result, or the lemmas so far if the search has gone on since."""
         search, obstacle = self.search, None
-        if search is not None and search.obstacle is not None:
-            claim, step = str(search.obstacle.claim).strip("/"), search.obstacle.step
-            name = claim if step is None else f"{step.action.name}/{claim}"
-            obstacle = Obstacle(claim, name, *replay_counterexample(search.obstacle))
-        elif self.last is not None and self.last[1].witnesses.broken is None:
+        is_searching = search is not None and search.obstacle is not None
+        if not is_searching and self.last is not None and self.last[1].witnesses.broken is None:
             source, result = self.last
             return self.finish(source, result, reason if result.unproved else "")
         source = ProofSource(self.start) if search is None else self.write_lemmas(search)
+        if search is not None and is_searching and (cti := search.find_last_counterexample()):
+            ordered = sorted(search.lemmas, key=lambda x: x.cost)
+            names: dict[Claim, str] = {
+                x: y.name for x, y in zip(ordered, source.lemmas, strict=True)
+            }
+            claim = names.get(cti.claim) or str(cti.claim).strip("/")
+            name = claim if cti.step is None else f"{cti.step.action.name}/{claim}"
+            obstacle = Obstacle(claim, name, *replay_counterexample(cti))
         found = VacuityWitnesses(instances=tuple(m.name for m in self.start.proof.instances))
         return self.finish(source, self.unproved_result(found), reason, obstacle)
 

@@ -33,11 +33,12 @@ __all__ = ["InferenceAnswer", "Inferrer", "StartingProofs", "format_inference"]
 class StartingProofs:
     """Looks up the proofs of a target, and makes one for each protocol if the target has none.
 
-    With ``auto``, every proof may gain lemmas; otherwise only those made here, for a file.
+    With ``auto``, every proof may gain lemmas; otherwise only those made here, for a file, and
+    that of a TLA+ module unless only some obligations are ``selected``.
     """
 
-    def __init__(self, lookup: Lookup, *, auto: bool) -> None:
-        self._lookup, self._auto = lookup, auto
+    def __init__(self, lookup: Lookup, *, auto: bool, selected: bool = False) -> None:
+        self._lookup, self._auto, self._selected = lookup, auto, selected
         self._starts: dict[int, StartingProof] = {}
 
     def __call__(self, target: str) -> list[FoundProof]:
@@ -51,7 +52,7 @@ class StartingProofs:
                 with suppress(UsageError):
                     return self._for_protocols(target)
             raise
-        if self._auto:
+        if self._auto or (is_tla(target) and not self._selected):
             self._starts |= {id(f.proof): StartingProof.given(f.proof) for f in found}
         return found
 
@@ -183,7 +184,9 @@ def format_inference(made: Inference, paint: Colouriser) -> Iterator[str]:
         yield paint("open", f"  inference stopped: {made.reason}")
     if (obstacle := made.obstacle) is not None:
         yield f"  a counterexample to induction for {obstacle.claim}, in `{obstacle.model.name}`:"
-        yield from obstacle.behaviour.text(paint)
+        first, *rest = obstacle.behaviour.text(paint)
+        is_initial = obstacle.obligation.startswith("init/")
+        yield from (first if is_initial else first.replace("initial state", "first state"), *rest)
         yield "  If its first state is unreachable, say why in an invariant or a ghost field."
 
 

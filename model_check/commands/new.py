@@ -101,6 +101,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
             f"{module}.py and test_{module}.py are written. {own} is a small protocol of your own; "
             f"to begin with Raft or Paxos, add --base raft.\n\n"
             f"  ballotproof check {module}.py      explore it\n"
+            f"  ballotproof prove {module}.py      every size\n"
             f"  pytest test_{module}.py            the same as a test"
         )
         return 0
@@ -129,6 +130,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         f"  ballotproof check {module}.py      explore it\n"
         f"  ballotproof compare {module}.py    how it differs from {protocol.__name__}\n"
         f"  ballotproof sweep {module}.py      look for deep bugs, for a minute\n"
+        f"  ballotproof prove {module}.py      every size\n"
         f"  pytest test_{module}.py            the same as a test"
     )
     if others:

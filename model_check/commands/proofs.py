@@ -169,9 +169,8 @@ def prove(**given: Any) -> int:
     A TARGET is a module or folder of proofs, a protocol class, or a file with or without ::Class.
     The default is all shipped proofs that are not slow.
 
-    A TLA+ module is imported, and its invariants must be inductive together, unless --auto adds
-    lemmas. The verdict names what the import fixes or leaves out, and is inconclusive (14) if that
-    includes a property.
+    A TLA+ module is imported, and lemmas for its invariants are inferred. The verdict names what
+    the import fixes or leaves out, and is inconclusive (14) if that includes a property.
 
     With --json, the output is one document, with the status of each obligation and every behaviour
     as an ITF trace.

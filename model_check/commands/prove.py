@@ -47,7 +47,9 @@ def run_prove(options: ProveOptions) -> int:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 
         invalidate_certificates(Path(options.certify), options.targets)
-    starts = StartingProofs(lookup_with_import(options), auto=options.auto)
+    starts = StartingProofs(
+        lookup_with_import(options), auto=options.auto, selected=bool(options.cells)
+    )
     found, slow = selected_proofs(options.targets, slow=options.every_model, lookup=starts)
     inferrer = Inferrer(starts, options, found)
     if options.solver == "both" and cvc5_version() is None:
@@ -228,7 +230,7 @@ def format_proof_report(
     if inference is None or p.unproved or options.details:
         yield from ("", *format_obligation_matrix(p, paint), "")
     yield from format_statistics(p)
-    yield from format_open_obligations(p, paint)
+    yield from format_open_obligations(p, paint, is_inferred=inference is not None)
     if options.details:
         yield ""
         yield from format_obligation_details(p.results.values())
@@ -259,12 +261,8 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
             what = paint("open", "in part: the selected proof obligations are proved")
         case _:
             what = paint("open", f"open: {count(len(p.unproved), 'proof obligation')} not proved")
-    goals = (
-        f"{done} of {count(len(p.results), 'proof obligation')}"
-        if p.results
-        else "nothing was checked"
-    )
-    said = f"{one.identity} of {of}: {what}; {goals}, {format_duration(p.seconds)}"
+    goals = f"{done} of {count(len(p.results), 'proof obligation')}, " if p.results else ""
+    said = f"{one.identity} of {of}: {what}; {goals}{format_duration(p.seconds)}"
     if p.scope is not None and p.scope.left_out:
         apart = ", ".join(f"{name} ({kind})" for name, kind in p.scope.left_out.items())
         said += f"; not proved: {apart}"
@@ -465,22 +463,38 @@ def format_seed_stability(results: Sequence[ObligationResult]) -> Iterator[str]:
             yield f"    {r.name}: {r.stable[0]} of {r.stable[1]} times ({r.strategy})"
 
 
-def format_open_obligations(p: ProofResult, paint: Colouriser) -> Iterator[str]:
+def format_open_obligations(
+    p: ProofResult, paint: Colouriser, *, is_inferred: bool
+) -> Iterator[str]:
     """Explain why proof obligations are open."""
     if not p.unproved:
         return
     yield ""
+    asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
+    refused: dict[str, list[str]] = {}
     for r in p.unproved:
+        if r.status is ProofStatus.UNSUPPORTED:
+            refused.setdefault(r.reason, []).append(r.name)
+    # An inferred lemma has no file, and only repeats a formula of the protocol.
+    for reason in [x for x in refused if not x.startswith("<")] or refused:
+        first, *others = refused[reason]
+        yield f"  {paint('open', first)}{f' and {len(others)} more' * bool(others)}: {reason}"
+    for r in asked:
         yield f"  {paint('open', r.name)}: {r.reason}"
-    if all(r.name.partition("/")[2] in p.conditions.premises for r in p.unproved):
+    if not asked:
+        return
+    if all(r.name.partition("/")[2] in p.conditions.premises for r in asked):
         yield "  The ranking may be wrong, a lemma may be missing, or the property may be false;"
         yield "  `ballotproof check` looks for a counterexample in a model with this fairness."
-        return
-    if all(r.reason.startswith(NOT_INDUCTIVE) for r in p.unproved):
+    elif is_inferred:
+        yield "  State the missing fact as an invariant or a ghost field, and run this again."
+    elif all(r.reason.startswith(NOT_INDUCTIVE) for r in asked):
         yield "  A lemma may be missing; `--auto` looks for one."
-        return
-    yield "  An open proof obligation is neither proved nor refuted."
-    yield "  `prove --bounded` looks for a counterexample to induction, and `--auto` for lemmas."
+    else:
+        yield "  An open proof obligation is neither proved nor refuted."
+        yield (
+            "  `prove --bounded` looks for a counterexample to induction, and `--auto` for lemmas."
+        )
 
 
 def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[str]:

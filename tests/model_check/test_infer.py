@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import shutil
+import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
@@ -13,8 +15,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 import ballotproof
+from ballotproof.model_check import infer
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.frontend.discover import find_models, shipped_models
+from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.induction.finite_instance import fastest_solver
+from ballotproof.model_check.induction.inference import search as search_module
+from ballotproof.model_check.induction.inference.bounds import first_bounds
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.induction.inference.starting_proof import starting_proof
 from ballotproof.model_check.induction.prover import ProverSettings
@@ -26,7 +32,6 @@ from ballotproof.spec.lang import (
     SetNetwork,
     Sort,
     SubsetOf,
-    Violated,
     action,
     fill,
     invariant,
@@ -34,8 +39,7 @@ from ballotproof.spec.lang import (
     step_invariant,
 )
 from ballotproof.spec.lang.errors import UsageError
-from ballotproof.spec.lang.protocol import methods_of
-from benchmarks.inference import targets
+from benchmarks.inference import safety_bugs, targets
 
 CASES = Path(__file__).parent / "induction" / "inference" / "cases"
 VARIANTS = Path(__file__).parents[2] / "benchmarks" / "inference_variants.py"
@@ -52,7 +56,14 @@ def answer_of(run: Result) -> Any:
 
 @pytest.mark.parametrize(
     "name",
-    ["permissions.py", "highest.py", "counted_majority.py", "constant_map.py", "Baton.tla"],
+    [
+        "permissions.py",
+        "highest.py",
+        "counted_majority.py",
+        "counted_messages.py",
+        "constant_map.py",
+        "Baton.tla",
+    ],
 )
 def test_is_proved_validated_and_certified(name: str, tmp_path: Path) -> None:
     run = prove(CASES / name, "--auto", "--json", "--certify", tmp_path / "certificates")
@@ -93,7 +104,9 @@ def test_a_violation_in_a_larger_instance_is_found_and_replays(tmp_path: Path) -
     (tmp_path / "bug.itf.json").write_text(json.dumps(trace))
     replayed = CliRunner().invoke(main, ["replay", str(tmp_path / "bug.itf.json")])
     assert replayed.exit_code == 12
-    assert "Node=4, Value=2" in prove(CASES / "two_suffice.py").output
+    said = prove(CASES / "two_suffice.py").output
+    assert "Node=4, Value=2" in said
+    assert "nothing was checked" not in said
 
 
 PARITY = """
@@ -144,6 +157,104 @@ def test_a_stopped_search_shows_its_lemmas_and_a_counterexample_to_induction(
     assert "but not proved" in run.output
     assert "a counterexample to induction for one_per_epoch" in run.output
     assert len(answer_of(prove(CASES / "epochs.py", "--json"))["inference"]["cti"]["states"]) == 2
+
+
+def test_a_counterexample_to_induction_has_distinct_quorums(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The search's first one here has equal quorums, which a constant could not name in a model."""
+
+    def stop(*_: object) -> bool:
+        raise TimeoutError
+
+    monkeypatch.setattr(LemmaSearch, "_exclude", stop)
+    monkeypatch.setattr(search_module, "GRACE_S", 600)
+    monkeypatch.setattr(infer, "first_bounds", lambda x: first_bounds(x)[:1])
+    run = prove(VARIANTS.parent / "inference_suite" / "vertical_paxos.py", "--json")
+    assert run.exit_code == 14, run.output
+    assert len(answer_of(run)["inference"]["cti"]["states"]) == 2
+
+
+PIGEONS = """
+from itertools import combinations
+from ballotproof.model_check.backends.z3.circuit import Circuit
+from ballotproof.model_check.backends.z3.solver import SolverName, create_solver
+import signal, sys
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+circuit = Circuit()
+holes = [[circuit.new_input() for _ in range(20)] for _ in range(21)]
+solver = create_solver(circuit, SolverName(sys.argv[1]))
+solver.add_clauses(holes)
+solver.add_clauses([x ^ 1, y ^ 1] for p, q in combinations(holes, 2) for x, y in zip(p, q))
+try:
+    print("solving", flush=True)
+    solver.solve()
+except KeyboardInterrupt:
+    sys.exit(130)
+"""
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="sends a POSIX signal")
+@pytest.mark.parametrize("solver", sorted({"z3", fastest_solver().value}))
+def test_ctrl_c_inside_a_solver_is_an_interruption(solver: str) -> None:
+    command = [sys.executable, "-c", PIGEONS, solver]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as child:
+        try:
+            assert child.stdout is not None
+            assert child.stdout.readline() == "solving\n"
+            time.sleep(0.3)  # usually long enough to be inside; any moment must do
+            child.send_signal(signal.SIGINT)
+            assert child.wait(120) == 130
+        finally:
+            child.kill()
+
+
+def test_what_has_no_first_order_form_is_reported_once(tmp_path: Path) -> None:
+    text = (CASES / "counted_messages.py").read_text().replace("sum(1 for", "sum(2 for")
+    (tmp_path / "doubled.py").write_text(text.replace("> nodes // 2", "> nodes"))
+    run = prove(tmp_path / "doubled.py", "--auto")
+    assert run.exit_code == 14
+    assert run.output.count(": no first-order form: ") == 1
+    assert "--auto" not in run.output
+
+
+def test_a_proof_written_for_a_module_claims_no_more_than_the_import(tmp_path: Path) -> None:
+    (tmp_path / "Rises.tla").write_text(
+        "---- MODULE Rises ----\nEXTENDS Naturals\nVARIABLE x\nInit == x \\in {0, 1}\n"
+        "Next == x < 3 /\\ x' = x + 1\nInv == x <= 3\nSafe == (x = 0) => [](x < 2)\n====\n"
+    )
+    (tmp_path / "Rises.cfg").write_text("INIT Init NEXT Next INVARIANT Inv PROPERTY Safe")
+    file = tmp_path / "rises_proof.py"
+    for run in (prove(tmp_path / "Rises.tla", "--write", file), prove(file)):
+        assert (run.exit_code, "the import leaves out Safe" in run.output) == (14, True)
+
+
+def test_a_module_needs_no_flag() -> None:
+    assert prove(CASES / "Baton.tla").exit_code == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "base", "inherited"),
+    [
+        ("fresh_lock", [], None),
+        ("fresh_commit", ["--base", "commit.two_phase"], "TwoPhaseProof"),
+        pytest.param("fresh_raft", ["--base", "raft"], "RaftProof", marks=pytest.mark.slow),
+    ],
+)
+def test_what_new_writes_is_proved(
+    name: str,
+    base: list[str],
+    inherited: str | None,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    assert f"ballotproof prove {name}.py" in CliRunner().invoke(main, ["new", name, *base]).output
+    run = prove(f"{name}.py", "--json", "--write", f"{name}_proof.py")
+    assert run.exit_code == 0, run.output
+    assert answer_of(run)["inference"]["inherited"] == inherited
+    assert prove(f"{name}_proof.py").exit_code == 0
 
 
 def test_the_time_limit_is_respected() -> None:
@@ -309,17 +420,6 @@ def test_false_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     """The search is not trusted: here it claims that the properties need no lemma."""
     monkeypatch.setattr(LemmaSearch, "find_counterexample", lambda _: None)
     assert ballotproof.prove(Key).exit_code == 14
-
-
-def safety_bugs() -> list[str]:
-    found = {}
-    for f in shipped_models():
-        expected, protocol = f.model.expect, f.model.protocol
-        safety = {**methods_of(protocol, "invariant"), **methods_of(protocol, "step_invariant")}
-        if f.module.startswith("broken.") and isinstance(expected, Violated):
-            if expected.property in safety and f.model.assume:
-                found[f"{f.module}::{protocol.__name__}"] = None
-    return list(found)
 
 
 def prove_bug(target: str, *, with_models: bool) -> int:

@@ -125,6 +125,8 @@ def _run_z3(text: str, problem: Problem, resources: int, seed: int, models: bool
         sizes = ((display_name(x.name()), len(model.get_universe(x))) for x in model.sorts())
         return SolverResult(SolverAnswer.SATISFIABLE, work=work, sizes=tuple(sorted(sizes)))
     reason = str(solver.reason_unknown()) if answer == "unknown" else "incomplete quantifiers"
+    if "keyboard" in reason:  # Z3 handles Ctrl-C itself
+        raise KeyboardInterrupt
     return SolverResult(SolverAnswer.UNKNOWN, reason=_explain_unknown(reason), work=work)
 
 

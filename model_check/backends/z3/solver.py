@@ -7,6 +7,7 @@ but takes no resource limit.
 from __future__ import annotations
 
 import math
+import signal
 import time
 import weakref
 from abc import ABC, abstractmethod
@@ -154,6 +155,8 @@ class Z3Solver(SatSolver):
             self.reason = str(self._solver.reason_unknown())
             if room is not None and "memory" in self.reason:
                 raise MemoryError
+            if "keyboard" in self.reason:  # Z3 handles Ctrl-C itself
+                raise KeyboardInterrupt
             self.circuit.check_deadline()
         return SatAnswer(str(answer))
 
@@ -194,11 +197,18 @@ class CadicalSolver(SatSolver):
     def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
         unlimited = self.circuit.remaining_bytes() is None and self.circuit.deadline_s is None
-        found = self._solver.solve(given) if unlimited else None
-        while found is None:  # run in slices, to check the limits; learnt clauses are kept
-            self.circuit.remaining_bytes()
-            self._solver.conf_budget(CONFLICTS_PER_LIMIT_CHECK)
-            found = self._solver.solve_limited(given)
+        try:
+            found = self._solver.solve(given) if unlimited else None
+            while found is None:  # run in slices, to check the limits; learnt clauses are kept
+                self.circuit.remaining_bytes()
+                self._solver.conf_budget(CONFLICTS_PER_LIMIT_CHECK)
+                found = self._solver.solve_limited(given)
+        except Exception as error:
+            if "keyboard" not in str(error):
+                raise
+            # PySAT handles Ctrl-C itself, and leaves its handler in place.
+            signal.signal(signal.SIGINT, signal.getsignal(signal.SIGINT))
+            raise KeyboardInterrupt from None
         self._model = self._solver.get_model() if found else []
         return SatAnswer.SATISFIABLE if found else SatAnswer.UNSATISFIABLE
 

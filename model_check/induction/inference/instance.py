@@ -254,6 +254,17 @@ class Instance:
     def _solver(self) -> SatSolver:
         return self.state_solver()
 
+    def restrict_to_models(self, deadline_s: float) -> None:
+        """Continue with a new solver and a new deadline, and find only counterexamples that a model
+        can express."""
+        self.circuit.deadline_s = deadline_s
+        self._solver = self.state_solver()
+        self._solver.add_clauses([[self.distinct_subsets()]])
+
+    def has_distinct_subsets(self, state: Mapping[int, int]) -> bool:
+        """Return whether no two quorums of a sort have the same members in a state."""
+        return bool(Cone(self.circuit, [self.distinct_subsets()]).evaluate(state, 1)[0])
+
     @cached_property
     def state_inputs(self) -> list[int]:
         """The inputs of the circuit that make up a state."""

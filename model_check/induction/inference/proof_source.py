@@ -16,6 +16,7 @@ from ....spec.lang.errors import SOURCE_MAPS
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
+from ....spec.lang.restriction import dropped_properties, restrictions_of
 from ....spec.lang.values import Sort
 from ..finite_instance import proof_instance
 from .lemma_source import WIDTH, LemmaSource, helper_lines
@@ -104,6 +105,7 @@ class ProofSource:
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
+            body = [*_restriction_lines(of), *body]
             imports = import_lines(body, self._names, vars(sys.modules[of.__module__]))
             future = "from __future__ import annotations\n\n"
             added = "".join(f"{line}\n" for line in imports)
@@ -145,6 +147,16 @@ class ProofSource:
         for name, value in {**given, "network": network, **rest}.items():
             if value:
                 yield from _entry(f"{name}=", value, 16)
+
+
+def _restriction_lines(protocol: type) -> list[str]:
+    """Declare what an import has left out, so that the file claims no more than the module."""
+    name, lines = protocol.__name__, []
+    if conditions := restrictions_of(protocol)[1]:
+        lines += [f"restrict({name}, conditions={_source(conditions)})"]
+    if dropped := dropped_properties(protocol):
+        lines += [f"drop_properties({name}, {_source(dropped)})"]
+    return [*lines, "", ""] if lines else []
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,6 +210,7 @@ def import_lines(
     used = set(re.findall(r"(?<![\w.])\w+", code)) - set(defined)
     ours = ("BagNetwork", "FifoNetwork", "SetNetwork", "Model", "Proof", "explicit", "invariant")
     homes = {**dict.fromkeys(ours, LANGUAGE), **{x: c.__module__ for x, c in classes.items()}}
+    homes |= dict.fromkeys(("drop_properties", "restrict"), f"{LANGUAGE}.restriction")
     wanted: dict[str, list[str]] = {}
     for name in sorted(used & homes.keys()):
         wanted.setdefault(homes[name], []).append(name)

@@ -17,7 +17,9 @@ Quantification" (NFM 2021).
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
 from itertools import product
 from typing import NamedTuple
 
@@ -35,6 +37,9 @@ from .simulation import Samples, Simulator, Walks
 from .vocabulary import Vocabulary
 
 __all__ = ["LemmaSearch", "SampledViolationError", "SearchLimits"]
+
+GRACE_S = 1.0
+"""The time for finding a counterexample to show, after the search has stopped."""
 
 WALK_LENGTH = 48
 FEW_LEMMAS = 40
@@ -203,6 +208,20 @@ class LemmaSearch:
                 for instance in instances:
                     if cti := instance.check_claim(claim, self.claims):
                         return cti
+        return None
+
+    def find_last_counterexample(self) -> Counterexample | None:
+        """End the search, and return a CTI that the lemmas do not exclude and a model can express.
+        If none is found quickly, return the last one of a goal."""
+        deadline_s = time.monotonic() + GRACE_S
+        with suppress(TimeoutError, KeyboardInterrupt):
+            for instance in self.instances:
+                instance.restrict_to_models(deadline_s)
+            if cti := self.find_counterexample():
+                return cti
+        cti = self.obstacle
+        with suppress(TimeoutError):
+            return cti if cti and cti.instance.has_distinct_subsets(cti.before) else None
         return None
 
     def _exclude(self, cti: Counterexample) -> bool:

@@ -80,7 +80,8 @@ def test_a_false_invariant_is_not_proved() -> None:
     result = run("prove", write("INVARIANT Early"), "-j", "1")
     assert result.exit_code == 12
     assert "violates Early" in result.stdout
-    assert run("prove", "Lock.tla", "-j", "1", "--const", "Most=1").exit_code == 14
+    # It holds for this constant, but a proof is about every value, and inference tries others.
+    assert run("prove", "Lock.tla", "-j", "1", "--const", "Most=1").exit_code == 12
 
 
 @pytest.mark.parametrize("command", ["bound", "prove -j 1"])
