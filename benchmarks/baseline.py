@@ -10,7 +10,7 @@ from statistics import median
 
 from ballotproof.impl.cluster.backup import read_backup
 from ballotproof.impl.host.cluster.admin import fetch_backup
-from ballotproof.impl.host.cluster.local import spawn_server
+from ballotproof.impl.host.cluster.local_cluster import spawn_server
 
 from .servers import Ours, eventually
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Self, TypeVar
 
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
-from ballotproof.impl.host.cluster.local import HOST, spawn_server, write_configs
+from ballotproof.impl.host.cluster.local_cluster import HOST, spawn_server, write_configs
 from ballotproof.impl.host.transport.address import Address
 
 T = TypeVar("T")

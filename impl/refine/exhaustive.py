@@ -24,9 +24,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model
 from ..core import Receive
-from .local import LocalSteps, NonLocalAccess
-from .specification import Action, Specification
-from .world import (
+from .cluster_system import (
     BITS,
     PLACES,
     Cluster,
@@ -39,6 +37,8 @@ from .world import (
     World,
     set_bit_positions,
 )
+from .local_steps import LocalSteps, NonLocalAccess
+from .specification import Action, Specification
 
 __all__ = [
     "ConformanceResult",
@@ -179,7 +179,7 @@ def conform(
     """Explore up to ``most_worlds`` states of a cluster, and check every event.
 
     With ``locally``, an event is checked on the server's own state where that suffices
-    (:mod:`.local`), which is faster and gives the same result. The search starts after the events
+    (:mod:`.local_steps`), which is faster and gives the same result. The search starts after the events
     in ``begin``.
 
     **Errors** SpecError for a run-time error in the specification; ValueError if one of the first

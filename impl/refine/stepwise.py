@@ -20,9 +20,9 @@ from typing import Any, Protocol, runtime_checkable
 from ...model_check.answers.difference import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
+from .cluster_system import Crash, Event, Packet
 from .exhaustive import Deviation, Refinement, abstract_messages
 from .specification import Action, Specification
-from .world import Crash, Event, Packet
 
 __all__ = ["Deviates", "Stepwise"]
 

@@ -142,7 +142,7 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     import shlex
     from importlib.util import find_spec
 
-    from .impl.host.cluster.local import create_local_cluster, supervise
+    from .impl.host.cluster.local_cluster import create_local_cluster, supervise
 
     for name in EXTRA:
         if find_spec(name) is None:

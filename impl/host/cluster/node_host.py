@@ -42,7 +42,7 @@ log = logging.getLogger(__name__)
 
 CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
-LOOK_S = 0.1
+POLL_S = 0.1
 HINTS_S, HINTS_BURST = 0.01, 20
 """The least time between two writes of the hints. After that many in a row it is LOOK_S."""
 CROWD = 16
@@ -92,7 +92,7 @@ class NodeHost(ABC):
         self._awake = self._draining = False
         self._alarm: tuple[int, asyncio.TimerHandle] | None = None
         self._stop_by: int | None = None
-        self._told: dict[tuple[str, int], object] = {}
+        self._logged_fields: dict[tuple[str, int], object] = {}
 
     @property
     @abstractmethod
@@ -115,7 +115,7 @@ class NodeHost(ABC):
             listener.open(peers)
             while not self.ended.done():
                 self._run_periodic_tasks()
-                pause = LOOK_S if self._stop_by is None else LOOK_S / 10
+                pause = POLL_S if self._stop_by is None else POLL_S / 10
                 await asyncio.wait([self.ended], timeout=pause)
             await self.ended
         finally:
@@ -248,7 +248,7 @@ class NodeHost(ABC):
             hints = Hints(node.disk, node.list_committed(), node.witness.seen)
             if self._hint_file.save(hints):
                 self._hint_writes += 1
-                wait = HINTS_S if self._hint_writes < HINTS_BURST else LOOK_S
+                wait = HINTS_S if self._hint_writes < HINTS_BURST else POLL_S
                 self._hint_timer = self.loop.call_later(wait, self._save_hints)
                 return
         self._hint_writes = 0
@@ -302,8 +302,8 @@ class NodeHost(ABC):
 
     def _log_if_changed(self, what: str, group: int, **fields: object) -> bool:
         """Log the fields if they differ from those last logged, and return whether they did."""
-        if self._told.get((what, group)) == fields:
+        if self._logged_fields.get((what, group)) == fields:
             return False
-        self._told[what, group] = fields
+        self._logged_fields[what, group] = fields
         log.info(what, extra={"fields": {"group": group, **fields}})
         return True

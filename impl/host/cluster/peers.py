@@ -54,7 +54,7 @@ UNSENT_BYTES = 32 << 20
 
 # Servers match these texts in a Refusal, so they are part of the wire protocol.
 REMOVED = "it was removed from the cluster"
-FORGETFUL = "it had another disk before; remove it from the cluster, and add a new member"
+DISK_REPLACED = "it had another disk before; remove it from the cluster, and add a new member"
 OUTDATED = "its log lacks what it has acknowledged"
 
 
@@ -111,18 +111,18 @@ class PeerLink(Link):
         try:
             await super().exchange_frames(reader, writer, version)
         except PeerRefused as error:
-            for why in (REMOVED, FORGETFUL):
+            for why in (REMOVED, DISK_REPLACED):
                 if str(error).endswith(why):
-                    self.peers.dismissed(why)
+                    self.peers.on_rejected(why)
             if OUTDATED in str(error):
-                self.peers.dismissed(OUTDATED + str(error).partition(OUTDATED)[2])
+                self.peers.on_rejected(OUTDATED + str(error).partition(OUTDATED)[2])
             raise
         finally:
             self.transport = None
 
 
 class PeerConnections:
-    """All connections of one server. ``wake`` schedules a batch of work. ``dismissed`` is called
+    """All connections of one server. ``wake`` schedules a batch of work. ``on_rejected`` is called
     with the reason when the other servers reject this one."""
 
     def __init__(
@@ -132,46 +132,46 @@ class PeerConnections:
         security: TlsContexts,
         counts: Counters,
         wake: Callable[[], None],
-        dismissed: Callable[[str], None],
+        on_rejected: Callable[[str], None],
     ) -> None:
         self.node, self.security, self.counts = node, security, counts
-        self.wake, self.dismissed = wake, dismissed
+        self.wake, self.on_rejected = wake, on_rejected
         self.belonging = ClusterIdentity(config.cluster)
         self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
-        self.logged = announced_disks(node.first.core.log.entries)
+        self.logged_disks = announced_disks(node.first.core.log.entries)
         """The disk IDs in the log. After a restart the directory lacks them until a leader is
         elected, which is too late."""
         self.configured = config.founders
-        self.lines: dict[NodeId, PeerLink] = {}
-        self.said: dict[NodeId, str] = {}
+        self.links: dict[NodeId, PeerLink] = {}
+        self.announced_addresses: dict[NodeId, str] = {}
         self._wanted: dict[NodeId, str] = {}
 
     def update_links(self) -> None:
         """Keep exactly one link to each other member. An address that a server announced takes
         precedence, then the one in the configuration."""
         node = self.node
-        known = (node.peers | self.configured | self.said).items()
+        known = (node.peers | self.configured | self.announced_addresses).items()
         wanted = {n: at for n, at in known if n != node.me and not node.directory.is_removed(n)}
-        for n in [n for n in self.lines if wanted.get(n) != self._wanted[n]]:
-            self.lines.pop(n).task.cancel()
-        for n in wanted.keys() - self.lines.keys():
-            self.lines[n] = PeerLink(self, n, parse_address(wanted[n]))
+        for n in [n for n in self.links if wanted.get(n) != self._wanted[n]]:
+            self.links.pop(n).task.cancel()
+        for n in wanted.keys() - self.links.keys():
+            self.links[n] = PeerLink(self, n, parse_address(wanted[n]))
         self._wanted = wanted
 
     async def close(self) -> None:
-        for line in self.lines.values():
-            line.task.cancel()
-        await asyncio.gather(*(x.task for x in self.lines.values()), return_exceptions=True)
+        for link in self.links.values():
+            link.task.cancel()
+        await asyncio.gather(*(x.task for x in self.links.values()), return_exceptions=True)
 
     def send(self, letters: dict[NodeId, list[Letter]]) -> None:
         for to, some in letters.items():
-            if (line := self.lines.get(to)) is not None and line.transport is not None:
+            if (link := self.links.get(to)) is not None and link.transport is not None:
                 if (
-                    not line.plain.is_closing()
-                    and line.plain.get_write_buffer_size() < UNSENT_BYTES
+                    not link.plain.is_closing()
+                    and link.plain.get_write_buffer_size() < UNSENT_BYTES
                 ):
                     data = encode_batch(some)
-                    line.transport.write(data)
+                    link.transport.write(data)
                     self.counts.record_sent_messages(some, len(data))
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
@@ -193,14 +193,14 @@ class PeerConnections:
                 raise MalformedFrame(f"{name} is not upgraded yet")
             writer.write(encode_frame(Welcome(VERSION, self.belonging.name)))
             with IdleWatchdog(writer) as watch:
-                hearing = PeerReceiver(self, hello.sender, reader, writer, watch)
+                receiver = PeerReceiver(self, hello.sender, reader, writer, watch)
                 try:
                     if await reader.read(1):
                         raise MalformedFrame("it does not wait for its welcome")
                 finally:
-                    hearing.over = True
+                    receiver.over = True
                     if hello.sender in self.node.peers:
-                        self.said.pop(hello.sender, None)
+                        self.announced_addresses.pop(hello.sender, None)
 
 
 class PeerReceiver(asyncio.Protocol):
@@ -253,11 +253,11 @@ class PeerReceiver(asyncio.Protocol):
     def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
         peers = self.peers
         if isinstance(frame, list):
-            peers.said[self.sender] = self._verify_sender().peer
+            peers.announced_addresses[self.sender] = self._verify_sender().peer
             peers.node.inbox.append((self.sender, frame))
             peers.wake()
         elif isinstance(frame, Beat):
-            peers.said[self.sender] = self._verify_sender().peer
+            peers.announced_addresses[self.sender] = self._verify_sender().peer
             echo_heartbeat(self.transport, peers.belonging)
         elif isinstance(frame, Here):
             self._accept_announcement(frame)
@@ -273,9 +273,9 @@ class PeerReceiver(asyncio.Protocol):
         member = directory.members.get(self.sender)
         if member is None and directory.is_removed(self.sender):
             raise MalformedFrame(REMOVED)
-        disk = (member and member.disk) or self.peers.logged.get(self.sender)
+        disk = (member and member.disk) or self.peers.logged_disks.get(self.sender)
         if disk and disk != here.disk:
-            raise MalformedFrame(FORGETFUL)
+            raise MalformedFrame(DISK_REPLACED)
         return here
 
     def _accept_announcement(self, frame: Here) -> None:
@@ -292,4 +292,4 @@ class PeerReceiver(asyncio.Protocol):
             cores = {group: replica.core for group, replica in node.replicas.items()}
             if (loss := node.witness.find_loss(self.sender, frame.ends, cores)) is not None:
                 raise MalformedFrame(f"{OUTDATED}: {me} says of {name} that {loss}")
-        peers.said[self.sender] = here.peer
+        peers.announced_addresses[self.sender] = here.peer

@@ -24,10 +24,10 @@ from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
 from .config import Config
 from .disk import Disk
+from .http_server import HttpExchange, HttpServer, OptionalClientCertificates
 from .metrics import Metrics
 from .node_host import NodeHost, now_ms
 from .status_page import HEADERS, render_status_page
-from .web import HttpExchange, HttpServer, OptionalClientCertificates
 
 __all__ = ["Server"]
 

@@ -80,7 +80,7 @@ class ObjectHost(NodeHost):
         return len(self.node.tasks)
 
     def _describe_link(self, peer: NodeId) -> str:
-        return self.peers.lines[peer].failure if peer in self.peers.lines else ""
+        return self.peers.links[peer].failure if peer in self.peers.links else ""
 
     def _finish(self, error: Exception | None = None) -> None:
         """Record why the replica stops, before the host ends the waiting calls."""

@@ -26,7 +26,16 @@ from .faults import Call, Crash, Cut, FaultProfile
 from .frames import CLIENTS, Failure, Frame, MessageView, Notice, ServerView, view_message
 from .raft_properties import PROPERTIES, MonitoredRaft
 from .results import Violation
-from .simulator import MESSAGE, REPLY, REQUEST, RESTART, Client, Event, Host, Simulator
+from .simulator import (
+    MESSAGE,
+    REPLY,
+    REQUEST,
+    RESTART,
+    Event,
+    SimulatedClient,
+    SimulatedHost,
+    Simulator,
+)
 
 __all__ = ["Command", "CommandName", "InteractiveCluster", "Script", "Session", "Variant"]
 
@@ -156,12 +165,12 @@ class InteractiveCluster(Simulator):
         super().reply(node, client, number, ok, what)
         self.repliers[self._last_id] = node
 
-    def answered(self, client: Client, number: int, ok: bool, what: Any) -> None:
+    def answered(self, client: SimulatedClient, number: int, ok: bool, what: Any) -> None:
         if ok and client.current is not None:
             self.notices.append(Notice("answered", CLIENTS, client.name))
         super().answered(client, number, ok, what)
 
-    def give_up(self, client: Client) -> None:
+    def give_up(self, client: SimulatedClient) -> None:
         self.notices.append(Notice("abandoned", CLIENTS, client.name))
         client.current = client.operation = None
 
@@ -228,7 +237,7 @@ class InteractiveCluster(Simulator):
                 return
         self.notices.append(Notice(command.name, host.node, host.core.term))
 
-    def restart_now(self, host: Host) -> None:
+    def restart_now(self, host: SimulatedHost) -> None:
         """Bring forward the restart that the simulator scheduled at the crash."""
         (event_id,) = (i for i, (*_, e) in self.pending.items() if e[:2] == (RESTART, host.node))
         self.schedule(self.time, self.pending.pop(event_id)[2])
@@ -236,7 +245,7 @@ class InteractiveCluster(Simulator):
     def start_request(self, node: NodeId) -> None:
         """Let a new client write its own number. It asks this server first."""
         self.requests += 1
-        client = self.callers[self.requests] = Client(self.requests)
+        client = self.callers[self.requests] = SimulatedClient(self.requests)
         client.calls.append(Call(self.time, client.name, "write", "x", client.name))
         client.target = self.raft.nodes.index(node)
         self.notices.append(Notice("request", node, client.name))
@@ -267,7 +276,7 @@ class InteractiveCluster(Simulator):
             self.failure,
         )
 
-    def view_server(self, host: Host, log_base: int) -> ServerView:
+    def view_server(self, host: SimulatedHost, log_base: int) -> ServerView:
         core: Server = host.core
         timer = self.pending.get(host.timers.get(Timer.ELECTION, 0))
         campaigns = core.role in (Role.CANDIDATE, Role.PRE_CANDIDATE)

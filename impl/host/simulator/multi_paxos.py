@@ -26,7 +26,7 @@ from ...paxos.multi.server import (
 from ...paxos.multi.step import step
 from ..storage.kept import Format
 from .application import decode_command
-from .simulator import GIVEN, Host, Violation
+from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["MultiPaxosProgram"]
 
@@ -90,7 +90,7 @@ class MultiPaxosProgram:
             return Change(tuple(n for n in members if n != node))
         return None
 
-    def delivered(self, host: Host, value: Any) -> None:
+    def delivered(self, host: SimulatedHost, value: Any) -> None:
         app = host.app
         match value:
             case Executed(slot, entry):
@@ -118,7 +118,7 @@ class MultiPaxosProgram:
             case _:
                 raise TypeError(f"{value!r} is not a value that Multi-Paxos delivers")
 
-    def compact(self, host: Host, slot: Slot) -> None:
+    def compact(self, host: SimulatedHost, slot: Slot) -> None:
         every = self.compact_every
         if not every or slot < host.compacted + every:
             return

@@ -17,7 +17,7 @@ from ...paxos.single_decree import (
 )
 from ..storage.kept import Format
 from .application import decode_command
-from .simulator import Host, Violation
+from .simulator import SimulatedHost, Violation
 
 __all__ = ["PaxosProgram"]
 
@@ -57,7 +57,7 @@ class PaxosProgram:
     def asked(self, word: str, node: NodeId, core: Server) -> None:
         return None
 
-    def delivered(self, host: Host, value: Any) -> None:
+    def delivered(self, host: SimulatedHost, value: Any) -> None:
         if value not in self.proposed:
             raise Violation(f"{value!r} is chosen, and nobody proposed it")
         if self.chosen is None:

@@ -33,7 +33,7 @@ from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
 from ..storage.kept import Format
 from .application import decode_command
-from .simulator import GIVEN, Host, Violation
+from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["RaftProgram"]
 
@@ -131,7 +131,7 @@ class RaftProgram:
             case _:
                 return Unreachable(node)
 
-    def delivered(self, host: Host, value: Any) -> None:
+    def delivered(self, host: SimulatedHost, value: Any) -> None:
         app = host.app
         match value:
             case Applied(index, entry):

@@ -91,7 +91,7 @@ class Program(Protocol):
         """Return the input for an operator's request, or None if it is not for this server."""
         ...
 
-    def delivered(self, host: Host, value: Any) -> None:
+    def delivered(self, host: SimulatedHost, value: Any) -> None:
         """Handle a Deliver effect: update the state machine, or answer a client."""
         ...
 
@@ -100,7 +100,7 @@ class Program(Protocol):
         ...
 
 
-class Host:
+class SimulatedHost:
     """One simulated server: its core, disk, clock and state machine."""
 
     __slots__ = (
@@ -266,7 +266,7 @@ class Host:
         self.simulator.reply(self.node, client, number, False, leader)
 
 
-class Client:
+class SimulatedClient:
     """A simulated client, which makes one call at a time."""
 
     __slots__ = ("attempts", "calls", "current", "name", "number", "operation", "stamp", "target")
@@ -309,9 +309,9 @@ class Simulator(EventLoop[Event]):
         self.place = 0
         self.names = 0
         self.plan = plan
-        self.hosts = {node: Host(self, node) for node in program.nodes}
-        self.clients: dict[int, Client] = {}
-        self.callers: dict[int, Client] = {}
+        self.hosts = {node: SimulatedHost(self, node) for node in program.nodes}
+        self.clients: dict[int, SimulatedClient] = {}
+        self.callers: dict[int, SimulatedClient] = {}
 
     # --------------------------------------------------------------------------------- parts
     def push(self, time: int, code: int, node: int, a: Any, b: Any) -> int:
@@ -330,13 +330,13 @@ class Simulator(EventLoop[Event]):
         for ticks in (1,) if sender == to else self.chance.choose_message_delays(sender, to):
             self.schedule(time + ticks, (MESSAGE, to, sender, message))
 
-    def tell(self, host: Host, step: tuple[Any, ...], crashed: int | None) -> None:
+    def tell(self, host: SimulatedHost, step: tuple[Any, ...], crashed: int | None) -> None:
         """Report a step to ``observe``."""
         assert self.observe is not None
         given, before, after, effects = step[:4]
         self.observe(Observed(self.time, host.node, given, before, after, effects, crashed))
 
-    def stop(self, host: Host, down: int, lost: bool, rot: bool = False) -> None:
+    def stop(self, host: SimulatedHost, down: int, lost: bool, rot: bool = False) -> None:
         """Crash a server. Some of its unsynced records survive."""
         self.note("server %d stops", host.node)
         queue, host.queue = host.queue, []
@@ -395,7 +395,7 @@ class Simulator(EventLoop[Event]):
         self.push(self.time + down, RESTART, host.node, host.life, tuple(effects))
 
     def left(
-        self, host: Host, disk: SimulatedDisk, writing: list[Any], lost: bool, rot: bool
+        self, host: SimulatedHost, disk: SimulatedDisk, writing: list[Any], lost: bool, rot: bool
     ) -> tuple[int, bool]:
         """Crash a real store. Return how many of the records being written survive, and whether the
         disk is lost or was rejected as damaged."""
@@ -420,7 +420,7 @@ class Simulator(EventLoop[Event]):
 
     def tell_crash(
         self,
-        host: Host,
+        host: SimulatedHost,
         steps: list[tuple[Any, ...]],
         cut: tuple[tuple[Any, ...], int] | None,
         core: Any,
@@ -435,7 +435,7 @@ class Simulator(EventLoop[Event]):
             step, done = cut
             self.tell(host, (step[0], step[1], core, step[3]), done)
 
-    def restart(self, host: Host, effects: Sequence[Any]) -> None:
+    def restart(self, host: SimulatedHost, effects: Sequence[Any]) -> None:
         self.note("server %d starts", host.node)
         host.down = False
         host.execute_effects(effects)
@@ -445,12 +445,12 @@ class Simulator(EventLoop[Event]):
         for ticks in self.chance.choose_message_delays(node, -1 - client % 1000):
             self.push(self.time + ticks, REPLY, client, number, (ok, what))
 
-    def next_call(self, client: Client) -> None:
+    def next_call(self, client: SimulatedClient) -> None:
         if client.calls:
             call = client.calls[-1]
             self.push(max(self.time + 1, call.at), CLIENT, client.name, None, None)
 
-    def call(self, client: Client) -> None:
+    def call(self, client: SimulatedClient) -> None:
         """Start the client's next operation."""
         call = client.current = client.calls.pop()
         self.place += 1
@@ -462,7 +462,7 @@ class Simulator(EventLoop[Event]):
         self.note("client %d calls %s(%s, %s)", client.name, call.name, call.key, argument)
         self.attempt(client)
 
-    def attempt(self, client: Client) -> None:
+    def attempt(self, client: SimulatedClient) -> None:
         call = client.current
         assert call is not None
         if client.attempts == MOST_ATTEMPTS:
@@ -476,18 +476,18 @@ class Simulator(EventLoop[Event]):
         due = self.time + PATIENCE_TICKS
         client.stamp = self.push(due, PATIENCE, client.name, None, None)
 
-    def give_up(self, client: Client) -> None:
+    def give_up(self, client: SimulatedClient) -> None:
         """Abandon an operation. Its outcome is unknown, so the remaining calls use a new client
         ID."""
         self.note("client %d gives up", client.name)
         client.current = client.operation = None
-        new = Client(client.name + 1000)
+        new = SimulatedClient(client.name + 1000)
         new.calls, new.target = client.calls, client.target
         client.calls = []
         self.callers[new.name] = new
         self.next_call(new)
 
-    def answered(self, client: Client, number: int, ok: bool, what: Any) -> None:
+    def answered(self, client: SimulatedClient, number: int, ok: bool, what: Any) -> None:
         """Handle a server's reply at a client."""
         if client.operation is None or number != client.number:
             return
@@ -504,7 +504,7 @@ class Simulator(EventLoop[Event]):
         client.current = client.operation = None
         self.next_call(client)
 
-    def request(self, host: Host, caller: tuple[int, int], call: Call) -> None:
+    def request(self, host: SimulatedHost, caller: tuple[int, int], call: Call) -> None:
         client, number = caller
         if not call.log and call.name == "read":
             self.names += 1
@@ -569,7 +569,7 @@ class Simulator(EventLoop[Event]):
                     if store is not None:
                         store.family = family
                 case Call():
-                    client = self.clients.setdefault(item.client, Client(item.client))
+                    client = self.clients.setdefault(item.client, SimulatedClient(item.client))
                     client.calls.append(item)
                 case _:
                     self.push(item.at, FAULT, -1, item, None)

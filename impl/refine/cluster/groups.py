@@ -20,7 +20,7 @@ from ...raft.server import Role, Timer
 from .lines import COMMANDS, Line, make_line
 from .reads import ReadLogWriter
 
-__all__ = ["group_log"]
+__all__ = ["build_group_log"]
 
 HANDLERS = {
     said.RequestVote: "handle_request_vote",
@@ -40,13 +40,13 @@ NETWORKS = {
 }
 
 
-def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
+def build_group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
     """Return the log's header and lines. Time is logged only if some server uses leases."""
     every = [x for some in steps.values() for x in some if isinstance(x, Step)]
     founders = max(x.founders or () for x in every)
     lease, timeout = max(x.ticks or (0, 0) for x in every)
     writer = GroupLogWriter(timed=lease > 0)
-    lines = [y for node, x in causal_order(steps) for y in writer.event_lines(node, x)]
+    lines = [y for node, x in sort_causally(steps) for y in writer.event_lines(node, x)]
     horizon = max(writer.reads.clock.values(), default=0)
     servers = {*steps, *founders, *(to for x in every for to, _ in x.sent)}
     members: list[object] = [f"{v}:{n + 1}" for voters, v in writer.voters.items() for n in voters]
@@ -66,16 +66,16 @@ def group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
     return [head, *lines]
 
 
-def causal_order(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Event]]:
+def sort_causally(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[NodeId, Event]]:
     """Merge the servers' events in a causal order.
 
     No event waits for a message that is never sent, and if all servers wait for each other, one
     proceeds anyway. Validation then rejects those lines.
     """
-    left = {node: deque(with_sent_items(node, some)) for node, some in steps.items() if some}
+    left = {node: deque(pair_with_sent_items(node, some)) for node, some in steps.items() if some}
     unsent = {m for some in left.values() for _, sent in some for m in sent}
     while left:
-        ready = [n for n, q in left.items() if prerequisite(n, q[0][0]) not in unsent]
+        ready = [n for n, q in left.items() if find_causal_predecessor(n, q[0][0]) not in unsent]
         for node in ready or [min(left)]:
             x, sent = left[node].popleft()
             unsent.difference_update(sent)
@@ -84,7 +84,9 @@ def causal_order(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[Node
                 del left[node]
 
 
-def with_sent_items(node: NodeId, events: Sequence[Event]) -> Iterator[tuple[Event, list[object]]]:
+def pair_with_sent_items(
+    node: NodeId, events: Sequence[Event]
+) -> Iterator[tuple[Event, list[object]]]:
     """Pair each event with what it sends, for which other events may wait."""
     askers: dict[int, tuple[NodeId, int]] = {}
     for x in events:
@@ -97,7 +99,7 @@ def with_sent_items(node: NodeId, events: Sequence[Event]) -> Iterator[tuple[Eve
         yield x, sent
 
 
-def prerequisite(node: NodeId, x: Event) -> object:
+def find_causal_predecessor(node: NodeId, x: Event) -> object:
     """Return the message, request or read index that must have been sent before, or None."""
     if isinstance(x, Told):
         return (node, x.name), x.index

@@ -12,14 +12,14 @@ from collections.abc import Iterable, Iterator
 from ...cluster.trace import CommandEffect
 from .lines import COMMANDS, Line, make_line
 
-__all__ = ["move_logs"]
+__all__ = ["build_move_logs"]
 
 KEYS = 32
 
 
-def move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
+def build_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
     """Yield the logs for the changes that all servers report alike; none if no range moved."""
-    order = list(causal_order(deeds))
+    order = list(sort_causally(deeds))
     moves = [m for x in order for m in (x.frozen, x.adopted) if m is not None]
     keys = sorted({key for x in order for key, _ in x.values}) if moves else []
     for at in range(0, len(keys), KEYS):
@@ -35,7 +35,7 @@ def move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
         yield [head, first, *(y for x in order for y in effect_lines(x, names))]
 
 
-def causal_order(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
+def sort_causally(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
     left: dict[int, deque[CommandEffect]] = {}
     for deed in sorted(dict.fromkeys(deeds), key=lambda x: (x.index, x.number)):
         left.setdefault(deed.group, deque()).append(deed)

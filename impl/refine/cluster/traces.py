@@ -18,10 +18,10 @@ from ....spec.lang.errors import UsageError
 from ...cluster.trace import Asked, Event, Step, TracePage
 from ...core import NodeId
 from ...host.transport.address import format_server_name
-from .groups import group_log
+from .groups import build_group_log
 from .lines import Line
-from .moves import move_logs
-from .sessions import session_log
+from .moves import build_move_logs
+from .sessions import build_session_log
 
 __all__ = ["Nonconforming", "read_trace", "traces_to_logs", "validate_logs", "write_logs"]
 
@@ -94,9 +94,9 @@ def traces_to_logs(traces: Sequence[Sequence[TracePage]]) -> dict[str, list[Line
             steps.append(step)
     if not groups:
         raise UsageError("there is no step in these traces")
-    logs = {f"group-{group}": group_log(steps) for group, steps in sorted(groups.items())}
-    logs |= {f"sessions-{g}": log for g in sorted(groups) if (log := session_log(groups[g]))}
-    moves = move_logs(deed for page in pages for deed in page.deeds)
+    logs = {f"group-{group}": build_group_log(steps) for group, steps in sorted(groups.items())}
+    logs |= {f"sessions-{g}": log for g in sorted(groups) if (log := build_session_log(groups[g]))}
+    moves = build_move_logs(deed for page in pages for deed in page.deeds)
     return logs | {f"moves-{n}": log for n, log in enumerate(moves, 1)}
 
 

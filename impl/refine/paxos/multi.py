@@ -22,8 +22,8 @@ from ...core import NodeId, Receive, TimerExpired
 from ...paxos.ballot import Ballot
 from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
+from ..cluster_system import Event, Packet
 from ..specification import Action, Specification
-from ..world import Event, Packet
 from .element_assignment import ElementAssignment
 
 __all__ = ["MultiPaxosCluster", "SimulatedMultiPaxos"]

@@ -20,8 +20,8 @@ from ....spec.paxos import single_decree as text
 from ....spec.voting import Acceptor, Ballot, Vote
 from ...core import Deliver, NodeId, Receive, Send, TimerExpired
 from ...paxos import single_decree as program
+from ..cluster_system import CLIENTS, Event, Packet
 from ..specification import Action, Specification
-from ..world import CLIENTS, Event, Packet
 from .element_assignment import ElementAssignment
 
 __all__ = [

@@ -24,8 +24,8 @@ from ....spec.raft.replication import Raft
 from ...core import NodeId, Receive, Send
 from ...raft import log, messages, server
 from ...raft import step as program
+from ..cluster_system import Event, Packet
 from ..specification import Action
-from ..world import Event, Packet
 from .snapshots import Entries, SnapshotCluster
 
 __all__ = ["ChunkCluster"]

@@ -30,8 +30,8 @@ from ...core import NodeId, Receive, Send, SetTimer, TimerExpired
 from ...raft import messages, records, requests, restart, server
 from ...raft import step as program
 from ...raft.config import FIGURE_2
+from ..cluster_system import Event, Packet
 from ..specification import Action
-from ..world import Event, Packet
 from .reads import DiskWithHistory, ReadCluster, ServerWithResponses, record_responses
 
 __all__ = ["CheckQuorumLeaseCluster", "HostedServer", "LeaseCluster", "Tick"]

@@ -19,8 +19,8 @@ from ...core import Receive, SetTimer, TimerExpired
 from ...host.simulator.simulator import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
+from ..cluster_system import Packet
 from ..stepwise import sent_messages
-from ..world import Packet
 from .replication import ReplicationCluster
 
 __all__ = ["UNSEEN", "RaftLog"]

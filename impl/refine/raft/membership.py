@@ -25,8 +25,8 @@ from ...core import NodeId
 from ...raft import log, records, requests, server
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
+from ..cluster_system import Event
 from ..specification import Action
-from ..world import Event
 from .pipelining import PipeliningCluster
 from .replication import Message
 

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 from ....spec.raft import pipelining as pipelined
 from ....spec.raft import replication as text
 from ....spec.raft.election import Role, Server
+from ..cluster_system import Event
 from ..specification import Action
-from ..world import Event
 from .replication import Message, ReplicationCluster
 
 __all__ = ["PipeliningCluster"]

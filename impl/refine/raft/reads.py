@@ -25,9 +25,9 @@ from ....spec.raft.replication import Raft, Value
 from ...core import Deliver, NodeId, Persist, Receive
 from ...raft import log, messages, records, requests, server
 from ...raft import step as program
-from ..local import owner_of
+from ..cluster_system import Event, Packet
+from ..local_steps import owner_of
 from ..specification import Action, Specification
-from ..world import Event, Packet
 from .replication import ReplicationCluster
 
 __all__ = ["ReadCluster", "ReadResponse", "ServerWithResponses"]

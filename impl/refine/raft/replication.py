@@ -21,8 +21,8 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
+from ..cluster_system import Event, Packet
 from ..specification import Action, Specification
-from ..world import Event, Packet
 
 __all__ = ["ReplicationCluster"]
 

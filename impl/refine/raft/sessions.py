@@ -21,8 +21,8 @@ from ...core import Deliver, NodeId, Send
 from ...raft import log, records, requests, server, sessions
 from ...raft import step as program
 from ...raft.sessions import Answered, Close, Closed, Operation, Perform, Session
+from ..cluster_system import CLIENTS, Event, Packet
 from ..specification import Action, Specification
-from ..world import CLIENTS, Event, Packet
 from .replication import ReplicationCluster
 
 __all__ = ["SessionCluster"]

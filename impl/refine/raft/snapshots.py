@@ -18,8 +18,8 @@ from ....spec.raft.election import Server
 from ....spec.raft.replication import AppendReply, Raft
 from ...core import NodeId, Receive
 from ...raft import log, messages, requests, server
+from ..cluster_system import Event, Packet
 from ..specification import Action
-from ..world import Event, Packet
 from .replication import ReplicationCluster
 
 __all__ = ["SnapshotCluster"]

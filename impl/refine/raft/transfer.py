@@ -16,8 +16,8 @@ from ....spec.raft.election import Server
 from ....spec.raft.replication import Raft
 from ...core import Receive, TimerExpired
 from ...raft import messages, requests, server
+from ..cluster_system import Event, Packet
 from ..specification import Action
-from ..world import Event, Packet
 from .pre_vote import PreVoteCluster
 from .replication import ReplicationCluster
 

@@ -34,10 +34,10 @@ from ballotproof.impl.core import Deliver, NodeId, Persist, Receive, Send, Timer
 from ballotproof.impl.paxos import single_decree as decree
 from ballotproof.impl.paxos.multi import messages, server
 from ballotproof.impl.paxos.multi.server import Executed
+from ballotproof.impl.refine.cluster_system import CLIENTS, Packet
 from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
 from ballotproof.impl.refine.paxos.single_decree import SingleDecreeCluster
 from ballotproof.impl.refine.specification import Specification
-from ballotproof.impl.refine.world import CLIENTS, Packet
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.protocol import methods_of
 

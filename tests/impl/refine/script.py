@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ballotproof.impl.core import Persist, Receive, Send
-from ballotproof.impl.refine.world import Cluster, Event, Packet
+from ballotproof.impl.refine.cluster_system import Cluster, Event, Packet
 
 
 class Script:

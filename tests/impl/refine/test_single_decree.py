@@ -10,13 +10,13 @@ import pytest
 
 from ballotproof.impl.core import Persist, Send
 from ballotproof.impl.paxos import single_decree as program
+from ballotproof.impl.refine.cluster_system import Crash, Event
 from ballotproof.impl.refine.exhaustive import Deviation, conform
 from ballotproof.impl.refine.paxos.single_decree import (
     ClusterWithOutsider,
     SingleDecreeCluster,
     split_vote_scenario,
 )
-from ballotproof.impl.refine.world import Crash, Event
 
 Effects = Sequence[program.Effect]
 

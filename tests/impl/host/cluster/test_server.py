@@ -300,7 +300,7 @@ def test_a_leader_hands_over_before_it_stops(tmp_path):
         eventually(
             lambda: (
                 len(node.detectors) == 2
-                and all(x.transport for x in c.processes[0][0].server.peers.lines.values())
+                and all(x.transport for x in c.processes[0][0].server.peers.links.values())
             )
         )
         c.loop.call_soon_threadsafe(node.inbox.append, (1, [(0, TimeoutNow(0))]))

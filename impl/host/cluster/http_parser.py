@@ -17,7 +17,7 @@ from ...cluster.errors import EtcdError, GrpcCode, RequestError
 __all__ = ["HEAD_END", "RequestHead", "RequestParser"]
 
 HEAD_BYTES, HEAD_END = 16 << 10, b"\r\n\r\n"
-MOST_KNOWN, KNOWN_BYTES = 4096, 1024
+CACHED_HEADS, CACHED_HEAD_BYTES = 4096, 1024
 ABSOLUTE = re.compile(rb"\Ahttps?://[^/]*/?", re.IGNORECASE)
 """The start of a request target in absolute form (RFC 9112, 3.2.2)."""
 
@@ -69,8 +69,8 @@ class RequestParser:
         return whole
 
     def _cache_head(self, text: bytes, head: RequestHead) -> None:
-        if self.between and len(text) <= KNOWN_BYTES and b"expect" not in self.headers:
-            if len(self.known) >= MOST_KNOWN:
+        if self.between and len(text) <= CACHED_HEAD_BYTES and b"expect" not in self.headers:
+            if len(self.known) >= CACHED_HEADS:
                 self.known.clear()
             self.known[text] = head
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.host.cluster import local
+from ballotproof.impl.host.cluster import local_cluster
 from ballotproof.impl.host.cluster.client import RequestFailed
 from benchmarks.servers import Ours
 
@@ -29,10 +29,10 @@ def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):
             wait=lambda _: None,
         )
 
-    monkeypatch.setattr(local, "spawn_server", spawn)
-    monkeypatch.setattr(local, "_is_healthy", lambda *_: True)
-    monkeypatch.setattr(local.signal, "signal", lambda *_: None)
-    local.supervise(configs, None, said.append, lambda _: "ready")
+    monkeypatch.setattr(local_cluster, "spawn_server", spawn)
+    monkeypatch.setattr(local_cluster, "_is_healthy", lambda *_: True)
+    monkeypatch.setattr(local_cluster.signal, "signal", lambda *_: None)
+    local_cluster.supervise(configs, None, said.append, lambda _: "ready")
     return said
 
 

@@ -27,7 +27,7 @@ from ..transport.rate_limited_log import RateLimitedLog
 from ..transport.security import Credentials, TlsContexts, get_peer_dns_names
 from ..transport.tls import get_plain_transport
 from .counters import Counters
-from .requests import HEAD_END, RequestHead, RequestParser
+from .http_parser import HEAD_END, RequestHead, RequestParser
 
 __all__ = ["HttpExchange", "HttpServer", "OptionalClientCertificates"]
 
@@ -61,7 +61,7 @@ class HttpExchange(Struct, eq=False):
     head: RequestHead
     began: float = field(default_factory=time.monotonic)
     over: bool = False
-    pours: bool = False
+    is_one_document: bool = False
     streams: bool = False
 
     @property
@@ -74,7 +74,7 @@ class HttpExchange(Struct, eq=False):
 
     def respond(self, status: int, body: bytes, headers: bytes = JSON) -> None:
         if self.streams:
-            if self.pours:  # half of a document must not pass for a whole answer
+            if self.is_one_document:  # half of a document must not pass for a whole answer
                 self.connection.abort()
             self.send(b'{"error":%b}\n' % body)
             self.finish()
@@ -104,7 +104,7 @@ class HttpExchange(Struct, eq=False):
             )
 
     def write_chunk(self, part: bytes) -> None:
-        self.pours = True
+        self.is_one_document = True
         self.send(part)
 
     def finish(self) -> None:

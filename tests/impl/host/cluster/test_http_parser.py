@@ -4,7 +4,7 @@ from collections import Counter
 from random import Random
 
 from ballotproof.impl.cluster.errors import RequestError
-from ballotproof.impl.host.cluster.requests import RequestParser
+from ballotproof.impl.host.cluster.http_parser import RequestParser
 
 HEADERS = [
     *[b""] * 4,

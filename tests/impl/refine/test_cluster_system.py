@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from ballotproof.impl.refine.cluster_system import MOST_CRASHES, ClusterSystem
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
-from ballotproof.impl.refine.world import MOST_CRASHES, ClusterSystem
 
 
 def test_a_world_is_unpacked_as_it_was_packed() -> None:
