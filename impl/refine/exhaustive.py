@@ -179,7 +179,8 @@ def conform(
     """Explore up to ``most_worlds`` states of a cluster, and check every event.
 
     With ``locally``, an event is checked on the server's own state where that suffices
-    (:mod:`.local_steps`), which is faster and gives the same result. The search starts after the events
+    (:mod:`.local_steps`), which is faster and gives the same result. The search starts after the
+    events
     in ``begin``.
 
     **Errors** SpecError for a run-time error in the specification; ValueError if one of the first
