@@ -46,7 +46,7 @@ VIOLATION = re.compile(
 
 LIMIT = re.compile(
     "Overflow when computing|Temporal formulas containing actions must be of forms"
-    "|exceeds the maximum supported size|Temporal formula is a tautology"
+    "|exceeds the maximum supported size"
     "|Failed to recover the next state from its fingerprint"
 )
 """TLC gives up on a model that has a meaning."""

@@ -26,17 +26,10 @@ MODELS = Path("tlatools/org.lamport.tlatools/test-model")
 REASONS = {
     "TLC's liveness check is unsound under SYMMETRY": """symmetry/April22MC symmetry/April29dMC
         symmetry/May09dMC symmetry/NQ/MC symmetry/UnsymmetricMCB""",
-    "TLC gives up on a model that has a meaning": """EmptyOrderOfSolutions Github742
-        suite/etest12 suite/etest13""",
-    "a constant that nothing uses needs no value": """TLCGetNamedUndefined suite/test201a
-        suite/test203a""",
+    "TLC gives up on a model that has a meaning": "Github742 suite/etest12 suite/etest13",
     "TLC finds a liveness violation before it reaches the deadlock": "VoteProof/MC",
     "a temporal formula as NEXT is refused, even without initial states": "StandardModules",
     "a register that a fair action reads is refused": "Test2",
-    "values of different kinds are different here, where TLC stops": """EmptySubsetEq Github696b
-        FingerprintExceptionHang PrintTraceRace/MC TSnapShot/MC""",
-    "TLC also evaluates a part of a temporal formula that decides nothing": "Github607",
-    "proofs are not checked": "suite/test214",
     "a file may have another name than its module": "suite/testfoo",
     "the answer depends on random values": "Github648 RandomElementXandY",
     "TLC loads operators from a Java class": "UserModuleOverride",
@@ -49,7 +42,7 @@ REASONS = {
     "a state holds a set of a million sets, which takes too long": "Bug279/InitStateBug",
 }
 EXPECTED_DIFFERENCES = {name: why for why, names in REASONS.items() for name in names.split()}
-"""StopReason a model has another answer here, by its path without the suffix."""
+"""Why a model has another answer here, by its path without the suffix."""
 
 
 def answer_in_child(module: Path, seconds: float) -> Answer:

@@ -64,7 +64,8 @@ class TemporalProperties(Protocol):
     system: System
 
     atoms_are_total: bool
-    """Whether an atom must have a value in every state, or only where the formula needs it."""
+    """Whether an atom must have a value in every state, as it must in the last three shapes
+    above. Otherwise it needs one only where the formula depends on it."""
 
     def obligations(self, name: str) -> Sequence[Obligation]:
         """Return the obligations of the property with this name."""
@@ -220,7 +221,7 @@ class _LivenessChecker:
             try:
                 marks = self.mark_states(obligation, shape.atoms)
             except RuntimeErrorFound:
-                if self.properties.atoms_are_total:
+                if self.properties.atoms_are_total or shape.form is not TemporalOperator.EVENTUALLY:
                     raise
             else:
                 return self.search_state_graph(shape.form, *marks)

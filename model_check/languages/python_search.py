@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -16,7 +17,7 @@ from ..explore.breadth_first import breadth_first
 from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
-from ..explore.system import PythonSystem, System
+from ..explore.system import PythonSystem, State, System
 from ..explore.takeover import search_with_takeover
 from ..plan import Order
 from .base import LoadedModel
@@ -149,7 +150,9 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
         report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
     properties = PredicateProperties(loaded.system, fairness_assumptions(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
-    if found.sifter and found.transitions >= WORTH_SIFTING and not expects_a_lasso(loaded.model):
+    find_order_errors = _prepare_order_check(loaded)
+    is_worth_sifting = found.transitions >= WORTH_SIFTING and find_order_errors is None
+    if found.sifter and is_worth_sifting and not expects_a_lasso(loaded.model):
         checked = replace(found, findings=list(found.findings))
         try:
             check(checked, plan.limits, sift=found.sifter(found, names))
@@ -164,7 +167,21 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
             return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
         found.expanded = again.expanded
     check(found, plan.limits)
+    if find_order_errors is not None and found.long_run and not found.findings:
+        find_order_errors(found.expanded)
     return found
+
+
+def _prepare_order_check(loaded: SearchableProtocol) -> Callable[[Iterable[State]], None] | None:
+    """Return what looks for an error that a liveness property raises in only some orders of a set;
+    None if there can be none."""
+    if loaded.plan.engine is Engine.PYTHON:
+        return None
+    from ..backends.interpret import Interpreter  # noqa: PLC0415  # not for the engine python
+    from ..validation.orders import prepare_liveness_check  # noqa: PLC0415  # likewise
+
+    assert isinstance(loaded.system, Interpreter)
+    return prepare_liveness_check(loaded.system, loaded.claims.liveness)
 
 
 def _interpret_all_states(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 
@@ -23,6 +23,7 @@ from ..tla.assumptions import (
     Assumption,
     find_false_assumption,
     no_behaviours_error,
+    require_constants,
     reset_registers,
 )
 from ..tla.evaluate.evaluator import Evaluator
@@ -33,6 +34,7 @@ from ..tla.ordered_search import OrderedSearch
 from ..tla.postconditions import check_postconditions
 from ..tla.side_effects import find_helper_call
 from ..tla.system import TlaSystem, unwrap
+from ..tla.temporal import tautology_error
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
 
@@ -110,12 +112,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if false is not None:
             name, place = false
             return self.assumption_false(name, f"It is false of these constants ({place}).")
-        if model.next is not None and (model.root.variables or model.initial):
-            self._after_assumptions = dict(REGISTERS)
-            return None
+        has_behaviours = model.next is not None and (model.root.variables or model.initial)
         checks = model.invariants or model.properties or model.postconditions or model.possible
-        if model.root.variables or model.initial or checks:
+        if not has_behaviours and (model.root.variables or model.initial or checks):
             raise no_behaviours_error(model)
+        self._after_assumptions = dict(REGISTERS)
+        require_constants(self.machine)
+        if has_behaviours:
+            return None
         evidence = self.describe_instance()
         remarks = replace(evidence.remarks, assumptions_only=True)
         return Holds(replace(evidence, complete=True, remarks=remarks))
@@ -136,18 +140,31 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def compile(self) -> None:
         self.system = self._build_system(symmetry=self.plan.walks is None)
         self.claims = self._select_properties(self.system)
+        if not self.settings.safety_only:
+            self._refuse_tautology()
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
         if self.plan.engine is Engine.PYTHON:
             self.engine_note = "for a module, --engine python means the evaluator"
         if self.plan.order is Order.DEPTH_FIRST:
             self._refuse_depth_first()
 
-    def _build_system(self, *, symmetry: bool, view: bool = True) -> TlaSystem:
+    def _refuse_tautology(self) -> None:
+        system = self.system
+        if system.liveness and system.reader.is_tautology(
+            system.parts.values(), system.fairness[1]
+        ):
+            first = next(x for x in self.model.properties if x.name in system.liveness)
+            raise tautology_error(f"constants alone make {first.name} true", first.at)
+
+    def _build_system(
+        self, *, symmetry: bool, view: bool = True, also_shown: Sequence[int] = ()
+    ) -> TlaSystem:
         with self.machine.translating_errors():
             system = TlaSystem(
                 self.machine,
                 symmetry=symmetry,
                 view=view,
+                also_shown=also_shown,
                 ordered=self.plan.walks is None,
                 safety_only=self.settings.safety_only,
                 reports_all=self.plan.keep_going,
@@ -182,11 +199,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
-        if system.formulas.view is not None and self.engine != EVALUATOR:
-            found = self._confirm_in_tlc_order(found)
+        self._rests_on_view = system.formulas.view_may_merge
+        if self._rests_on_view and self.engine != EVALUATOR and found.complete:
+            found = found if found.findings else self._confirm_view(found)
         self._after_search = dict(REGISTERS)
         self._exited = self._ordered is not None and self._ordered.exited
-        self._rests_on_view = system.formulas.view_may_merge
         if not (system.formulas.group and found.complete):
             return found
         from ..tla.symmetry import find_asymmetry  # noqa: PLC0415  # only with SYMMETRY
@@ -197,13 +214,34 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
 
-    def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
+    def _confirm_view(self, found: Exploration) -> Exploration:
         """Of the states that a VIEW merges, only the first is explored, and native code has its
-        own order. Repeat a small search in TLC's, and return that result if it differs."""
-        if not found.complete or found.findings or found.transitions > REPEATED_STEPS:
+        own order. Make sure that TLC's order finds no violation either."""
+        if found.transitions <= REPEATED_STEPS and found.depth <= REPEATED_DEPTH:
+            return self._confirm_in_tlc_order(found)
+        if not (hidden := self.system.formulas.rival_variables):
             return found
-        if found.depth > REPEATED_DEPTH or not self.system.formulas.view_may_merge:
-            return found
+        system = self._build_system(symmetry=True, also_shown=hidden)
+        limits = replace(self.limits, states=_room_beyond(found.states))
+        resources = replace(self.plan.resources, checkpoint=None, resume=False)
+        again = self._run_engine(system, self._select_properties(system), resources, limits)
+        again.seconds = found.seconds = found.seconds + again.seconds
+        if again.findings:
+            discard_checkpoint(self.plan, found)
+            self.system = system
+            self.engine_note = "the VIEW hides this violation in some orders of the search"
+            return again
+        if again.stopped is StopReason.STATES:
+            self.engine_note = "the result under this VIEW may depend on the order of the search"
+            self.engine, system = EVALUATOR, self._build_system(symmetry=True)
+            discard_checkpoint(self.plan, found)
+            self.system = system
+            return self._search_in_order(system, self._select_properties(system), self.limits)
+        self._rests_on_view = not again.complete
+        return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
+
+    def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
+        """Repeat a search in TLC's order, and return that result if it differs."""
         limits = replace(self.limits, states=_room_beyond(found.states))
         system = self._build_system(symmetry=True)
         again = self._search_in_order(system, PropertyChecker(system, ()), limits)

@@ -19,7 +19,12 @@ from ..ir import sorts as s
 from ..ir import walk
 from .memoise import memoise_per_spec
 
-__all__ = ["has_order_dependent_loop", "order_dependent_places", "strict_quantifiers"]
+__all__ = [
+    "has_order_dependent_loop",
+    "order_dependent_places",
+    "strict_liveness",
+    "strict_quantifiers",
+]
 
 ZERO, ONE = n.Literal(0, s.INT), n.Literal(1, s.INT)
 FALSE, TRUE = n.Literal(False, s.BOOL), n.Literal(True, s.BOOL)
@@ -65,6 +70,18 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
         for r in made.refinements
     )
     return replace(made, refinements=tuple(refinements))
+
+
+def strict_liveness(spec: n.Spec) -> tuple[n.Property, ...]:
+    """Return the liveness properties with a quantifier over a set that can raise, made strict."""
+    strict = (
+        replace(
+            p, body=tuple(walk.map_statement(partial(_rewrite, _is_over_set), x) for x in p.body)
+        )
+        for p in spec.properties
+        if p.kind in n.LIVENESS
+    )
+    return tuple(p for p in strict if p not in spec.properties)
 
 
 def has_order_dependent_loop(action: n.Action) -> bool:

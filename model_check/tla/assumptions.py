@@ -6,15 +6,23 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from ..explore.search import SimulationSettings
+from . import syntax as s
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
+from .evaluate.frames import CLOSED
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
 from .evaluate.work_budget import BudgetExceeded, speculative
 from .model import Model
 from .system import TlaSystem
 
-__all__ = ["find_false_assumption", "load_system", "no_behaviours_error", "reset_registers"]
+__all__ = [
+    "find_false_assumption",
+    "load_system",
+    "no_behaviours_error",
+    "require_constants",
+    "reset_registers",
+]
 
 Assumption = Callable[[], object]
 
@@ -27,6 +35,20 @@ def reset_registers(*, deadlock: bool, walks: SimulationSettings | None = None) 
         config.update(depth=walks.steps, traces=walks.number)
     REGISTERS.clear()
     REGISTERS.update(AT_FIRST, config=config)
+
+
+def require_constants(machine: Evaluator) -> None:
+    """As in TLC, every constant needs a value, even if nothing uses it. **Errors** TlaError."""
+    root, x = machine.model.root, machine.x
+    for name, constant in root.constants.items():
+        use = s.Apply(name, at=constant.at)
+        meaning = x.levels.resolve_name(use, root.scope)[0]
+        if meaning is constant:
+            x.compile_declared_constant(constant, (), use, CLOSED)
+        elif not constant.arity:
+            with suppress(BudgetExceeded), speculative():
+                machine.evaluate_constant(use, root.scope)
+    x.impure = ""
 
 
 def find_false_assumption(

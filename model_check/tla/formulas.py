@@ -8,8 +8,8 @@ from . import syntax as s
 from .evaluate.evaluator import Evaluator
 from .evaluate.symmetry import Orbits, make_permuter
 from .evaluate.values import ModelValue
-from .model import NamedFormula, unfold
-from .names import Variable
+from .model import Formula, NamedFormula, unfold
+from .names import Meaning, Substitution, Variable
 
 __all__ = ["SearchFormulas"]
 
@@ -18,7 +18,8 @@ class SearchFormulas:
     """Each formula is a function of the values of a state, or of two states; None if it is absent.
 
     ``holds`` is the conjunction of the ``invariants``, and ``steps_hold`` that of the
-    ``step_claims``. ``within`` is CONSTRAINT, ``allowed`` ACTION_CONSTRAINT and ``view`` VIEW.
+    ``step_claims``. ``within`` is CONSTRAINT, ``allowed`` ACTION_CONSTRAINT and ``view`` VIEW,
+    with the variables that are ``also_shown``.
     ``group`` has the permutations of SYMMETRY, except the identity. ``orbits`` finds the
     representative of an orbit by sorting; where it cannot, each of the ``exchanges`` is applied.
     """
@@ -31,6 +32,7 @@ class SearchFormulas:
         *,
         symmetry: bool,
         view: bool = True,
+        also_shown: Sequence[int] = (),
     ) -> None:
         model = machine.model
         self.machine = machine
@@ -41,7 +43,10 @@ class SearchFormulas:
         self.within = machine.compile_conjunction(model.constraints)
         self.allowed = machine.compile_conjunction(model.action_constraints, steps=True)
         claim = model.view if view else None
-        self.view = machine.compile_function((claim.formula, claim.scope)) if claim else None
+        shown = _extend_view(machine, claim, also_shown) if claim else None
+        self.view = machine.compile_function(shown) if shown else None
+        self.rival_variables: Sequence[int] = ()
+        """What a native search has found that the VIEW hides: :mod:`.native.view_order`."""
         self.group = machine.symmetry_permutations() if symmetry else []
         self.orbits = Orbits.from_group(self.group) if self.group and not self.view else None
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
@@ -73,3 +78,12 @@ class SearchFormulas:
         assert choices is not None
         lines = {line for line, among in choices.among.items() if among & moved}
         return lines | self.order_dependent_lines
+
+
+def _extend_view(machine: Evaluator, view: NamedFormula, variables: Sequence[int]) -> Formula:
+    if not variables:
+        return view.formula, view.scope
+    names: dict[str, Meaning] = {f"{i}": machine.model.root.variables[i] for i in variables}
+    names["view"] = Substitution(view.formula, view.scope)
+    parts = tuple(s.Apply(name, at=view.at) for name in names)
+    return s.TupleLiteral(parts, at=view.at), view.scope.child_scope(names)

@@ -24,6 +24,7 @@ from .errors import TlaError, unsupported_construct
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children
 from .evaluate.strict import set_of
+from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue, Value
 from .modules import RootModule, read_file
 from .names import (
@@ -38,6 +39,7 @@ from .names import (
 )
 from .parse import parse_expression
 from .spellings import OPERATORS
+from .word_order import words_in_tlc_order
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
@@ -107,6 +109,8 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
         advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
+    values = [given.text for given in config.constants if not given.replaces]
+    TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, values))
     unused = ConstantBinder(root).bind(config.constants)
     return replace(ModelBuilder(root, config).read(), configured=configured, unused=unused)
 

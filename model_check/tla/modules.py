@@ -22,6 +22,7 @@ from . import syntax as s
 from .errors import TlaError
 from .evaluate.library import EXTENDS, MODULES
 from .evaluate.standard_modules import OPERATORS
+from .evaluate.tlc_order import TlcOrder
 from .names import (
     BuiltInOperator,
     Constant,
@@ -157,6 +158,7 @@ class RootModule:
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
         self.facts = analyse(self.module, self.library.find_module)
+        self.order = TlcOrder()  # of strings; the configuration has a part in it
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
         self.declarations: dict[str, s.Parameter] = {}

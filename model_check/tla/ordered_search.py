@@ -170,7 +170,7 @@ class OrderedSearch(Search):
         if view is None or not self._permuters:
             return key_function(self.system)(state)
         images = [state.values, *(permute(state.values) for permute in self._permuters)]
-        least = min(images, key=self.system.machine.tlc_order.key)
+        least = min(images, key=self.system.machine.order.key)
         return TlaState((self.system.evaluate(view, state.level, least),))
 
     def _store_if_new(self, state: TlaState) -> bool:

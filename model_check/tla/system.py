@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Hashable, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import pairwise
 from typing import Any
 
@@ -15,6 +15,8 @@ from . import syntax as s
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step
 from .evaluate.registers import REGISTERS
+from .evaluate.text import for_display
+from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import Function, ModelValue, UndefinedValue, Value, same_kinds
 from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
@@ -100,6 +102,7 @@ class TlaSystem:
         *,
         symmetry: bool = True,
         view: bool = True,
+        also_shown: Sequence[int] = (),
         ordered: bool = False,
         safety_only: bool = False,
         reports_all: bool = False,
@@ -121,7 +124,7 @@ class TlaSystem:
             machine, invariants, step_claims, ordered=ordered
         )
         self.formulas = SearchFormulas(
-            machine, invariants, step_claims, symmetry=symmetry, view=view
+            machine, invariants, step_claims, symmetry=symmetry, view=view, also_shown=also_shown
         )
         self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
         self._fast_successors, labels = machine.successors()
@@ -169,7 +172,7 @@ class TlaSystem:
 
     def evaluate(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
         """Call a compiled formula at a level. **Errors** TlaError, LimitReached."""
-        REGISTERS["level"] = level
+        REGISTERS["level"], TlcOrder.current = level, self.machine.order
         try:
             return function(*arguments)
         except DeadlineReached:
@@ -399,7 +402,7 @@ class TlaSystem:
 
     def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
         """Apply ALIAS to each state. Where it has no value, the variables are shown."""
-        alias = self.machine.compile_alias()
+        alias = for_display(self.machine.compile_alias)
         if alias is None:
             return None
         shown: list[Mapping[str, Any]] = []
@@ -407,7 +410,7 @@ class TlaSystem:
         for level, (state, after) in enumerate(pairwise([*states, states[-1]]), 1):
             REGISTERS["level"] = level
             try:
-                record = alias(unwrap(state).values, unwrap(after).values)
+                record = for_display(partial(alias, unwrap(state).values, unwrap(after).values))
             except (SpecError, ArithmeticError, LookupError, TypeError, AttributeError):
                 record = None
             if isinstance(record, Function) and all(isinstance(k, str) for k in record):

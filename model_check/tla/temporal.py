@@ -6,13 +6,14 @@ predicates and actions.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import field
 
 from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import Span
 from ..explore.temporal import Always, Atom, Conjunction, Disjunction, Eventually, Ltl, negated
 from . import syntax as s
-from .errors import EvaluationError, unsupported_construct
+from .errors import EvaluationError, TlaError, unsupported_construct
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.sets import LazySet
@@ -20,7 +21,7 @@ from .evaluate.values import show
 from .model import Fairness, Formula, NamedFormula, bare_action_error, unfold
 from .names import Constant, Scope
 
-__all__ = ["PropertyParts", "TemporalDecomposer"]
+__all__ = ["PropertyParts", "TemporalDecomposer", "tautology_error"]
 
 
 @dataclass(slots=True)
@@ -31,6 +32,11 @@ class PropertyParts:
     invariants: list[Formula] = field(default_factory=list)
     steps: list[Formula] = field(default_factory=list)
     long_run: list[Ltl] = field(default_factory=list)
+
+
+def tautology_error(why: str, at: Span) -> TlaError:
+    advice = "choose other constants, or remove the property from the configuration"
+    return TlaError(f"{why}, so it is a tautology", advice, at, "TLA112")
 
 
 class TemporalDecomposer:
@@ -61,7 +67,10 @@ class TemporalDecomposer:
                 if self.add_always(inner, scope, found):
                     return
             case s.Quantified("\\A") if level & TEMPORAL:
-                for body, inside in self.expand_quantifier(e, scope):
+                conjuncts = list(self.expand_quantifier(e, scope))
+                if not conjuncts:
+                    raise tautology_error("this property ranges over an empty set", e.at)
+                for body, inside in conjuncts:
                     self.add_conjunct(body, inside, found)
                 return
         opened = self.unfold_definition(e, scope)
@@ -182,6 +191,30 @@ class TemporalDecomposer:
         checked = s.Apply("/\\", (e,), at=e.at)  # anything but TRUE or FALSE is an error there
         self.atoms.append(((checked, scope), of_step))
         return Atom(len(self.atoms) - 1, of_step)
+
+    def constant_value(self, formula: Ltl) -> bool | None:
+        """Return the value of a formula if its constant parts decide it outside [] and <>."""
+        match formula:
+            case Atom(number, _, true):
+                known = self.machine.x.known_value(*self.atoms[number][0])
+                return None if known is None else known[0] is true
+            case Conjunction(parts) | Disjunction(parts):
+                decisive = isinstance(formula, Disjunction)
+                values = set(map(self.constant_value, parts))
+                return decisive if decisive in values else None if None in values else not decisive
+            case _:
+                return None
+
+    def is_tautology(self, properties: Collection[PropertyParts], assumed: Sequence[Ltl]) -> bool:
+        """Whether there are liveness properties, and constants alone make them all true.
+
+        **Source** ``Liveness.processLiveness`` of TLC, which rejects such a model.
+        """
+        claimed = tuple(part for each in properties for part in each.long_run)
+        return bool(claimed) and (
+            self.constant_value(Conjunction(claimed)) is True
+            or self.constant_value(Conjunction(tuple(assumed))) is False
+        )
 
     # -------------------------------------------------------------------------- assumptions
     def split_fairness(self, formulas: list[Formula]) -> tuple[list[Fairness], list[Ltl]]:

@@ -34,6 +34,8 @@ SETS = {
 COMMENTS = ("comment", "block_comment")
 NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line")
 
+NAMES_OF_FACTS = ("prefixed_op", "subexpression", "bound_op")
+
 
 class SyntaxTreeBuilder:
     """Converts the tree-sitter nodes of one file into the nodes of :mod:`.syntax`."""
@@ -137,7 +139,23 @@ class SyntaxTreeBuilder:
                 parts["modules"].append(self.parse_module(node))
             case _:
                 pass
+        if node.type in ("use_or_hide", "theorem") and "HIDE" in self.source_text(node):
+            self.check_hidden_facts(node)
         return []
+
+    def check_hidden_facts(self, node: Node) -> None:
+        """Reject a HIDE of an expression, in a proof or by itself. **Errors** TlaError."""
+        if node.type != "use_or_hide":
+            for child in node.children:
+                self.check_hidden_facts(child)
+        elif self.source_text(node).startswith("HIDE"):
+            lists = (
+                x for body in node.children for x in body.children if x.type == "use_body_expr"
+            )
+            for fact in (fact for each in lists for fact in self.named_children(each)):
+                if not fact.type.endswith("_ref") and fact.type not in NAMES_OF_FACTS:
+                    what = "HIDE takes only the name of a theorem, an assumption or a step"
+                    raise TlaError(what, "remove this fact", self.span_of(fact), "TLA101")
 
     def parse_variables(self, node: Node, parts: dict[str, list[Any]]) -> list[str]:
         found = []

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
+from dataclasses import replace
 
 from ...spec.lang.errors import InternalError, SpecError
 from ..backends.interpret import Interpreter
@@ -10,9 +11,9 @@ from ..backends.symmetry import SymmetryGroup
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
-from ..passes.strict_quantifiers import strict_quantifiers
+from ..passes.strict_quantifiers import strict_liveness, strict_quantifiers
 
-__all__ = ["find_errors_in_other_orders", "find_errors_in_sets"]
+__all__ = ["prepare_liveness_check", "find_errors_in_other_orders", "find_errors_in_sets"]
 
 
 def find_errors_in_other_orders(
@@ -48,6 +49,30 @@ def find_errors_in_sets(
     it. **Errors** SpecError."""
     for _ in _failing_states(system, claims, states, symmetric=False):
         system.raise_set_order_error()
+
+
+def prepare_liveness_check(
+    system: Interpreter, names: Container[str]
+) -> Callable[[Iterable[State]], None] | None:
+    """Return a function that raises SpecError if some order of a set leads to an error of these
+    liveness properties in one of its states; None if none can."""
+    properties = tuple(p for p in strict_liveness(system.inlined) if p.name in names)
+    if not properties:
+        return None
+    spec = replace(system.inlined, properties=properties)
+    strict = Interpreter(spec, system.model, protocol=system.protocol)
+    instances = [each for p in properties for each in strict.liveness_instances(p.name)]
+
+    def find_errors(states: Iterable[State]) -> None:
+        try:
+            for state in states:
+                for instance in instances:
+                    strict.evaluate_liveness(instance, state)
+        except InternalError:  # plain Python does not raise it in its own order
+            system.raise_set_order_error()
+            raise
+
+    return find_errors
 
 
 def _failing_states(

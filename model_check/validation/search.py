@@ -13,7 +13,7 @@ from ..explore.system import State
 from .crossover import compare_native_on_crossovers, compare_on_crossovers
 from .interpreter import InterpreterValidator
 from .native import compare_native
-from .orders import find_errors_in_other_orders
+from .orders import find_errors_in_other_orders, find_errors_in_sets
 from .reference import PythonReference
 from .symmetry import compare_permuted_state
 
@@ -55,6 +55,8 @@ def validate_search(
     """
     if found.complete:
         find_errors_in_other_orders(system, claims, found, symmetry)
+    elif found.walks:
+        find_errors_in_sets(system, claims, found.expanded)
     holding = _properties_reported_holding(claims, found)
     validator = InterpreterValidator(
         system, claims, holding, symmetric=symmetry is not None, reference=reference

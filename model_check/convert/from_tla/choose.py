@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...tla import syntax as s
-from ...tla.evaluate.values import sort_values
+from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
 from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
@@ -94,7 +94,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
         case "bool":
             return make_junction("and", [make_not(a), b])
         case "label":
-            members = t.types.members(a.type) or []
+            members = [*in_tlc_order(t.types.members(a.type) or [])]
             earlier = [
                 f"({t.enum_member(x).text}, {t.enum_member(y).text})"
                 for i, y in enumerate(members)
@@ -171,7 +171,7 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Order records by their number of fields, then by field names, then by values."""
     groups: dict[tuple[str, ...], Type] = {}
     for record in t.record_classes(a):
-        names = tuple(sorted([*record.fields, *(record.tag or ())[:1]]))
+        names = tuple(in_tlc_order([*record.fields, *(record.tag or ())[:1]]))
         groups[names] = groups.get(names, NEVER) | make_type("record", record)
 
     def compare_fields(names: tuple[str, ...]) -> TypedCode:
@@ -181,7 +181,7 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
         )
 
     ways, later = [], a.type
-    for names in sort_values(groups):
+    for names in in_tlc_order(groups):
         later -= groups[names]
         first = t.type_test(a, groups[names])
         with t.nested_scope(first.yes):
@@ -199,7 +199,8 @@ def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode
     nothing = only_alternative(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
     others = t.types.members(rest) or [SAMPLES.get(only_alternative(rest).kind, (0,))]
-    place = sort_values([nothing.of, *others]).index(nothing.of) if nothing.kind == "none" else -1
+    ordered = [*in_tlc_order([nothing.of, *others])] if nothing.kind == "none" else []
+    place = ordered.index(nothing.of) if ordered else -1
     if place not in (0, len(others)):
         raise cannot_import("CHOOSE among values of several kinds")
     first, last = (b, a) if place else (a, b)

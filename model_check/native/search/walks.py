@@ -31,6 +31,7 @@ from ...explore.search import (
     StopReason,
 )
 from ...explore.system import State, Transition
+from ...validation.orders import find_errors_in_sets
 from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
@@ -218,6 +219,7 @@ class TrailSearch(Search):
             self.record_violations(broken, lambda: further)
             self.system.within(step.target)
             self.record_violations(self.claims.check_state(step.target), lambda: further)
+        find_errors_in_sets(self.system, self.claims, [path.last])
         raise InternalError(
             f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
             f"after {len(path.steps)} steps of a walk, and the interpreter finds no fault"

@@ -32,10 +32,11 @@ from .ast_builder import is_trivial
 from .binders import compile_bounds
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
+from .guards import compile_every_branch
 from .levels import NEXT, NOW, bound_names, count_uses, is_strict_in
 from .recursive_actions import RecursiveActions, simplify_forall
 from .strict import expect_set
-from .values import sort_values
+from .tlc_order import in_tlc_order
 
 __all__ = ["ActionCompiler", "ActionLabel"]
 
@@ -339,7 +340,12 @@ class ActionCompiler:
         # One test per conjunct, for exact error locations.
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.compile_conjunction(e.args, scope, frame, place, then)
-        code = self.x.compile_boolean(e, scope, frame)
+        may_branch = not (self.is_complete(frame) or self.mode.partial)
+        every = compile_every_branch(self.x, e, scope, frame) if may_branch else None
+        if every is not None and self.mode.enabled:  # it goes on only if the rest has no step
+            rest = [*then.make(frame, place), self.code.if_statement(every, [])]
+            return [self.code.if_statement(self.x.compile_boolean(e, scope, frame), rest)]
+        code = every or self.x.compile_boolean(e, scope, frame)
         if isinstance(code, ast.Constant) and code.value is True:
             return then.make(frame, place)
         return [self.code.if_statement(code, then.make(frame, place))]
@@ -585,7 +591,7 @@ class ActionCompiler:
         if deep:
             name = code.fresh_name("inside")
             body = [code.function_definition(name, [], body), self.call_statement(code.call(name))]
-        if self.mode.ordered:  # in TLC the first name varies fastest
+        if self.mode.ordered or self.mode.enabled:  # in TLC the first name varies fastest
             targets = [(name, code.call("in_tlc_order", over)) for name, over in targets[::-1]]
         for target, over in reversed(targets):
             body = [code.for_statement(target, over, body)]
@@ -754,7 +760,7 @@ class ActionCompiler:
             return self.compile_action(simplify_forall(e), scope, frame, place, then)
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
-        for value in sort_values(expect_set(known[0])):
+        for value in in_tlc_order(expect_set(known[0])):
             name = self.x.store_global(value, bound.names[0])
             names[name] = LocalBinding(name)
             binding = s.Definition(bound.names[0], (), s.Apply(name, at=e.at), at=e.at)

@@ -15,7 +15,7 @@ from .levels import count_uses
 from .sets import MANY, LazySet
 from .values import function
 
-__all__ = ["BINDERS", "compile_bounds", "compile_domain_and_rule"]
+__all__ = ["BINDERS", "compile_bounds", "compile_domain_and_rule", "compile_ordered_generators"]
 
 
 def compile_bounds(
@@ -70,9 +70,24 @@ def compile_generators(
 def compile_quantifier(x: Compiler, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal_formula_error(e)
-    over, inside = compile_generators(x, e.bounds, scope, frame, e)
+    over, inside = compile_ordered_generators(x, e, scope, frame)
     body = x.compile_boolean(e.body, inside, frame)
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
+
+
+def compile_ordered_generators(
+    x: Compiler, e: s.Quantified, scope: Scope, frame: Frame
+) -> tuple[list[ast.comprehension], Scope]:
+    """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
+    The order decides whether an element without a value is met before one that ends the loop."""
+    over, inside = compile_generators(x, e.bounds, scope, frame, e)
+    for loop in over:
+        match loop.iter:
+            case ast.Call(ast.Name("iterate_constant_set")):
+                pass
+            case _:
+                loop.iter = x.code.call("in_tlc_order", loop.iter)
+    return over[::-1], inside
 
 
 def compile_choose(

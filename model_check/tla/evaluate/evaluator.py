@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import cached_property
-from pathlib import Path
 from typing import Any
 
 from ....spec.lang.errors import BallotproofError, Span
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
 from ..model import Fairness, Formula, Model, NamedFormula
-from ..modules import read_file
 from ..names import Meaning, Scope, Substitution
 from .actions import ActionCompiler, ActionLabel
 from .ast_builder import FILENAME, span_from_traceback
@@ -35,6 +32,7 @@ class Evaluator:
 
     def __init__(self, model: Model) -> None:
         self.model = model
+        self.order = TlcOrder.current = model.root.order
         self.x = ExpressionCompiler(
             model.root, OrderDependence() if model.symmetry else None, model.levels
         )
@@ -55,11 +53,6 @@ class Evaluator:
             self._starts = self.steps_of.compile_init(*self.conjunction(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
-    @cached_property
-    def tlc_order(self) -> TlcOrder:
-        values = [given.text for given in self.model.configuration.constants if not given.replaces]
-        return TlcOrder(values, [read_file(Path(file)) for file in self.model.root.library.files])
-
     def in_tlc_order(
         self, *, duplicates: bool
     ) -> tuple[Callable[..., None], Callable[..., None], list[ActionLabel]]:
@@ -67,7 +60,6 @@ class Evaluator:
         state, in TLC's order; and the actions of those steps."""
         assert self.model.next is not None
         compiler, names = self.steps_of, self.x.globals
-        names["in_tlc_order"] = self.tlc_order.sort
         initial = self.conjunction(self.model.initial)
         starts = compiler.compile_init(*initial, ordered=True, duplicates=duplicates)
         steps, labels = compiler.compile_ordered_successors(*self.model.next, duplicates=duplicates)

@@ -54,8 +54,9 @@ from .memoisation import (
 )
 from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependence
-from .tlc_operators import compile_tlc_operator
-from .values import UndefinedValue, Value, sort_values
+from .tlc_operators import compile_tlc_operator, wrap_arguments
+from .tlc_order import in_tlc_order
+from .values import UndefinedValue, Value
 from .work_budget import BudgetExceeded, speculative
 
 __all__ = ["ExpressionCompiler"]
@@ -64,9 +65,10 @@ Given = tuple[s.Expr, Scope]
 """An argument together with the scope in which it was written."""
 
 PLAIN = (int, str, bool)
-TESTS = frozenset(
-    {"all", "any", "between", "equivalent", "equal", "member", "subset", "truth", "unchanged"}
-)
+TESTS = frozenset({
+    "all", "any", "any_of", "any_of_all", "between", "equivalent", "equal", "member", "subset",
+    "truth", "unchanged",
+})  # fmt: skip
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
 
@@ -230,7 +232,7 @@ class ExpressionCompiler:
         # Keyed by identity, because Python considers {0, 1} equal to BOOLEAN.
         name = f"each_of_{id(values)}"
         if name not in self.sorted:
-            self.sorted[name], self.globals[name] = values, tuple(sort_values(values))
+            self.sorted[name], self.globals[name] = values, tuple(in_tlc_order(values))
         return name
 
     def run_code(self, code: ast.expr) -> Value:
@@ -342,9 +344,7 @@ class ExpressionCompiler:
                 ):
                     line = code.constant(code.where["lineno"])
                     given[IN_ORDER[name]] = code.call("watched", line, given[IN_ORDER[name]])
-                if name == "AssertError":
-                    given = [code.call("defer_error", code.lambda_([], a)) for a in given]
-                return code.call(self.values[key], *given)
+                return code.call(self.values[key], *wrap_arguments(self, name, given))
             case Substitution(expression, scope):
                 return self.compile_operator_call(expression, scope, args, frame)
             case DefinedOperator():

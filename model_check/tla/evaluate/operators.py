@@ -14,6 +14,7 @@ from ..names import DefinedOperator, LocalBinding, Scope
 from . import strict
 from .compiler_interface import Compiler
 from .frames import Frame, unassigned_read_message
+from .kinds import is_element
 from .registers import (
     REGISTERS,
     get_register,
@@ -24,6 +25,8 @@ from .registers import (
 )
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .standard_modules import choose, expect_sequence
+from .text import for_display
+from .tlc_order import in_tlc_order
 from .values import (
     Function,
     LazyFunction,
@@ -48,7 +51,7 @@ def put(f: Value, key: Value, value: Value) -> Value:
     nothing."""
     if f.__class__ is Function:
         if not contains(f, key):
-            return f
+            return skip_update(f, key)
         made = Function(f)
         made[key] = value
         return made
@@ -66,11 +69,19 @@ def put(f: Value, key: Value, value: Value) -> Value:
     )
 
 
+def skip_update(f: Value, key: Value) -> Value:
+    """Return a function for whose domain a key was not found. As in TLC, only a sequence or a
+    record takes a key of another kind. **Errors** KindError."""
+    if f.__class__ is Function and not any(isinstance(k, str) for k in f):
+        is_element(key, domain(f))
+    return f
+
+
 def update_path(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
     """Compute an EXCEPT with a path of keys, where ``new`` maps the old value to the new one."""
     key, *rest = path
     if not contains(domain(f), key):
-        return f
+        return skip_update(f, key)
     old = apply(f, key)
     return put(f, key, update_path(old, tuple(rest), new) if rest else new(old))
 
@@ -146,7 +157,9 @@ def union(s: Any) -> Any:
 def between(low: int, x: Value, high: int) -> bool:
     if isinstance(x, UndefinedValue):
         raise x.error
-    return x.__class__ is int and bool(low <= x <= high)
+    if x.__class__ is int:
+        return bool(low <= x <= high)
+    return is_element(x, interval(low, high))
 
 
 def iterate_constant_set(items: tuple[Value, ...]) -> tuple[Value, ...]:
@@ -199,6 +212,8 @@ HELPERS: dict[str, Any] = {
     "choose": choose,
     "domain": domain,
     "function": function,
+    "for_display": for_display,
+    "in_tlc_order": in_tlc_order,
     "interval": interval,
     "raise_no_case": raise_no_case,
     "power": power,

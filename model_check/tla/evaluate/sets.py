@@ -12,16 +12,17 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
+from .kinds import KindError, are_elements, equal, has_kind, is_element, is_mixed, require_one_kind
+from .tlc_order import in_tlc_order
 from .values import (
     Function,
     LazyFunction,
     Value,
+    apply,
     contains,
     domain,
     function,
     show,
-    sort_values,
-    values_equal,
 )
 from .work_budget import charge_long_work, charge_work
 
@@ -65,7 +66,7 @@ class LazySet:
         return iter(self.force())
 
     def __contains__(self, x: object) -> bool:
-        return contains(self.force(), x)
+        return is_element(x, self.force())
 
     def force(self) -> frozenset[Value]:
         """Enumerate the set into a frozenset. **Errors** EvaluationError if it is infinite."""
@@ -81,7 +82,9 @@ class LazySet:
             if self.size_bound() > MOST_LISTED:
                 advice = "only test membership in it, or choose smaller constants"
                 raise EvaluationError(f"{self!r} has too many elements to list", advice) from None
-            self._all = frozenset(iter(self))
+            elements = frozenset(iter(self))
+            require_one_kind(elements)
+            self._all = elements
             return self._all
 
     def __len__(self) -> int:
@@ -120,7 +123,9 @@ class LazySet:
         if all(
             not isinstance(x, LazySet) or (x.finite and x.size_bound() < 200) for x in (self, other)
         ):
-            return self.force() | force_set(other)
+            listed = self.force() | force_set(other)
+            if not is_mixed(listed):
+                return listed
         return Union(self, other)
 
     def __ror__(self, other: Any) -> Any:
@@ -129,15 +134,15 @@ class LazySet:
     def __sub__(self, other: Any) -> Any:
         if not self.finite:
             removed = other if _is_enumerable(other) else None
-            return Filtered(self, lambda x: not contains(other, x), removed)
-        return frozenset(x for x in self if not contains(other, x))
+            return Filtered(self, lambda x: not is_element(x, other), removed)
+        return frozenset(x for x in self if not is_element(x, other))
 
     def __rsub__(self, other: Any) -> Any:
         return frozenset(x for x in other if x not in self)
 
     def __le__(self, other: Any) -> bool:
         if self.finite:
-            return all(contains(other, x) for x in self)
+            return are_elements((x, other) for x in self)
         if _is_enumerable(other):
             return is_finite(self)
         if isinstance(self, Integers) and isinstance(other, Integers):
@@ -252,8 +257,8 @@ class Integers(LazySet):
         self.name = name
         self.low = low
 
-    def __contains__(self, x: object) -> bool:
-        return isinstance(x, int) and x.__class__ is int and x >= self.low
+    def __contains__(self, x: Value) -> bool:
+        return has_kind(x, int, self) and bool(x >= self.low)
 
     def __repr__(self) -> str:
         return self.name
@@ -264,7 +269,7 @@ class Strings(LazySet):
     __slots__ = ()
 
     def __contains__(self, x: object) -> bool:
-        return isinstance(x, str)
+        return has_kind(x, str, self)
 
     def __repr__(self) -> str:
         return "STRING"
@@ -275,6 +280,7 @@ class GeneratedSet(LazySet):
     second iteration on."""
 
     __slots__ = ("_made", "_seen")
+    is_ordered = True
     _seen: bool
     _made: tuple[Value, ...]
 
@@ -319,7 +325,7 @@ class Interval(GeneratedSet):
         self.numbers = numbers
 
     def __contains__(self, x: object) -> bool:
-        return x.__class__ is int and x in self.numbers
+        return has_kind(x, int, self) and x in self.numbers
 
     def __eq__(self, other: object) -> bool:
         if isinstance(other, Interval):
@@ -349,11 +355,11 @@ class Subsets(GeneratedSet):
 
     def __contains__(self, x: object) -> bool:
         if not isinstance(x, frozenset | LazySet):
-            return False
-        return x <= self.of if isinstance(x, LazySet) else all(contains(self.of, v) for v in x)
+            raise KindError(f"{show(x)} is in {self!r}")  # as in TLC, even for a model value
+        return x <= self.of if isinstance(x, LazySet) else are_elements((v, self.of) for v in x)
 
     def generate(self) -> Iterator[Value]:
-        items = sort_values(self.of)
+        items = tuple(in_tlc_order(self.of))
         for size in range(len(items) + 1):
             yield from map(frozenset, itertools.combinations(items, size))
 
@@ -379,21 +385,13 @@ class Functions(GeneratedSet):
         self.range = range_
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in (domain, range_))
 
-    def __contains__(self, x: object) -> bool:
-        if isinstance(x, LazyFunction):
-            x = x.force()
-        if isinstance(x, tuple):
-            return all(contains(self.range, v) for v in x) and values_equal(domain(x), self.domain)
-        if not isinstance(x, Function):
+    def __contains__(self, x: Value) -> bool:
+        if not has_kind(x, dict, self) or not equal(keys := domain(x), self.domain):
             return False
-        return (
-            len(x) == len(self.domain)
-            and all(contains(self.domain, k) for k in x)
-            and all(contains(self.range, v) for v in x.values())
-        )
+        return are_elements((apply(x, key), self.range) for key in keys)
 
     def generate(self) -> Iterator[Value]:
-        keys, values = sort_values(self.domain), sort_values(self.range)
+        keys, values = tuple(in_tlc_order(self.domain)), in_tlc_order(self.range)
         for chosen in itertools.product(values, repeat=len(keys)):
             yield function(dict(zip(keys, chosen, strict=True)))
 
@@ -413,16 +411,14 @@ class Records(GeneratedSet):
         self.fields = fields
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in fields.values())
 
-    def __contains__(self, x: object) -> bool:
-        if isinstance(x, LazyFunction):
-            x = x.force()
-        if not isinstance(x, Function) or len(x) != len(self.fields):
+    def __contains__(self, x: Value) -> bool:
+        if not has_kind(x, dict, self) or not equal(domain(x), frozenset(self.fields)):
             return False
-        return all(name in x and contains(of, x[name]) for name, of in self.fields.items())
+        return are_elements((apply(x, name), of) for name, of in self.fields.items())
 
     def generate(self) -> Iterator[Value]:
-        names = sorted(self.fields)
-        for chosen in itertools.product(*[sort_values(self.fields[name]) for name in names]):
+        names = in_tlc_order(frozenset(self.fields))
+        for chosen in itertools.product(*[in_tlc_order(self.fields[name]) for name in names]):
             made = Function(self.fields)  # shown in the order in which they were written
             made.update(zip(names, chosen, strict=True))
             yield made
@@ -443,17 +439,13 @@ class Products(GeneratedSet):
         self.parts = parts
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in parts)
 
-    def __contains__(self, x: object) -> bool:
-        if isinstance(x, LazyFunction):
-            x = x.force()
-        return (
-            isinstance(x, tuple)
-            and len(x) == len(self.parts)
-            and all(contains(of, v) for v, of in zip(x, self.parts, strict=True))
-        )
+    def __contains__(self, x: Value) -> bool:
+        if not has_kind(x, dict, self) or not equal(domain(x), domain(self.parts)):
+            return False
+        return are_elements((apply(x, i), of) for i, of in enumerate(self.parts, 1))
 
     def generate(self) -> Iterator[Value]:
-        return itertools.product(*map(sort_values, self.parts))
+        return itertools.product(*map(in_tlc_order, self.parts))
 
     def __len__(self) -> int:
         return math.prod(map(len, self.parts))
@@ -471,10 +463,12 @@ class Sequences(LazySet):
     def __init__(self, of: Any) -> None:
         self.of = of
 
-    def __contains__(self, x: object) -> bool:
+    def __contains__(self, x: Value) -> bool:
         if isinstance(x, LazyFunction):
             x = x.force()
-        return isinstance(x, tuple) and all(contains(self.of, v) for v in x)
+        if isinstance(x, tuple):
+            return are_elements((v, self.of) for v in x)
+        return has_kind(x, dict, self) and equal(domain(x), interval(1, len(x)))
 
     def __repr__(self) -> str:
         return f"Seq({show(self.of)})"
@@ -490,7 +484,13 @@ class Union(LazySet):
         self.finite = all(not isinstance(x, LazySet) or x.finite for x in (left, right))
 
     def __contains__(self, x: object) -> bool:
-        return contains(self.left, x) or contains(self.right, x)
+        try:
+            if is_element(x, self.left):
+                return True
+        except KindError:
+            if not is_element(x, self.right):
+                raise
+        return is_element(x, self.right)
 
     def size_bound(self) -> int:
         return sum(

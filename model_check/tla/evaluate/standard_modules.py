@@ -15,6 +15,7 @@ from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
+from .kinds import require_countable
 from .registers import (
     get_register,
     get_trace,
@@ -26,7 +27,6 @@ from .registers import (
 from .sets import (
     BOOLEAN,
     Functions,
-    GeneratedSet,
     Integers,
     Interval,
     LazySet,
@@ -38,6 +38,8 @@ from .sets import (
     is_finite,
 )
 from .strict import cup, each, equal, expect_set, number, truth
+from .text import to_string
+from .tlc_order import in_tlc_order
 from .values import (
     Function,
     LazyFunction,
@@ -126,6 +128,8 @@ SEQUENCES: dict[str, Operator] = {
 
 # -------------------------------------------------------------------------------- FiniteSets
 def cardinality(s: Any) -> int:
+    if s.__class__ is frozenset:
+        require_countable(s)
     return len(expect_set(s))
 
 
@@ -218,19 +222,6 @@ def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
     return tuple(found)
 
 
-def sort_record_fields(value: Value) -> Value:
-    """Sort the fields of all records in a value, so that equal values print the same."""
-    match value:
-        case Function():
-            return Function(
-                {sort_record_fields(k): sort_record_fields(value[k]) for k in sort_values(value)}
-            )
-        case tuple() | frozenset():
-            return type(value)(map(sort_record_fields, value))
-        case _:
-            return value
-
-
 class UniversalSet(LazySet):
     finite = False
     __slots__ = ()
@@ -251,7 +242,7 @@ TLC: dict[str, Operator] = {
     "Permutations": permutations,
     "SortSeq": sort_seq,
     "RandomElement": random_element,
-    "ToString": lambda value: show(sort_record_fields(value)),
+    "ToString": to_string,
     "TLCEval": lambda x: x,
     "Any": UniversalSet,
     "JavaTime": lambda: int(time.time()) & 0x7FFFFFFF,
@@ -323,14 +314,13 @@ BAGS: dict[str, Operator] = {
 
 # ------------------------------------------------------------------------------------ choice
 def choose(s: Any, test: Callable[[Value], bool]) -> Value:
-    r"""Evaluate ``CHOOSE x \in s : test(x)``: the first fitting element in the order of values."""
+    r"""Evaluate ``CHOOSE x \in s : test(x)``: the first fitting element in TLC's order."""
     if len(each(s)) == 1:
         found = next(iter(s))
         if test(found):
             return found
     else:
-        # Such a set iterates in that order.
-        for x in s if isinstance(s, GeneratedSet) else sort_values(s):
+        for x in in_tlc_order(s):
             if test(x):
                 return x
     raise evaluation_error(

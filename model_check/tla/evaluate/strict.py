@@ -5,15 +5,18 @@ In Python ``True`` equals 1, every value has a truth value, and a tuple can be i
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from ..errors import EvaluationError
-from .sets import Filtered, Integers, LazySet, Strings
-from .values import LazyFunction, UndefinedValue, Value, contains, show, values_equal
+from .kinds import are_elements, equal, is_element, require_one_kind
+from .sets import Filtered, LazySet
+from .values import UndefinedValue, Value, contains, show
 from .work_budget import charge_long_work, charge_work
 
 __all__ = [
+    "any_of",
+    "any_of_all",
     "cap",
     "cup",
     "each",
@@ -75,30 +78,22 @@ def each(s: Value) -> Any:
     return expect_set(s)
 
 
-def kind_of(value: Value) -> type | None:
-    """Return a value's kind, or None if it can be compared with anything, as a model value can."""
-    if isinstance(value, (tuple, dict, LazyFunction)):
-        return dict
-    if isinstance(value, (frozenset, LazySet)):
-        return frozenset
-    return value.__class__ if isinstance(value, (int, str)) else None
-
-
-def equal(a: Value, b: Value) -> bool:
-    if a.__class__ is not b.__class__ and len({kind_of(a), kind_of(b)} - {None}) > 1:
-        raise EvaluationError(
-            f"TLA+ does not say whether {show(a)} is {show(b)}",
-            "write a model value for one of them: that differs from every other value",
-        )
-    return values_equal(a, b)
-
-
 def unchanged(a: Value, b: Value) -> bool:
-    """Compare a variable's values in two states, which may be of different kinds."""
-    return values_equal(a, b)
+    return equal(b, a)
+
+
+def any_of(*disjuncts: bool) -> bool:
+    """Evaluate a disjunction of which every part must have a value."""
+    return any(disjuncts)
+
+
+def any_of_all(results: Iterable[bool]) -> bool:
+    r"""Evaluate an ``\E`` whose body must have a value for every element."""
+    return any(list(results))
 
 
 def set_of(items: Collection[Value]) -> frozenset[Value]:
+    require_one_kind(items)
     made = frozenset(items)
     if len(made) < len(items):
         check_distinct(made, items)
@@ -118,8 +113,10 @@ def check_distinct(s: frozenset[Value], items: Collection[Value]) -> None:
 
 def cup(a: Value, b: Value) -> Any:
     made = expect_set(a) | expect_set(b)
-    if isinstance(made, frozenset) and len(made) < len(a) + len(b):
-        check_distinct(made, b if isinstance(b, frozenset) else [*a, *b])
+    if isinstance(made, frozenset):
+        require_one_kind(made)
+        if len(made) < len(a) + len(b):
+            check_distinct(made, b if isinstance(b, frozenset) else [*a, *b])
     return made
 
 
@@ -131,32 +128,22 @@ def cap(a: Value, b: Value) -> Any:
     expect_set(b)
     if isinstance(a, LazySet) and not a.finite:
         return Filtered(a, lambda x: x in b)
-    return frozenset([x for x in a if contains(b, x)])
+    return frozenset([x for x in a if is_element(x, b)])
 
 
 def without(a: Value, b: Value) -> Any:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return a - b
-    return frozenset([x for x in a if not contains(b, x)])
+    return frozenset([x for x in a if not is_element(x, b)])
 
 
 def subset(a: Value, b: Value) -> bool:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return bool(a <= b)
-    return all(contains(b, x) for x in each(a))
+    return are_elements((x, b) for x in each(a))
 
 
 def member(x: Value, s: Value) -> bool:
-    if contains(expect_set(s), x):
-        return True
-    if isinstance(s, Integers | Strings) and kind_of(x) not in (
-        None,
-        int if isinstance(s, Integers) else str,
-    ):
-        raise EvaluationError(
-            f"TLA+ does not say whether {show(x)} is in {show(s)}",
-            "write a model value for what is of another kind: that is in no such set",
-        )
-    return False
+    return is_element(x, expect_set(s))

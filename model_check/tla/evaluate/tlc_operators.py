@@ -7,15 +7,20 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
+from functools import partial
 
 from .. import syntax as s
 from ..errors import TlaError
-from ..names import Scope
+from ..names import Constant, Scope, Variable
 from .compiler_interface import Compiler
-from .frames import Frame, PartialState
+from .frames import Frame, PartialState, WholeState
 from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_error
+from .text import Layout, Origin, to_string
 
-__all__ = ["compile_tlc_operator"]
+__all__ = ["compile_tlc_operator", "wrap_arguments"]
+
+DISPLAYED = {"Print": 0, "PrintT": 0, "Assert": 1}
+"""Operators that only show one of their arguments, with its position."""
 
 
 def compile_tlc_operator(
@@ -25,6 +30,10 @@ def compile_tlc_operator(
     code = x.code
     known = x.known_value(*args[0]) if name in ("TLCGet", "TLCSet", "TLCEvalDefinition") else None
     match name, known:
+        case "ToString", _ if isinstance(frame.now, WholeState | None):
+            layout = find_layout(x, *args[0])
+            helper = x.store_global(partial(to_string, layout=layout), "op")
+            return code.call(helper, x.compile_argument(args[0], frame))
         case "TLCGet", ("level",):
             return compile_level(x, e, frame)
         case "TLCGet", ("config",):
@@ -63,6 +72,37 @@ def compile_tlc_operator(
             return None
     x.impure = name
     return code.call(helper, *[x.compile_argument(a, frame) for a in args])
+
+
+def wrap_arguments(x: Compiler, name: str, given: list[ast.expr]) -> list[ast.expr]:
+    """Return the arguments of a built-in operator, of which some are evaluated in a special way."""
+    code = x.code
+    if name == "AssertError":
+        return [code.call("defer_error", code.lambda_([], a)) for a in given]
+    if name in DISPLAYED and "ToString" in x.root.facts.used:
+        given[DISPLAYED[name]] = code.call("for_display", code.lambda_([], given[DISPLAYED[name]]))
+    return given
+
+
+def find_layout(x: Compiler, e: s.Expr, scope: Scope) -> Layout:
+    """Return what the form of an expression says about how TLC stores its value."""
+    match e:
+        case s.SetLiteral() | s.SetMap() | s.SetFilter():
+            return Origin.BRACES
+        case s.TupleLiteral(items):
+            return {i: find_layout(x, item, scope) for i, item in enumerate(items, 1)}
+        case s.RecordLiteral(fields):
+            return {name: find_layout(x, value, scope) for name, value in fields}
+        case s.FunctionApplication(whole) | s.FieldAccess(whole):
+            is_stored = find_layout(x, whole, scope) is Origin.STORED
+        case s.Apply(name, args):
+            meaning = x.levels.resolve_name(e, scope)[0]
+            if meaning is None and name == "..":
+                return Origin.INTERVAL
+            is_stored = not args and isinstance(meaning, Variable | Constant)
+        case _:
+            is_stored = False
+    return Origin.STORED if is_stored else Origin.UNKNOWN
 
 
 def compile_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:

@@ -43,9 +43,12 @@ Value = Any
 
 
 class ModelValue:
-    """A value that is equal only to itself. ``number`` is its position in declaration order."""
+    """A value that is equal only to itself. ``number`` is its position in declaration order.
 
-    __slots__ = ("name", "number")
+    As in TLC, a name such as ``A_1`` has the ``type`` A, and other names have None.
+    """
+
+    __slots__ = ("name", "number", "type")
     made: dict[str, ModelValue] = {}  # noqa: RUF012  # one for each name, in all modules
     numbered: set[str] = set()  # noqa: RUF012  # the names that the current model has declared
     numbers = itertools.count()
@@ -53,6 +56,7 @@ class ModelValue:
     def __init__(self, name: str, number: int) -> None:
         self.name = name
         self.number = number
+        self.type = name[0] if len(name) > 2 and name[1] == "_" else None
 
     @classmethod
     def named(cls, name: str) -> ModelValue:
@@ -243,7 +247,7 @@ def domain(f: Value) -> Any:
 
 # ------------------------------------------------------------------------------------- order
 def sort_values(values: Iterable[Value]) -> list[Value]:
-    """Sort values in TLC's order, which is the order in which CHOOSE tries them.
+    """Sort values for display. Evaluation follows :mod:`.tlc_order` instead.
 
     Numbers are ordered by size, strings alphabetically and model values as declared. Sets and
     sequences are ordered by their number of elements first.

@@ -66,7 +66,7 @@ def min_or_max(t: TermFactory, s: Term, *, greatest: bool) -> Term:
 
 def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
     front = t("sub_seq", b, t.constant(1), length(t, a))
-    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("equal", front, a))
+    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("compared", front, a))
 
 
 def for_tuples_only(name: str, make: Operator) -> Operator:

@@ -3,7 +3,8 @@
 For each sampled state the two must give the same steps. The kernel has found that state inside
 the constraints, and has let its invariants and the properties of its steps pass; the evaluator must
 agree. After a search, each successor that the evaluator admits must be in the store, or one that
-SYMMETRY or VIEW identifies with it. The same goes for a sample of the initial states.
+SYMMETRY or VIEW identifies with it. The same goes for a sample of the initial states. Last,
+the kernel must not accept a perturbed state in which the evaluator finds a property false.
 
 **Source** A. Pnueli, M. Siegel, E. Singerman, "Translation Validation" (TACAS 1998), for the idea.
 """
@@ -29,20 +30,24 @@ from ..symmetry import find_asymmetry
 from ..system import TlaState
 from .fallback import Fallback, Trail
 from .graph import StateGraph
+from .heap import NotCompilable
+from .kernel import layout
 from .model_kernel import Row
+from .perturbation import perturb_states
 from .probes import PackedProbe, Probe
 from .sample import Sample
 
 __all__ = ["CrossCheck", "SearchCrossCheck"]
 
 RATION, STEPS_FOR_ONE_MORE = 5, 200_000
-"""The evaluator's work for one formula, in units of :func:`.haste.limit_work`. An invariant or a
+"""The evaluator's work for one formula, in units of ``limit_work``. An invariant or a
 property that needs more is left out. The sample ends early when all have needed twice that."""
 FIRST_RATIONS = 40
 """The steps out of the first state may need this many times the ration."""
 MOST_SUCCESSORS = 32
 """Of the successors of one state, at most this many are checked one by one."""
 MOST_INITIAL = 2000
+PERTURBED_PER_STATE = 2
 
 Steps = Sequence[tuple[int, State]]
 NativeSteps = Sequence[tuple[int, Row]]
@@ -195,6 +200,53 @@ class CrossCheck:
             elif self.checks_every_target or not allowed:
                 self.require_true(self.kernel.invariants, target)
 
+    def compare_on_perturbed(self, states: Sequence[State]) -> None:
+        """Compare the properties where they are false, for as long as the work budget lasts."""
+        kernel, self._spent = self.kernel, 0.0
+        if kernel.holds is None and kernel.steps_hold is None:
+            return
+        kernel.set_levels(1, 1)
+        formulas = map(kernel.term, (kernel.holds, kernel.steps_hold))
+        for state, changed in perturb_states(states, formulas, PERTURBED_PER_STATE * len(states)):
+            if self._spent > self._ration:
+                break
+            with suppress(NotCompilable):
+                self._require_rejected(kernel.invariants, layout.HOLDS, changed)
+                self._require_rejected(kernel.step_claims, layout.STEP_HOLDS, state, changed)
+
+    def _require_rejected(
+        self, claims: Sequence[NamedFormula], register: int, *states: State
+    ) -> None:
+        """Native code must not find a formula true that the evaluator finds false, nor the
+        conjunction of all, which is in the ``register``."""
+        kernel, steps = self.kernel, len(states) > 1
+        values = [(claim, self._try_to_evaluate(claim, states)) for claim in claims]
+        for claim in [claim for claim, value in values if value is False]:
+            own = kernel.term(self.machine.compile_conjunction([claim], steps=steps))
+            nodes = [kernel.program.boolean_operand(own)]
+            nodes += [kernel.words[register]] * all(value is not None for _, value in values)
+            rows = kernel.encode(states[0]), kernel.encode(states[-1])
+            if any(kernel.is_true(node, *rows) for node in nodes):
+                to = f" of the step to {self.format_state(states[1])}" if steps else ""
+                what = (
+                    f"only the evaluator finds {claim.name} false{to}, which need not be reachable"
+                )
+                raise self.disagreement(what, states[0], claim.at)
+
+    def _try_to_evaluate(self, claim: NamedFormula, states: Sequence[State]) -> bool | None:
+        """Return the value of a formula in states that may make no sense; None if it has none."""
+        if claim.name in self.left_out:
+            return None
+        formula = self.machine.compile_conjunction([claim], steps=len(states) > 1)
+        try:
+            with limit_time(None), limit_work(1) as used, self.machine.translating_errors():
+                try:
+                    return formula(*states) is True
+                finally:
+                    self._spent += used()
+        except (BudgetExceeded, TlaError):
+            return None
+
     def compare_drawn_step(
         self, state: TlaState, steps: NativeSteps, drawn: tuple[int, Row] | None
     ) -> None:
@@ -256,6 +308,7 @@ class SearchCrossCheck(CrossCheck):
             with suppress(BudgetExceeded), self.evaluating((), 0):
                 self._compare_initial_states(len(sample.inside), initial)
         self._look_up_all()
+        self.compare_on_perturbed([stored.state(number).values for number in self.checked])
 
     def _compare_stored(self, number: int, *, expanded: bool) -> None:
         state = self.stored.state(number)

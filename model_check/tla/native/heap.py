@@ -87,7 +87,7 @@ class Heap:
         self.drafted[: len(items) + 2] = array("i", [shape, len(items), *items])
         found = native_function("intern_if_draft")(self.m, at.DRAFT, self.draft)
         if found == at.BAD:
-            raise MemoryError
+            raise MemoryError if self.words[at.FULL] else NotCompilable("a set of several kinds")
         return found
 
     def encode(self, value: Value) -> int:
@@ -120,7 +120,8 @@ class Heap:
         if isinstance(value, str):
             found = self.intern(at.STRING, [2 * ord(letter) + 1 for letter in value])
         else:
-            found = self.intern(at.MODEL, [2 * value.number + 1])
+            typed = [] if value.type is None else [at.FIRST_VALUE + 2 * ord(value.type) + 1]
+            found = self.intern(at.MODEL, [2 * value.number + 1, *typed])
             self.models[found] = value
         self.atoms[value] = found
         return found

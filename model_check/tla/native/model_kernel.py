@@ -237,6 +237,11 @@ class ModelKernel:
             return None
         return [*map(self._buffered_step, range(self.words[at.STEPS_USED]))]
 
+    def is_true(self, node: int, row: Row, target: Row) -> bool:
+        """Whether the kernel finds a formula true of a state, or of the step to a target."""
+        memmove(self.words[at.PARENTS], array("i", row + target).tobytes(), 8 * self.width)
+        return self.runner.call("evaluate_on_step", node) == at.TRUE
+
     def count_enabling(self, rows: int, parents: int, end: int) -> tuple[int, list[int]]:
         """Return for how many of the first stored rows the kernel computes all steps, and how many
         of those enable each action. Nothing is checked."""

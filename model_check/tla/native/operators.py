@@ -52,15 +52,11 @@ def has_kind(t: TermFactory, x: Term, *kinds: int) -> Term:
 
 
 def equal(t: TermFactory, a: Term, b: Term) -> Term:
+    """Build ``a = b``, which is undefined for values that clash."""
     if a.op == b.op == "tuple" and len(a.args) == len(b.args):
         return t("pairwise", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
-    return t("equal", a, b)
-
-
-def strict_equal(t: TermFactory, a: Term, b: Term) -> Term:
-    """Build ``a = b`` of TLA+, which is undefined for values of different kinds."""
-    if a.op == b.op == "tuple" or any(isinstance(x.value, values.ModelValue) for x in (a, b)):
-        return equal(t, a, b)
+    if any(isinstance(x.value, values.ModelValue) and x.value.type is None for x in (a, b)):
+        return t("equal", a, b)
     return t("compared", a, b)
 
 
@@ -97,18 +93,10 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
             if is_range(s.value, low):
                 return t("between", t.constant(low), x, t.constant(low + len(s.value) - 1))
     if s.op == "domain":
-        return t("has", s.args[0], x)
+        return t("has", s.args[0], x, data=(1,))
     if not s.is_lazy_set:
         return t("in", x, s)
     return t.let(x, lambda named: is_in_described_set(t, expand_lazy_constant(t, s), named))
-
-
-def member(t: TermFactory, x: Term, s: Term) -> Term:
-    """``x \\in s`` as a module says it, which has no value for a string in Nat or the like."""
-    if not isinstance(s.value, sets.Integers | sets.Strings):
-        return contains(t, s, x)
-    kind = at.INTEGER if isinstance(s.value, sets.Integers) else at.STRING
-    return t.let(x, lambda v: t("if", has_kind(t, v, kind, at.MODEL), contains(t, s, v), t.bad))
 
 
 def is_range(s: Value, low: int) -> bool:
@@ -116,13 +104,19 @@ def is_range(s: Value, low: int) -> bool:
 
 
 def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
+    def if_kind(kinds: Sequence[int], then: Term, sample: Value) -> Term:
+        """A value of another kind is compared with a sample, which is false or undefined."""
+        return t("if", has_kind(t, x, *kinds), then, t("compared", x, t.constant(sample)))
+
     match s.op, s.args:
         case "subsets", (of,):
-            return t.conjunction(has_kind(t, x, at.SET), subset(t, x, of))
+            return t("if", has_kind(t, x, at.SET), subset(t, x, of), t.bad)
         case "sequences", (of,):
-            return t.conjunction(has_kind(t, x, at.TUPLE), values_in(t, x, of))
+            indices = t("interval", t.constant(1), t("size", t("domain", x), data=(at.SET,)))
+            other = if_kind([at.FUNCTION], t("compared", t("domain", x), indices), ())
+            return t("if", has_kind(t, x, at.TUPLE), values_in(t, x, of), other)
         case "cup", (a, b):
-            return t.junction("or", [contains(t, a, x), contains(t, b, x)])
+            return t("either_true", contains(t, a, x), contains(t, b, x))
         case "minus", (a, b):
             return t.conjunction(contains(t, a, x), t.negation(contains(t, b, x)))
         case "product", (of,):
@@ -133,15 +127,16 @@ def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
                 domain = t.constant(frozenset(keys))
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
                 parts = [contains(t, part, t.application(x, key)) for key, part in pairs]
+            same = if_kind([at.TUPLE, at.FUNCTION], t("compared", t("domain", x), domain), ())
             if domain.is_constant and not domain.is_lazy_set and is_range(domain.value, 1):
-                size = t("size", x, data=(at.TUPLE,))
-                same = t("equal", size, t.constant(len(domain.value)))
-                return t.conjunction(has_kind(t, x, at.TUPLE), same, *parts)
-            same = t("equal", t("domain", x), domain)
-            return t.conjunction(has_kind(t, x, at.TUPLE, at.FUNCTION), same, *parts)
+                size = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(domain.value)))
+                same = t("if", has_kind(t, x, at.TUPLE), size, same)
+            return t.conjunction(same, *parts)
         case _ if isinstance(s.value, sets.Integers):
             low = t.constant(max(s.value.low, -at.LARGEST))
-            return t.conjunction(has_kind(t, x, at.INTEGER), t("at_most", low, x))
+            return t("between", low, x, t.constant(at.LARGEST))
+        case _ if isinstance(s.value, sets.Strings):
+            return if_kind([at.STRING], t.true, "")
         case _:
             assert isinstance(s.value, LazySet)
             return t.python_call(operator.contains, s, x)
@@ -155,6 +150,10 @@ def subset(t: TermFactory, a: Term, b: Term) -> Term:
 
 def values_in(t: TermFactory, f: Term, s: Term) -> Term:
     return t.loop("all_values", f, lambda x: contains(t, s, x))
+
+
+def count_elements(t: TermFactory, s: Term) -> Term:
+    return t("size", s, data=(at.SET,)) if s.op in ("subsets", "product") else t("cardinality", s)
 
 
 def intersection(t: TermFactory, a: Term, b: Term) -> Term:
@@ -183,7 +182,7 @@ DIRECT: dict[object, str] = {
 }  # fmt: skip
 
 COMPOSED: dict[object, Callable[..., Term]] = {
-    strict.equal: strict_equal,
+    strict.equal: equal,
     strict.unchanged: equal,
     strict.truth: lambda t, x: x if x.is_boolean else t("truth", x),
     strict.number: lambda _, x: x,
@@ -191,7 +190,8 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: TermFactory.negation,
-    strict.member: member,
+    strict.member: lambda t, x, s: contains(t, s, x),
+    strict.any_of: TermFactory.strict_disjunction,
     strict.cap: intersection,
     strict.without: difference,
     strict.subset: subset,
@@ -200,7 +200,7 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     sets.Functions: function_set,
     sets.Products: lambda t, *parts: t("product", t("tuple", *parts)),
     standard_modules.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
-    standard_modules.cardinality: lambda t, s: t("size", s, data=(at.SET,)),
+    standard_modules.cardinality: count_elements,
     standard_modules.tlc_assert: lambda t, test, _: t("if", test, t.true, t.bad),
     standard_modules.TLC[":>"]: lambda t, k, v: t("function", t("set", k), v, data=(t.depth,)),
     standard_modules.TLC["TLCEval"]: lambda _, x: x,

@@ -11,6 +11,7 @@ from array import array
 from collections.abc import Iterator, Sequence
 from ctypes import memmove
 
+from ..evaluate.tlc_order import in_tlc_order
 from ..evaluate.values import Value, sort_values
 from .heap import Heap, NotCompilable
 from .kernel import layout as at
@@ -36,6 +37,7 @@ MADE_OF = {
     "any": at.ANY | SETS, "all": at.ALL | SETS, "all_values": at.ALL | TUPLES | FUNCTIONS,
     "choose": at.CHOOSE | TUPLES, "filter": at.FILTER | SETS, "select_seq": at.FILTER | TUPLES,
     "image": at.IMAGE | SETS, "function": at.MAP | SETS,
+    "any_of_all": at.ANY | SETS | at.STRICT,
 }  # fmt: skip
 WORK = {
     "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 4, "has": 3, "loop": 6,
@@ -194,10 +196,12 @@ class NodeProgram:
                 truths = 1
             case "open":
                 truths = len(args)
-            case "compared" if args[1].is_constant and not args[1].is_lazy_set:
+            case "compared" if args[1].is_constant and has_no_parts(args[1].value):
                 number = self.encode_value(args[1].value)
-                kind = at.INTEGER if number & 1 else min(self.heap.halves[number], at.FUNCTION)
-                op, args, data = "same", args[:1], (number << 8 | at.COMPARABLE >> 8 * kind & 255,)
+                kind = at.INTEGER if number & 1 else self.heap.halves[number]
+                kinds = 1 << kind | (kind == at.TUPLE) << at.FUNCTION
+                if number != at.BAD:
+                    op, args, data = "same", args[:1], (number << 8 | kinds,)
             case "field":
                 args, data = args[:1], (self.encode_value(args[1].value),)
             case "cup" if (only := self.singleton_element(args[1])) is not None:
@@ -223,6 +227,8 @@ class NodeProgram:
                 body = self.operand if op in ("image", "function") else self.boolean_operand
                 if args[1].slots == 1 << data[0]:
                     self.of_elements.add(args[1])
+                if op in ("any", "all"):
+                    return self.compile_quantifier(term, body(args[1]))
                 return self.compile_loop(term, body(args[1]), MADE_OF[op])
             case _:
                 pass
@@ -237,10 +243,26 @@ class NodeProgram:
             return self.t.constant(next(iter(s.value)))
         return s.args[0] if s.op == "set" and len(s.args) == 1 else None
 
-    def compile_loop(self, term: Term, body: int, what: int, *guard: int) -> int:
+    def compile_quantifier(self, term: Term, body: int) -> int:
+        """Compile a quantifier that is undefined if, in TLC's order, an element without a value
+        comes before one that decides it. Only such a set, or a large one, is sorted.
+        """
+        over, what = term.args[0], MADE_OF[term.op]
+        if isinstance(over.value, frozenset):
+            listed = self.t.constant(tuple(in_tlc_order(over.value)))
+            return self.compile_loop(term, body, what | TUPLES, over=listed)
+        in_order = self.compile_loop(term, body, what | TUPLES, over=self.t("ordered", over))
+        if term.args[1].calls:  # a second attempt at each depth would take exponential time
+            return in_order
+        strict = self.compile_loop(term, body, what | at.STRICT | at.FEW * (term.op == "any"))
+        return self.emit_node("junction", [strict, in_order], at.BAD)
+
+    def compile_loop(
+        self, term: Term, body: int, what: int, *guard: int, over: Term | None = None
+    ) -> int:
         (slot,) = term.data
         read = [at.SLOTS + i for i in slots_of(term.args[1].slots) if i != slot]
-        operands = self.operand(term.args[0]), body, *guard
+        operands = self.operand(over or term.args[0]), body, *guard
         op = "constant_loop" if self.is_serial(term) else "loop"
         return self.emit_node(
             op, operands, at.SLOTS + slot, self.store_words([len(read), *read]), what
@@ -419,6 +441,10 @@ class NodeProgram:
 
 def conjuncts(term: Term) -> list[Term]:
     return [x for arg in term.args for x in conjuncts(arg)] if term.op == "and" else [term]
+
+
+def has_no_parts(value: Value) -> bool:
+    return type(value) in (int, bool, str) or (type(value) in (tuple, frozenset) and not value)
 
 
 def can_be_key(path: Term) -> bool:

@@ -26,7 +26,7 @@ class KernelRunner:
     """
 
     def __init__(self, x: ExpressionCompiler, room: int, look: Callable[[], None]) -> None:
-        self.look = look
+        self.look, self.order = look, x.root.order
         self.widen: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
         self.callback = BINARY(self.handle_callback)
@@ -106,6 +106,10 @@ class KernelRunner:
                 with self.evaluator:
                     self.computed += 1
                     return self.program.call_python(ld32(of, 0), of + 4)
+            case at.RANK:
+                with self.evaluator:
+                    word = heap.decode(of)
+                    return self.order.rank(word if isinstance(word, str) else word.name)
             case at.LOOK:
                 with self.evaluator:
                     self.look()

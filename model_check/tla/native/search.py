@@ -36,6 +36,7 @@ from .model_kernel import BUFFERED, ModelKernel, Row
 from .probes import Probe
 from .sample import choose_sample
 from .stored_states import LazyStates, StoredStates
+from .view_order import RivalDetector
 
 if TYPE_CHECKING:
     from ...native.search.checkpoint import Header
@@ -83,6 +84,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.shard = self._create_store(resources)
         fresh = self.marks is None and not resources.resume
         self.graph = StateGraph(kernel, self.shard) if keeps_graph and fresh else None
+        self.rivals = RivalDetector(kernel, self.shard) if system.formulas.view else None
+        if self.rivals is not None and not fresh:
+            self.rivals.assume_rivals()
         self.witnesses: dict[int, int] = {}
         """For each action that was taken, a state that enables it."""
         self.expanded_end = 0
@@ -167,6 +171,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         if batch is None:
             self.fallback.explain_missing_key([*self.kernel.buffered_rows(first, count)], 1, list)
         self.shard.insert(batch)
+        if self.rivals is not None:
+            self.rivals.inspect(batch)
         if not self.shard.base and (status := self.shard.admit_candidates()) is not Status.EDGE:
             self._stop_at(self.shard, status)
 
@@ -176,12 +182,15 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _expand_level(self) -> bool:
         self.kernel.unroll_if_long()
+        if self.rivals is not None:
+            self.rivals.begin_level()
         self.kernel.set_levels(self.result.depth, self.result.depth + 1)
         self._configure_shards()
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
-        if self.archive is None and self.shard.is_at_thin_level:
+        is_watched = self.rivals is not None and self.rivals.is_watching
+        if self.archive is None and self.shard.is_at_thin_level and not is_watched:
             self._expand_thin_levels()
         with self.disk.stop_on_os_error():
             status = self.shard.expand()
@@ -228,6 +237,8 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.note_witness(action, self.shard.first + ld(batch.counts, 3 * action + 2))
         if self.graph is not None:
             self.graph.add_edges(batch)
+        if self.rivals is not None:
+            self.rivals.inspect(batch)
 
     def note_witness(self, action: int, number: int) -> None:
         self.witnesses[action] = number
@@ -253,6 +264,8 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
             raise LimitReached(StopReason.MEMORY, NEEDS_MEMORY)
+        if self.rivals is not None:
+            self.rivals.assume_rivals()
         release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile
         if self.graph is not None:
             self.graph.discard()

@@ -18,7 +18,8 @@ from ..evaluate import sets, strict, values
 from ..evaluate.expressions import ExpressionCompiler
 from ..evaluate.levels import IMPURE
 from ..evaluate.library import MODULES
-from ..evaluate.values import Function, Value, sort_values
+from ..evaluate.tlc_order import in_tlc_order
+from ..evaluate.values import Function, Value
 from .community import COMMUNITY, Operator
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -261,6 +262,8 @@ class Specialiser:
         match name, args:
             case "enter_recursive_action", []:
                 raise NotCompilable("a recursive action")
+            case "for_display", [ast.Lambda(_, shown)]:
+                return self.translate_expression(shown, names)
             case "level", []:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:
@@ -334,7 +337,7 @@ class Specialiser:
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         """Translate quantifiers, and sets and functions that are built element by element."""
         match name, args:
-            case "all" | "any", [ast.GeneratorExp(body, loops)]:
+            case "all" | "any" | "any_of_all", [ast.GeneratorExp(body, loops)]:
                 return self.translate_nested_loops(name, loops, body, names)
             case "set_of", [ast.Tuple(items)]:
                 return self.apply(set_of, items, names)
@@ -370,7 +373,9 @@ class Specialiser:
     def translate_domain(self, e: ast.expr, names: Names) -> Term:
         """Translate the set that a loop iterates over."""
         match e:
-            case ast.Call(ast.Name("each" | "each_tuple" | "iterate_constant_set"), [inner]):
+            case ast.Call(
+                ast.Name("each" | "each_tuple" | "in_tlc_order" | "iterate_constant_set"), [inner]
+            ):
                 return self.translate_domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
@@ -396,7 +401,7 @@ class Specialiser:
             return self.bind_pattern(target, x, names, body)
 
         short = isinstance(over.value, frozenset) and copies * len(over.value) <= most
-        if op not in ("any", "all") or not short or target in self.rolled:
+        if op not in ("any", "any_of_all", "all") or not short or target in self.rolled:
             return t.loop(op, over, body_for_element)
         if len(t.made) > self.enough and len(over.value) > 1:
             self.rolled.add(target)
@@ -404,12 +409,14 @@ class Specialiser:
         self.copies *= len(over.value)
         try:
             before = len(t.made)
-            parts = (body_for_element(t.constant(x)) for x in sort_values(over.value))
+            parts = (body_for_element(t.constant(x)) for x in in_tlc_order(over.value))
             first = list(islice(parts, 1))
             if (
                 len(over.value) < 3
                 or before + (len(t.made) - before) * len(over.value) <= self.enough
             ):
+                if op == "any_of_all":
+                    return t.strict_disjunction(*first, *parts)
                 return t.junction("or" if op == "any" else "and", chain(first, parts))
         finally:
             self.copies = copies

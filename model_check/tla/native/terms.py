@@ -17,16 +17,28 @@ from .kernel import layout as at
 __all__ = ["LOOPS", "Procedure", "Term", "TermFactory", "slots_of"]
 
 LOOPS = frozenset(
-    {"any", "all", "all_values", "choose", "filter", "select_seq", "image", "function"}
+    {
+        "any",
+        "any_of_all",
+        "all",
+        "all_values",
+        "choose",
+        "filter",
+        "select_seq",
+        "image",
+        "function",
+    }
 )
 """These iterate over their first argument. In the second, slot ``data[0]`` has the element."""
 
 TRUTHS = frozenset({
     "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
-    "has", "any", "all", "all_values", "key", "truth", "bad", "compared",
+    "has", "any", "all", "all_values", "key", "truth", "bad", "compared", "any_of_all",
+    "either_true",
 })  # fmt: skip
 """Terms that are TRUE, FALSE or undefined."""
 
+SIEVED = ("any", "any_of_all", "all", "choose", "filter")
 MOST_TERMS = 400_000
 ROUNDS = 6
 """The assumed number of iterations of a loop, for estimating costs."""
@@ -34,6 +46,7 @@ ROUNDS = 6
 COSTS = {
     **dict.fromkeys(("set", "tuple", "record", "put", "append", "tail", "interval", "concat"), 8),
     **dict.fromkeys(("cup", "cap", "minus", "range", "sub_seq", "filter", "image", "function"), 12),
+    "cardinality": 3,
     "in": 2, "domain": 3, "ordered": 3, "least": 50, "exchanged": 10, "watched": 50,
     "subset": 8, "merge": 30, "union": 30, "subsets": 200,
     "product": 200, "call": 200, "python": 5_000, "slot": 0, "constant": 0,
@@ -45,10 +58,23 @@ class Term:
     """An operator with its arguments. ``slots`` has a bit for each slot that it reads.
 
     A ``path`` is a slot, an application of paths and constants such as ``log[i].term``, or the size
-    of a path. A term that ``acts`` records steps or their keys.
+    of a path. A term that ``acts`` records steps or their keys, and one that ``calls`` is
+    recursive.
     """
 
-    __slots__ = ("acts", "args", "cost", "data", "number", "op", "path", "slots", "uses", "value")
+    __slots__ = (
+        "acts",
+        "args",
+        "calls",
+        "cost",
+        "data",
+        "number",
+        "op",
+        "path",
+        "slots",
+        "uses",
+        "value",
+    )
 
     def __init__(self, op: str, args: tuple[Term, ...], data: tuple[Any, ...], number: int) -> None:
         self.op, self.args, self.data, self.number = op, args, data, number
@@ -73,6 +99,7 @@ class Term:
         self.slots: int = slots
         self.cost: int = min(cost + COSTS.get(op, 1), 1 << 20)
         self.acts: bool = acts
+        self.calls: bool = op == "call" or any(arg.calls for arg in args)
         self.path: bool = path
 
     @property
@@ -174,6 +201,13 @@ class TermFactory:
         plain = found[0].path and found[0] is not decisive  # it may not be a Boolean
         return found[0] if len(found) == 1 and not plain else self(op, *found)
 
+    def strict_disjunction(self, *parts: Term) -> Term:
+        """Build an ``or`` that is undefined if any of its parts is."""
+        tests = [self.negation(part) for part in parts if part is not self.false]
+        if len(tests) < 2 or all(test.is_constant for test in tests):
+            return self.junction("or", parts)
+        return self.negation(self("pairwise", *tests))
+
     def conjunction(self, *parts: Term) -> Term:
         return self.junction("and", parts)
 
@@ -259,4 +293,4 @@ class TermFactory:
             return self("let", left, loop_over(self.slot(slot), rest, filters[1:]), data=(slot, 1))
 
         filters = [bag | 1 << slot] * bool(bag and made.acts) + [1 << slot]
-        return loop_over(over, made, filters if op in ("any", "all", "choose", "filter") else [])
+        return loop_over(over, made, filters if op in SIEVED else [])

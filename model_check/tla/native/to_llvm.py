@@ -23,7 +23,8 @@ APART = (
     "encode_images", "decode", "unpack", "lane_images", "rebuild_cache", "list_missed_lanes",
     "evaluate_properties", "compute_missed_steps", "replay_cached_steps", "insert_keys",
     "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
-    "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
+    "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result", "values_clash",
+    "element_clashes", "word_rank", "ordered_key",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

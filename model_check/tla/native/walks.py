@@ -310,5 +310,6 @@ class NativeWalks(Search):
             )
             for each in sample
         )
+        check.compare_on_perturbed([kernel.decode(each.rows[-1]) for each in sample])
         result.cross_checked += len(checked)
         result.not_cross_checked = [*dict.fromkeys([*result.not_cross_checked, *check.left_out])]

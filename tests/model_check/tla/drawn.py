@@ -106,10 +106,10 @@ class Drawer:
         form = self.draw.choice(FORMS[kind].split(";") + ANY).replace("?", kind)
         return f"({self.filled(form, names, depth - 1)})"
 
-    def action(self, guard: str) -> str:
+    def action(self) -> str:
         changed = self.draw.sample(list(CHANGES), 2)
         over, kind = self.draw.choice([("Proc", "p"), ("net", "r"), ("s", "i"), ("{1}", "i")])
-        forms = [guard, *(self.draw.choice(CHANGES[v]) for v in changed)]
+        forms = [r"`b` \/ `b`", *(self.draw.choice(CHANGES[v]) for v in changed)]
         parts = [f"({self.filled(form, {'c': kind}, 3)})" for form in forms]
         parts.append(f"UNCHANGED <<{', '.join(v for v in CHANGES if v not in changed)}>>")
         return rf"\E c \in {over} : " + r" /\ ".join(parts)
@@ -123,10 +123,10 @@ class Drawer:
         return re.sub(r"\?", lambda _: self.temporal(depth - 1), f"({self.draw.choice(forms)})")
 
 
-def of_values(seed: int, guard: str = r"`b` \/ `b`") -> tuple[str, str]:
+def of_values(seed: int) -> tuple[str, str]:
     """A module that computes much, and its configuration."""
     d = Drawer(seed)
-    lines = [f"{name} == {d.action(guard)}" for name in "ABC"]
+    lines = [f"{name} == {d.action()}" for name in "ABC"]
     lines.append(r"Next == A \/ B \/ " + d.draw.choice(["C", "C", "C", r"(C \cdot A)"]))
     lines += [
         d.filled(form, {}, 2)

@@ -245,8 +245,8 @@ def random_model(seed: int) -> dict[str, str]:
     if seed % 20 == 0:
         module, config = drawn.of_behaviours(seed)
         return files({"It": module}, re.sub(r"P0.*P5", f"P{seed // 20 % 6}", config))
-    if seed % 20 == 10:  # TLC evaluates each disjunct of a bare guard, and may meet an error there
-        module, config = drawn.of_values(seed, r"(`b` \/ `b`) = TRUE")
+    if seed % 20 == 10:
+        module, config = drawn.of_values(seed)
         module += '\nShallow == TLCGet("level") < 3'
         return files({"It": module}, f"{config} CONSTRAINT Shallow CHECK_DEADLOCK FALSE")
     return Generator(seed).model()

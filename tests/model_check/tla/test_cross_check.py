@@ -124,3 +124,28 @@ def test_the_verdict_says_how_many_states_were_cross_checked(tmp_path):
         assert document["models"][0]["cross_checked"] == states
     with fault(operator.lt, "at_most"):
         assert run("check", path).exit_code == 70
+
+
+RARE = r"""EXTENDS Naturals
+VARIABLES x, y, alarm
+Init == x = 0 /\ y = 0 /\ alarm = [level |-> 0]
+Move == \/ x < 40 /\ x' = x + 1 /\ y' = y
+        \/ y < 40 /\ y' = y + 1 /\ x' = x
+Next == Move /\ alarm' = [level |-> IF x = 23 /\ y = 11 THEN 1 ELSE 0]
+Calm == alarm.level < 1
+Stays == [][alarm'.level < 1]_alarm"""
+
+
+@pytest.mark.parametrize("claim", ["INVARIANT Calm", "PROPERTY Stays"])
+def test_a_property_that_is_too_weak_is_found_in_perturbed_states(claim, tmp_path):
+    """The fault changes the property only in two of 1,683 states, which are not in the sample."""
+    module = RARE.replace("x < 40", "40 > x").replace("y < 40", "40 > y")
+    path = put(tmp_path, module, STEPS + claim)
+    assert not isinstance(checked(path, "native")[0], Holds)
+    with fault(operator.lt, "at_most"):
+        with patch.object(SearchCrossCheck, "compare_on_perturbed"):
+            assert isinstance(checked(path, "native")[0], Holds)
+        with pytest.raises(
+            InternalError, match=f"finds {claim.split()[1]} false.*not be reachable"
+        ):
+            checked(path, "native")

@@ -208,8 +208,8 @@ Next == x' = [a |-> {number}]
 Inv == x \in [a : BOOLEAN]"""
         return outcome(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine)
 
-    assert broken(1)[0] == {"Inv": 1}
-    assert broken(0)[0] == {"Inv": 1}
+    assert broken("TRUE")[0] == {}
+    assert broken(1) is broken(0) is None  # an error, as in TLC
 
 
 GOSSIP = r"""EXTENDS Naturals, TLC, FiniteSets
@@ -239,7 +239,7 @@ def test_symmetry_and_views(more, tmp_path):
     (r"x # {} => (CHOOSE p \in x : TRUE) \in P", True, "Holds"),
     (r"x # {} => (CHOOSE p \in P : TRUE) \in x", True, "Violated"),
     (r"x # {} => (CHOOSE p \in P \cup x : TRUE) \in x", True, "Violated"),
-    (r"x # {} => (CHOOSE r \in {[by |-> p, c |-> p \in x] : p \in P} : TRUE).c", True, "Violated"),
+    (r"x # {} => (CHOOSE r \in {[by |-> p, z |-> p \in x] : p \in P} : TRUE).z", True, "Violated"),
     (r"x # {} => SetToSeq(P \cup x)[1] \in x", True, "Violated"),
     (r"x # {} => FoldSet(LAMBDA p, q : Append(q, p \in x), <<>>, P)[1]", True, "Violated"),
     (r"x # {c}", True, "Violated"),
@@ -280,6 +280,9 @@ Inv == {claim}"""
     "TRUE = 1", "yes = one", "yes + 1 = 2", "yes > 0", r"one /\ yes", r"\A i \in <<one>> : yes",
     "IF {one} THEN TRUE ELSE TRUE", r"[i \in 0..1 |-> yes][yes]", r"one \cup one = one",
     'one = "a"', '1 # "a"', "{one} # <<one>>", '"a" # [a |-> one]',
+    r"yes \in {0, 1}", r"yes \in 0..one", r"{<<one>>} \cap {<<yes>>} # {}", "{one} = {yes}",
+    r"<<yes>> \in Seq({one})", r"{one} \subseteq BOOLEAN", "<<one>> # [a |-> 1]",
+    r"""ENABLED (one' = "a" /\ ~UNCHANGED one)""",
 ])  # fmt: skip
 def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
     with pytest.raises(SpecError) as raised:
@@ -289,9 +292,7 @@ def test_what_python_would_take_is_a_mistake(engine, claim, tmp_path):
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 @pytest.mark.parametrize("claim", [
-    r"yes \notin {0, 1} /\ yes \notin 0..one /\ {<<one>>} \cap {<<yes>>} = {} /\ {one} # {yes}",
-    r"<<yes>> \notin Seq({one}) /\ ~({one} \subseteq BOOLEAN) /\ DOMAIN (yes :> 0) = {TRUE}",
-    r"""<<one>> # [a |-> 1] /\ {one} # Nat /\ ENABLED (one' = "a" /\ ~UNCHANGED one)""",
+    r"DOMAIN (yes :> 0) = {TRUE} /\ {one} # Nat",
     r"CanDouble(one) /\ Can(one' = 5) /\ ~Can(one' \in {})",
     r"[i \in 1..30 |-> one] \in Sorted /\ <<one>> \in UNION {[1..n -> 0..9] : n \in 0..30}",
     r"<<one>> \in BoundedSeq(0..9, 15) /\ <<one>> \in Seq(Nat) \cap Seq({1})",

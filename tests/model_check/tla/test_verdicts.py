@@ -134,3 +134,9 @@ def test_a_replay_keeps_a_value_from_the_command_line(value, test, tmp_path):
     path, replay = written(Case("violated", text, INV), tmp_path), tmp_path / "Again.tla"
     found = run("check", str(path), "--const", f"K = {value}", "--replay-module", str(replay))
     assert found.exit_code == code(replay) == 12
+
+
+def test_strings_are_ordered_as_with_the_default_options_of_tlc(tmp_path):
+    """TLC then also reads the module _TLCTrace, which has the name ``trace``."""
+    case = Case("holds", 'Inv == (CHOOSE v \\in {"zeta", "trace"} : n >= 0) = "trace"', INV)
+    assert code(written(case, tmp_path)) == 0

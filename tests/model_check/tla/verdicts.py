@@ -385,5 +385,104 @@ READING = [
     Case("refused", "Sym == {1}", SPEC + "SYMMETRY Sym", "no permutation"),
 ]
 
-CASES = [*CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
+
+def undefined(formula: str, more: str = "", configuration: str = INV) -> Case:
+    """The formula has no value when n is 3, and is not evaluated before."""
+    return Case("error", f"{more}\nInv == n = 3 => ({formula}) \\in BOOLEAN", configuration)
+
+
+TYPED = INV + "CONSTANT A = A_a B = B_b M = m"
+CLASHES = r"""n \in SUBSET {1}; n \in [{1} -> {2}]; n \in [a : {1}]; n \in Seq({1});
+    n \in {1} \X {2}; "a" \in 0..n; (n = 3) \in {0, 1}; n \in {"a"}; {n} \in SUBSET STRING;
+    <<n>> = <<"a">>; [a |-> n] = [a |-> {}]; {n} = {"a"}; <<n>> = [a |-> n]; <<n>> \in [a : Nat];
+    [a |-> n] \in Seq(Nat); <<n>> \in {<<"a">>, <<"b">>}; "a" \in DOMAIN <<n>>; {n} \subseteq {{}};
+    {n} \ {"a"} = {}; {n} \cap {"a"} = {}; {n} \cup {"a"} = {}; Cardinality({n, "a"}) = 2;
+    Cardinality({<<n>>, <<"a">>}) = 2; n \in DOMAIN [a |-> n]; [a |-> n] \in [a : STRING];
+    [(n :> 0) EXCEPT !["a"] = 1] = <<>>; SUBSET {n} \subseteq 1..4; n \in (SUBSET {1}) \cup {{2}}"""
+TYPED_CLASHES = r"<<n, A>> = <<n, B>>; A = n; A \in 0..n; <<M, n>>[1] \in SUBSET {1}; A \in {n}"
+DECIDED = r"""CONSTANT A, B, M
+Inv == /\ <<n, 1>> # <<n + 1, "a">> /\ {n} # {"a", "b"} /\ <<M, n>> # <<n, n>> /\ <<A>> # <<M>>
+       /\ M \notin {n} /\ M \notin 0..n /\ "a" \notin n..-1 /\ <<M, n>>[1] \notin [a : Nat]
+       /\ <<M, n>>[1] \in {M} \cup SUBSET {n} /\ Cardinality({M, n}) = 2
+       /\ [t |-> "x", v |-> n] \in [t : {"y"}, v : STRING] \cup [t : {"x"}, v : Nat]
+       /\ [t |-> "x", v |-> n] \notin {[t |-> "y", v |-> "a"]} /\ (n + 2 :> 0) \notin {1} \X {2}"""
+KINDS = [
+    *map(undefined, CLASHES.split(";")),
+    *(undefined(formula, "CONSTANT A, B, M", TYPED) for formula in TYPED_CLASHES.split(";")),
+    accepted(DECIDED, TYPED),
+    Case("error", 'Step == n\' = "a"\nP == [][FALSE]_n', "INIT Init NEXT Step PROPERTY P"),
+    Case("error", 'Start == n = {1}\nStep == n\' = n \\cup {"a"}\nInv == TRUE', STEPS),
+]
+
+FIRST = [
+    broken(f"{more}\nInv == n < 3 \\/ (CHOOSE v \\in {{{values}}} : n >= 0) # {first}", INV + given)
+    for more, given, values, first in [
+        ("", "", '"zeta", "alpha"', '"zeta"'),
+        ("", "", '"zeta", "Next"', '"Next"'),
+        ("", "", '"zeta", "b"', '"b"'),  # a parameter in Naturals
+        ('S == {"alpha" : i \\in {"zeta"}}', "", '"alpha", "zeta"', '"zeta"'),
+        ("CONSTANT K", 'CONSTANT K = "zeta"', '"Next", "zeta"', '"zeta"'),
+        ("CONSTANT K", "CONSTANT K = m", "n, K", "K"),
+        ("", "", "[zz |-> n, aa |-> 1], [zz |-> n + 1, aa |-> 0]", "[zz |-> n, aa |-> 1]"),
+        ("", "", "<<n, n>>, (7 :> n), (0 :> n @@ 1 :> n)", "(7 :> n)"),
+        ("", "", '"ze" \\o (IF n = 3 THEN "ta" ELSE ""), "zeta", "alpha"', '"zeta"'),
+    ]
+]
+FIRST += [
+    undefined(r"\E v \in {n + 9, n - 3} : 6 \div v >= 0"),
+    undefined(r"\E v \in {<<n>>, <<>>, <<n, n>>} : Head(v) = n"),
+    undefined(r"\A v \in {{n, 1}, {n}} : Cardinality(v) = 1 /\ Head(<<>>)"),
+    undefined(r'\E v \in {"zeta", "alpha"} : ("alpha" :> n)[v] = n'),
+    undefined(r"\E i \in 0..1, j \in 0..1 : (i = 0 /\ j = 1) \/ (i = 1 /\ Head(<<>>) = n)"),
+    accepted(r"Inv == \E v \in {<<n, n>>, <<n>>} : Len(v) = 1 \/ v[3] = 0", INV),
+]
+
+TEXTS = [
+    broken(f"Inv == n < 3 \\/ ToString({value}) # {text}", INV)
+    for value, text in [
+        ("0..n", '"0..3"'),
+        ("n..0", '"{}"'),
+        ("{n, 2}", '"{2, 3}"'),
+        ("<<1..n, {n}>>", '"<<1..3, {3}>>"'),
+        ("[zz |-> n, Next |-> 1]", '"[zz |-> 3, Next |-> 1]"'),
+        ('{"zeta", IF n = 3 THEN "alpha" ELSE ""}', r'"{\"zeta\", \"alpha\"}"'),
+        (r'<<n, "\n">>', r'"<<3, \"\\n\">>"'),
+    ]
+]
+TEXTS += [
+    Case("refused", 'F(v) == ToString(v)\nInv == F(0..n) # "0..3"', INV, "may write 0..0"),
+    Case("refused", 'Inv == ToString(SUBSET {n}) # ""', INV, "is not certain"),
+    accepted("F(v) == ToString(v)\nInv == Assert(n < 9, F(0..n)) /\\ PrintT(F(SUBSET {n}))", INV),
+]
+
+GUARD = "Start == Init\nInv == TRUE\nEither(a, b) == a \\/ b\nStep == "
+GUARDS = r"""n = 3 \/ 6 \div (3 - n) > 0; Either(n = 3, 6 \div (3 - n) > 0); TRUE \/ Head(<<>>);
+    \E i \in 0..n : 6 \div (3 - i) > 0; \A i \in {n} : i = 3 \/ 6 \div (3 - i) > 0;
+    n < 3 \/ ((n = 3 \/ Head(<<>>)) /\ FALSE); n = 3 => (n > 0 \/ Head(<<>>));
+    LET g == n >= 0 \/ Head(<<>>) IN IF n < 3 THEN TRUE ELSE g /\ g"""
+BRANCHES = [Case("error", GUARD + f"({guard}) /\\ Next", STEPS) for guard in GUARDS.split(";")]
+BRANCHES += [
+    accepted(GUARD + r"Next /\ (n = 3 \/ 6 \div (3 - n) > 0)", STEPS),
+    accepted(GUARD + r"(n = 3 \/ 6 \div (3 - n) > 0) = TRUE /\ Next", STEPS),
+    accepted(GUARD + r"(n # 3 => 6 \div (3 - n) > 0) /\ Next", STEPS),
+    accepted(r"Inv == ENABLED ((n >= 0 \/ Head(<<>>)) /\ Next)", INV),
+    Case("error", r"Inv == ~ENABLED ((n >= 0 \/ Head(<<>>)) /\ n' = 1 /\ n' = 2)", INV),
+    Case("error", r"P == (n > 9) ~> (6 \div (3 - n) > 0)", STAYS),
+]
+EVALUATION += [*KINDS, *FIRST, *TEXTS, *BRANCHES]
+
+TRIVIAL = [
+    rejected("P == <>[]TRUE => TRUE", "tautology", STAYS),
+    rejected("P == \\A i \\in {} : <>(n = i)", "tautology", STAYS),
+    rejected("CONSTANT K\nP == K > 1 => <>(n = 9)", "tautology", STAYS + " CONSTANT K = 1"),
+    accepted("P == <>TRUE", STAYS),
+    rejected("P == (\\A i \\in {} : <>(n = i)) /\\ <>(n = 0)", "tautology", STAYS),
+    rejected("CONSTANT K", "K has no value"),
+    rejected("CONSTANT K(_)", "K has no value"),
+    rejected('CONSTANT K\nD == TLCGet("diameter")', "diameter", SPEC + "CONSTANT K <- D"),
+    rejected("THEOREM T == TRUE\nHIDE T, TRUE", "HIDE takes only"),
+    accepted("THEOREM T == TRUE\nHIDE T DEF Next"),
+]
+
+CASES = [*TRIVIAL, *CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
 CASES += [*ORDER, *ASSIGNMENTS, *READING]

@@ -1,12 +1,13 @@
 """A violation or an error that validation comes across is reported as the specification's."""
 
+from functools import partial
 from unittest.mock import MagicMock
 
 import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.bound import check_bounded
-from ballotproof.model_check.check import check
+from ballotproof.model_check.check import SimulationSettings, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -22,6 +23,7 @@ from ballotproof.spec.lang import (
     Set,
     Sort,
     action,
+    always_eventually,
     fill,
     invariant,
     reachable,
@@ -419,6 +421,31 @@ class LoopOverASet(LateSet):
             require(not self.log[n][0])
 
 
+class Divisors(Protocol):
+    """A small set of integers is iterated in rising order, in which 1 decides before 2 raises."""
+
+    numbers: Set[int]
+
+    def init(self) -> None:
+        self.numbers = Set({1})
+
+    @action
+    def grow(self) -> None:
+        self.numbers.add(2)
+
+
+class InOneOrder(Divisors):
+    @invariant
+    def divides(self) -> bool:
+        return any(6 // (2 - i) > 0 for i in self.numbers)
+
+
+class InOneOrderEventually(Divisors):
+    @always_eventually
+    def divides(self) -> bool:
+        return any(6 // (2 - i) > 0 for i in self.numbers)
+
+
 class SortAsASet(LateSet):
     @invariant
     def begun(self) -> bool:
@@ -431,6 +458,16 @@ class SortAsASet(LateSet):
 def test_an_error_in_some_orders_of_a_set_is_found(protocol, symmetry, engine):
     with pytest.raises(SpecError, match=r"BP504|BP519"):
         check(Model(name="m", protocol=protocol, sizes={Node: 3}, symmetry=symmetry), engine=engine)
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("protocol", [InOneOrder, InOneOrderEventually])
+def test_walks_and_liveness_find_an_error_that_their_own_order_avoids(protocol, engine):
+    model = Model(name="m", protocol=protocol, sizes={Node: 2}, deadlock=False)
+    walks = SimulationSettings(seed=1, number=5, steps=3)
+    run = partial(simulate, walks=walks) if protocol is InOneOrder else check
+    with pytest.raises(SpecError, match=r"BP519"):
+        run(model, engine=engine)
 
 
 class FirstOfASetDecides(Protocol):

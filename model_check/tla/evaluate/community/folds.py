@@ -17,7 +17,8 @@ from ..standard_modules import (
     merge_functions,
 )
 from ..strict import cap, cup, expect_set, number, set_of, truth, without
-from ..values import Value, apply, contains, domain, function, show, sort_values
+from ..tlc_order import in_tlc_order
+from ..values import Value, apply, contains, domain, function, show
 
 __all__ = [
     "BAGS_EXT",
@@ -39,7 +40,7 @@ def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
     """Fold over a set. The definition leaves the order open; this uses TLC's order."""
-    return fold(op, base, sort_values(expect_set(s)))
+    return fold(op, base, in_tlc_order(expect_set(s)))
 
 
 def function_fold(op: Operator, base: Value, f: Value) -> Value:
@@ -48,7 +49,7 @@ def function_fold(op: Operator, base: Value, f: Value) -> Value:
 
 def function_fold_on(op: Operator, base: Value, f: Value, on: Any) -> Value:
     domain(f)
-    return fold(op, base, (apply(f, k) for k in sort_values(expect_set(on))))
+    return fold(op, base, (apply(f, k) for k in in_tlc_order(expect_set(on))))
 
 
 def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any) -> Value:
@@ -88,7 +89,7 @@ def inverse(f: Value, s: Any, t: Any) -> Value:
     """Invert a function. A value outside its range may map to any element of ``s``: we take the
     first."""
     from_value: dict[Value, Value] = {}
-    ordered = sort_values(expect_set(s))
+    ordered = list(in_tlc_order(expect_set(s)))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
     for y in cap(function_range(f), t):
@@ -193,11 +194,11 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
             value = op(value, f(x))
         return value
 
-    return fold(op, base, [fold_copies(x) for x in reversed(sort_values(domain(b)))])
+    return fold(op, base, [fold_copies(x) for x in reversed([*in_tlc_order(domain(b))])])
 
 
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:
-    for x in sort_values(domain(b)):
+    for x in in_tlc_order(domain(b)):
         for _ in range(copies_in(b, x)):
             base = op(base, x)
     return base

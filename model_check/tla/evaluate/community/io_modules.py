@@ -17,6 +17,7 @@ from typing import Any
 
 from ...errors import EvaluationError
 from ..standard_modules import Operator, function_entries, merge_functions
+from ..tlc_order import in_tlc_order
 from ..values import Function, ModelValue, Value, show, sort_values
 
 __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
@@ -50,7 +51,7 @@ def to_json(value: Value) -> str:
         case int():
             return str(value)
         case tuple() | frozenset():
-            items = value if isinstance(value, tuple) else sort_values(value)
+            items = value if isinstance(value, tuple) else in_tlc_order(value)
             return "[" + ",".join(map(to_json, items)) + "]"
         case Function():
             return to_json_object(value)

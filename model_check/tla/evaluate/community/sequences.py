@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
+from ..kinds import equal
 from ..sets import Functions
 from ..standard_modules import (
     Operator,
@@ -20,7 +21,8 @@ from ..standard_modules import (
     sub_seq,
 )
 from ..strict import cup, expect_set, number, truth
-from ..values import Value, apply, contains, domain, function, sort_values, values_equal
+from ..tlc_order import in_tlc_order
+from ..values import Value, apply, contains, domain, function, values_equal
 from .folds import fold, function_fold, function_range
 
 __all__ = ["SEQUENCES_EXT"]
@@ -134,16 +136,16 @@ def bounded_sequences(s: Any, n: int) -> Any:
 SEQUENCES_EXT: dict[str, Operator] = {
     "ToSet": function_range,
     "ToBag": lambda q: make_bag({x: q.count(x) for x in expect_sequence(q)}),
-    "SetToSeq": lambda s: tuple(sort_values(expect_set(s))),
+    "SetToSeq": lambda s: tuple(in_tlc_order(expect_set(s))),
     "SetToSeqs": lambda s: frozenset(itertools.permutations(expect_set(s))),
-    "SetToSortSeq": lambda s, less: sort_seq(tuple(sort_values(expect_set(s))), less),
+    "SetToSortSeq": lambda s, less: sort_seq(tuple(in_tlc_order(expect_set(s))), less),
     "SetToAllKPermutations": lambda s: frozenset(
         p for k in range(len(expect_set(s)) + 1) for p in itertools.permutations(s, k)
     ),
     "TupleOf": tuples_of_length,
     "SeqOf": bounded_sequences,
     "BoundedSeq": bounded_sequences,
-    "Contains": lambda q, x: any(values_equal(x, y) for y in expect_sequence(q)),
+    "Contains": lambda q, x: any(equal(x, y) for y in expect_sequence(q)),
     "IsSorted": lambda q, op: all(
         truth(op(a, b)) for a, b in itertools.combinations(expect_sequence(q), 2)
     ),
@@ -183,8 +185,8 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "FoldSeq": function_fold,
     "FoldLeft": lambda op, base, q: reduce(op, expect_sequence(q), base),
     "FoldRight": lambda op, q, base: fold(op, base, reversed(expect_sequence(q))),
-    "FoldLeftDomain": lambda op, base, q: reduce(op, sort_values(domain(q)), base),
-    "FoldRightDomain": lambda op, q, base: fold(op, base, reversed(sort_values(domain(q)))),
+    "FoldLeftDomain": lambda op, base, q: reduce(op, in_tlc_order(domain(q)), base),
+    "FoldRightDomain": lambda op, q, base: fold(op, base, reversed([*in_tlc_order(domain(q))])),
     "FlattenSeq": flatten,
     "Zip": lambda a, b: tuple(zip(expect_sequence(a), expect_sequence(b), strict=False)),
     "Interleave": interleave,

@@ -14,7 +14,7 @@ from .control import evaluate_into, evaluate_node
 from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
 from .threads import main_thread
-from .values import copy, fill
+from .values import copy, fill, item, permute_or_order, size
 from .words import div, ld, ld32, prefetch, st8, sto, sto32
 
 
@@ -114,8 +114,8 @@ def append_records(m: int, listed: int, positions: int) -> None:
     key_width = ld(m, at.KEY_WIDTH)
     offset = ld(m, at.STATE_OFFSET)
     tail = ld(m, at.ROW_BYTES) + 8
-    size = ld(m, at.RECORD_BYTES)
-    record = ld(m, at.RECORDS) + size * ld(m, at.RECORDS_USED)
+    length = ld(m, at.RECORD_BYTES)
+    record = ld(m, at.RECORDS) + length * ld(m, at.RECORDS_USED)
     for i in range(listed):
         prefetch(rows + stride * ld32(order, i + 12), 0)
         row = rows + stride * ld32(order, i)
@@ -126,7 +126,7 @@ def append_records(m: int, listed: int, positions: int) -> None:
         if positions:
             parent = ld32(positions, parent)
         sto(record + tail, 0, parent | ld32(row, -1) << 32)
-        record += size
+        record += length
     sto(m, at.RECORDS_USED, ld(m, at.RECORDS_USED) + listed)
 
 
@@ -218,6 +218,36 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
             verdict = at.IS_INSIDE if ld32(within, i) == TRUE else at.IS_OUTSIDE
             undecided = (ld32(holds, i) != TRUE) | (ld32(within, i) == at.BAD)
             st8(verdicts, first + i, at.IS_UNDECIDED if undecided else verdict)
+
+
+def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
+    """Whether a permutation of SYMMETRY makes two states agree in the listed variables."""
+    exchanges = ld(m, at.EXCHANGES)
+    for k in range(size(m, exchanges)):
+        j = 1
+        while j <= ld(variables, 0):
+            own = ld32(a, ld(variables, j))
+            if k:
+                own = permute_or_order(m, own, item(m, exchanges, k), ld(m, at.STACK))
+            if own != ld32(b, ld(variables, j)):
+                break
+            j += 1
+        if j > ld(variables, 0):
+            return 1
+    return 0
+
+
+def has_rival(m: int, records: int, count: int, rows: int, first: int, variables: int) -> int:
+    """Whether an inserted record was merged with a stored state from number ``first`` on, from
+    which it differs in the listed variables."""
+    for i in range(count):
+        record = records + ld(m, at.RECORD_BYTES) * i
+        number = ld(record + ld(m, at.ROW_BYTES), 0)
+        stored = rows + ld(m, at.ROW_BYTES) * number + ld(m, at.STATE_OFFSET)
+        if number >= first:
+            if not are_interchangeable(m, record + ld(m, at.STATE_OFFSET), stored, variables):
+                return 1
+    return 0
 
 
 # ------------------------------------------- the hooks of native.program.batch_store.Hooks

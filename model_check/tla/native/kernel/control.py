@@ -9,7 +9,7 @@ FAILED.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_equal_to
+from .columns import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
 from .values import (
     argument_index,
@@ -88,6 +88,17 @@ def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     yes = lanes_equal_to(out, TRUE, lanes, count, free + COLUMN)
     evaluate_into(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
     evaluate_into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
+
+
+def do_either_true(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Evaluate a disjunction of two parts that is true if one is, even if the other is BAD."""
+    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    count = lanes_not_equal_to(out, TRUE, lanes, count, free)
+    second = evaluate_operand(m, n, 1, free, count, free + COLUMN)
+    for i in range(count):
+        lane = ld32(free, i)
+        if ld32(second, lane) != FALSE:
+            sto32(out, lane, ld32(second, lane))
 
 
 def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

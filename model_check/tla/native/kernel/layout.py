@@ -20,12 +20,6 @@ LONGEST = 1 << 21
 ITEMS = 8  # bytes before the first item
 
 NONE, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = range(8)
-COMPARABLE = sum(
-    1 << 8 * a + b
-    for a in range(BOOLEAN, 8)
-    for b in range(BOOLEAN, 8)
-    if a == b or MODEL in (a, b) or {a, b} == {TUPLE, FUNCTION}
-)
 
 COUNT, COST, X, Y, Z, OPERANDS = range(1, 7)
 MOST_OPERANDS = 4096
@@ -87,7 +81,7 @@ HEAP = MOST_THREADS * THREAD
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # The requests that the kernel makes of Python.
-COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN = range(6)
+COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN, RANK = range(7)
 BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # The half words before the state of a step in the buffer: the lane of its parent, and its action.
@@ -119,6 +113,9 @@ SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
 
 # How a loop combines the results of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
+# Flags of a quantifier: a STRICT one is BAD if its body is for any element, and one for FEW
+# elements is BAD for a set of more than MOST_STRICT.
+STRICT, FEW, MOST_STRICT = 1 << 16, 1 << 17, 256
 MOST_ELEMENTS = 4 * LANES
 FEWEST_SERIAL = 24  # lanes for which a quantifier over a constant set takes one element at a time
 

@@ -83,9 +83,10 @@ def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int
 
 
 def reduce_quantifier(
-    m: int, what: int, elements: int, owners: int, total: int, found: int, out: int
+    m: int, flags: int, elements: int, owners: int, total: int, found: int, out: int
 ) -> None:
     """Give each lane the first of its results that is not the neutral one."""
+    what = flags & 255
     usual = TRUE if what == at.ALL else FALSE
     unusual = found + 4 * total
     while total:
@@ -96,6 +97,8 @@ def reduce_quantifier(
             count -= 1
             i = total + ld32(unusual, count)
             v = ld32(found, i)
+            if flags & at.STRICT:
+                v *= ld32(out, ld32(owners, i)) != BAD
             sto32(out, ld32(owners, i), ld32(elements, i) if what == at.CHOOSE and v else v)
 
 
@@ -177,7 +180,7 @@ def run_loop_range(
         if what > at.CHOOSE:
             collect_results(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
         elif what != at.EACH:
-            reduce_quantifier(m, what, free, owners, total, found, out)
+            reduce_quantifier(m, ld(n, Z), free, owners, total, found, out)
         lanes += 4 * taken
         count -= taken
 
@@ -192,7 +195,9 @@ def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
     for i in range(count):
         lane = ld32(lanes, i)
         s = ld32(over, lane)
-        if ld(n, Z) >> 8 + kind(m, s) & 1:
+        if ld(n, Z) >> 8 + kind(m, s) & 1 and not (
+            ld(n, Z) & at.FEW and size(m, s) > at.MOST_STRICT
+        ):
             sto32(out, lane, usual)
             sto32(left, busy, lane)
             busy += (size(m, s) > 0) | (what > at.CHOOSE)
@@ -201,6 +206,8 @@ def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
             sto(m, at.FAILED, ld(m, at.FAILED) | (what == at.EACH))
     low = 0
     high = 32 if what == at.ALL else 4 if what in (at.ANY, at.CHOOSE) else at.LONGEST
+    if ld(n, Z) & at.STRICT:
+        high = at.LONGEST
     while busy:
         run_loop_range(m, n, over, left, busy, low, high, out, left + COLUMN)
         before = busy if high < at.LONGEST else 0

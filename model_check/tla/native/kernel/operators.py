@@ -11,16 +11,19 @@ from . import layout as at
 from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
     argument_index,
+    category,
     clear_queue,
     copy,
     domain_of,
     draft_interval,
+    element_clashes,
     element_index,
     encode_boolean,
     encode_integer,
     enqueue_draft,
     finish_draft,
     finish_set_draft,
+    has_parts,
     intern_if_draft,
     intern_queue,
     item,
@@ -31,6 +34,7 @@ from .values import (
     shape,
     shape_for,
     size,
+    values_clash,
 )
 from .words import below16, ctz, div, ld, mod, sto, sto32
 
@@ -49,15 +53,20 @@ def op_equal(a: int, b: int) -> int:
 
 
 def op_compared(m: int, a: int, b: int) -> int:
-    """BAD also for kinds of which TLA+ does not say whether they are equal."""
+    """BAD also if TLA+ does not say whether they are equal."""
     if a & b & 1:
         return encode_boolean(a == b)
-    return FALSE * (at.COMPARABLE >> 8 * kind(m, a) + kind(m, b) & 1) << (a == b)
+    if not a or not b:
+        return BAD
+    return TRUE if a == b else BAD if values_clash(m, a, b) else FALSE
 
 
 def op_same(m: int, x: int, a: int) -> int:
-    """The same with a constant: X has that, and below it a byte of the kinds that fit."""
-    return FALSE * (x >> kind(m, a) & 1) << (a == x >> 8)
+    """The same with a constant that has no parts: X has that, and below it a byte of the kinds
+    that fit."""
+    if x >> kind(m, a) & 1:
+        return FALSE << (a == x >> 8)
+    return FALSE if a and not category(m, a) else BAD
 
 
 def op_is(m: int, x: int, a: int) -> int:
@@ -103,21 +112,44 @@ def op_interval(a: int, b: int, to: int) -> int:
 
 
 def op_between(m: int, a: int, b: int, c: int) -> int:
-    return encode_boolean(b & (a <= b) & (b <= c)) if a & c & (b != BAD) else BAD
+    if a & b & c & 1:
+        return encode_boolean((a <= b) & (b <= c))
+    return FALSE if a & c & (b != BAD) and (a > c or not category(m, b)) else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
+def is_element(m: int, s: int, v: int) -> int:
+    if element_index(m, s, v) >= 0:
+        return TRUE
+    return BAD if element_clashes(m, s, v) else FALSE
+
+
 def op_in(m: int, a: int, b: int) -> int:
-    return encode_boolean(element_index(m, b, a) >= 0) if a and shape(m, b) == SET else BAD
+    return is_element(m, b, a) if a and shape(m, b) == SET else BAD
 
 
 def op_subset(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     for i in range(size(m, a)):
-        if element_index(m, b, item(m, a, i)) < 0:
-            return FALSE
+        found = is_element(m, b, item(m, a, i))
+        if found != TRUE:
+            return found
     return TRUE
+
+
+def op_cardinality(m: int, a: int) -> int:
+    """BAD unless all elements are certainly different."""
+    if shape(m, a) != SET:
+        return BAD
+    for i in range(size(m, a)):
+        of = category(m, item(m, a, i))
+        if of and not has_parts(of):
+            break
+        for j in range(i if of else 0):
+            if values_clash(m, item(m, a, i), item(m, a, j)):
+                return BAD
+    return 2 * size(m, a) + 1
 
 
 def op_with(m: int, a: int, b: int, to: int) -> int:
@@ -166,7 +198,10 @@ def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
     for i in range(size(m, a)):
         v = item(m, a, i)
         sto32(to + ITEMS, count, v)
-        count += (element_index(m, b, v) >= 0) == x
+        found = is_element(m, b, v)
+        if found == BAD:
+            return BAD
+        count += (found == TRUE) == x
     return a if count == size(m, a) else finish_draft(to, SET, count)
 
 
@@ -231,8 +266,13 @@ def op_apply(m: int, a: int, b: int) -> int:
     return BAD if i < 0 else item(m, a, i)
 
 
-def op_has(m: int, a: int, b: int) -> int:
+def op_has(m: int, x: int, a: int, b: int) -> int:
+    """With X, BAD if the argument clashes with an element of the domain."""
     i = argument_index(m, a, b)
+    if i == -1 and x and shape(m, a) == TUPLE:
+        return FALSE if b & 1 or not size(m, a) or not category(m, b) else BAD
+    if i == -1 and x and element_clashes(m, shape(m, a), b):
+        return BAD
     return BAD if i < -1 else encode_boolean(i >= 0)
 
 
@@ -250,6 +290,8 @@ def op_range(m: int, a: int, to: int) -> int:
 def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     """With X, the new value is needed only within the domain."""
     i = argument_index(m, a, b)
+    if i == -1 and shape(m, a) != TUPLE and element_clashes(m, shape(m, a), b):
+        return BAD
     if i < 0:
         return a if i == -1 and (x or c) else BAD
     if item(m, a, i) == c:

@@ -142,6 +142,15 @@ def evaluate_constant(m: int, x: int) -> int:
     )
 
 
+def evaluate_on_step(m: int, x: int) -> int:
+    """Return the value of an operand on the step from the first of the PARENTS to the second."""
+    every = ld(m, at.EVERY)
+    set_level(m, 0)
+    bind_inputs(m, 0, ld(m, at.PARENTS), 0, every, every, 1)
+    bind_inputs(m, 1, ld(m, at.PARENTS) + 4 * ld(m, WIDTH), 0, every, every, 1)
+    return evaluate_constant(m, x)
+
+
 def order_by_parent(m: int, count: int, ends: int) -> None:
     """List the steps in ORDER, sorted by their ``count`` parents (a counting sort). ``ends`` gets
     the end of each parent's steps."""

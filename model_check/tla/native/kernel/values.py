@@ -37,6 +37,19 @@ def kind(m: int, v: int) -> int:
     return min(shape(m, v), FUNCTION)
 
 
+def category(m: int, v: int) -> int:
+    """Return what is equal for values that can be compared; 0 if ``v`` can be with all."""
+    of = kind(m, v)
+    if of == at.MODEL:
+        return item(m, v, 1) if size(m, v) > 1 else 0
+    return min(of, TUPLE)
+
+
+def has_parts(of: int) -> int:
+    """Whether a category is that of sets or of functions."""
+    return (of == SET) | (of == TUPLE)
+
+
 def size(m: int, v: int) -> int:
     return ld32(main_thread(m) + HEAP, v + 1)
 
@@ -162,6 +175,17 @@ def find_value(m: int, values: int, draft: int, h: int) -> int:
         place = (place + 1) & ((1 << bits) - 1)
 
 
+def is_mixed(m: int, p: int, count: int) -> int:
+    """Whether some values are of different kinds, so that they make no set."""
+    seen = 0
+    for i in range(count):
+        own = category(m, ld32(p, i))
+        if own and seen and own != seen:
+            return 1
+        seen |= own
+    return 0
+
+
 def intern_draft(m: int, draft: int, h: int) -> int:
     """Return the value of a draft with this hash, and add it if it is new. The table has room."""
     c = main_thread(m)
@@ -177,6 +201,8 @@ def intern_draft(m: int, draft: int, h: int) -> int:
     for i in range(count + 15 >> 4):
         if ctz(find16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
             return BAD
+    if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
+        return BAD
     copy(items(m, v) - ITEMS, draft, count + 2)
     sto(c, at.HEAP_USED, (v + count + 3) & -2)
     store_release(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
@@ -356,6 +382,55 @@ def argument_index(m: int, f: int, v: int) -> int:
     return -2
 
 
+def values_clash(m: int, a: int, b: int) -> int:
+    """Whether two unequal values may differ only in parts of different kinds."""
+    of = category(m, a)
+    if of != category(m, b):
+        return (of != 0) & (category(m, b) != 0)
+    if not has_parts(of) or size(m, a) != size(m, b):
+        return 0
+    if of == SET:
+        for i in range(size(m, a)):
+            if element_index(m, b, item(m, a, i)) < 0 and not element_clashes(m, b, item(m, a, i)):
+                return 0
+        return 1
+    if shape(m, a) != shape(m, b):
+        if min(shape(m, a), shape(m, b)) == TUPLE:
+            return element_clashes(m, max(shape(m, a), shape(m, b)), 1)
+        return values_clash(m, shape(m, a), shape(m, b))
+    return items_clash(m, a, b)
+
+
+def items_clash(m: int, a: int, b: int) -> int:
+    """The same for two functions with one domain."""
+    for i in range(size(m, a)):
+        x = item(m, a, i)
+        y = item(m, b, i)
+        if x != y and (
+            x & y & 1
+            or (shape(m, x) == shape(m, y) and shape(m, x) < SET)
+            or not values_clash(m, x, y)
+        ):
+            return 0
+    return 1
+
+
+def element_clashes(m: int, s: int, v: int) -> int:
+    """Whether a value that is not in a set clashes with one of its elements."""
+    of = category(m, v)
+    if not has_parts(of):
+        for i in range(size(m, s) if of else 0):
+            if category(m, item(m, s, i)):  # the other elements are of this kind too
+                return category(m, item(m, s, i)) != of
+        return 0
+    for i in range(size(m, s)):
+        x = item(m, s, i)
+        is_other_size = shape(m, x) > FUNCTION and of == TUPLE and size(m, x) != size(m, v)
+        if not is_other_size and values_clash(m, v, x):
+            return 1
+    return 0
+
+
 def draft_interval(low: int, high: int, to: int) -> int:
     count = max(high - low + 1, 0)
     if count > at.LONGEST:
@@ -402,24 +477,42 @@ def draft_in_choose_order(m: int, s: int, to: int) -> int:
     return finish_draft(to, TUPLE, size(m, s))
 
 
+def word_rank(m: int, v: int) -> int:
+    """Return the rank of a string or a model value in TLC's order. Recent ones are in DERIVED."""
+    key = v << 32 | 3
+    entry = ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
+    if ld(entry, 0) != key:
+        sto(entry, 1, call_host(m, at.RANK, v))
+        sto(entry, 0, key)
+    return ld(entry, 1)
+
+
+def ordered_key(m: int, f: int, i: int, to: int) -> int:
+    """Return the element of a function's domain that has this position in the order of CHOOSE."""
+    if shape(m, f) == TUPLE:
+        return 2 * i + 3
+    return item(m, permute_or_order(m, shape(m, f), 0, to), i)
+
+
 def compare_values(m: int, a: int, b: int, to: int) -> int:
     """Compare two values in the order of CHOOSE, as the evaluator does; below 0 if ``a`` is
     first."""
-    of = kind(m, a)
-    other = kind(m, b)
+    of = min(kind(m, a), TUPLE) * (kind(m, a) != at.MODEL)
+    other = min(kind(m, b), TUPLE) * (kind(m, b) != at.MODEL)
     if of != other:
-        return other - of if min(of, other) == at.MODEL else of - other
-    if a == b or of <= at.INTEGER:
+        return of - other
+    if a == b or of in (at.BOOLEAN, at.INTEGER):
         return a - b
-    if of != at.STRING and size(m, a) != size(m, b):
+    if of < SET and word_rank(m, a) != word_rank(m, b):
+        return word_rank(m, a) - word_rank(m, b)
+    if of >= SET and size(m, a) != size(m, b):
         return size(m, a) - size(m, b)
     if of == SET:
         return compare_values(m, permute_or_order(m, a, 0, to), permute_or_order(m, b, 0, to), to)
-    keys = BAD
-    if of == FUNCTION:
-        if shape(m, a) != shape(m, b):
-            return compare_values(m, shape(m, a), shape(m, b), to)
-        keys = permute_or_order(m, shape(m, a), 0, to)
+    for i in range(size(m, a) if shape(m, a) != shape(m, b) else 0):
+        if ordered_key(m, a, i, to) != ordered_key(m, b, i, to):
+            return compare_values(m, ordered_key(m, a, i, to), ordered_key(m, b, i, to), to)
+    keys = permute_or_order(m, shape(m, a), 0, to) if shape(m, a) > FUNCTION else BAD
     for i in range(min(size(m, a), size(m, b))):
         j = element_index(m, shape(m, a), item(m, keys, i)) if keys else i
         if item(m, a, j) != item(m, b, j):

@@ -1,0 +1,137 @@
+r"""Compile a guard of an action so that it evaluates every branch, as TLC does.
+
+Until all variables have a value, TLC takes each disjunct of a guard, and each element of its
+``\E``, as a choice. So it finds the error in ``q = <<>> \/ Head(q) > 0``.
+
+**Source** ``Tool.getNextStates`` of tlaplus/tlaplus.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+from contextlib import suppress
+
+from .. import syntax as s
+from ..errors import EvaluationError
+from ..names import CachedExpression, DefinedOperator, Meaning, Scope, Substitution
+from .binders import compile_ordered_generators
+from .expressions import ExpressionCompiler
+from .frames import Frame
+from .levels import DRAWN
+
+__all__ = ["compile_every_branch"]
+
+
+def compile_every_branch(
+    x: ExpressionCompiler, e: s.Expr, scope: Scope, frame: Frame
+) -> ast.expr | None:
+    """Compile a formula that assigns no variable; None if it has no choice."""
+    return _GuardCompiler(x, frame).compile(e, scope)
+
+
+class _GuardCompiler:
+    def __init__(self, x: ExpressionCompiler, frame: Frame) -> None:
+        self.x, self.code, self.frame = x, x.code, frame
+        self.unfolding: list[DefinedOperator] = []
+
+    def compile(self, e: s.Expr, scope: Scope) -> ast.expr | None:
+        x, before = self.x, self.code.move_to(e.at)
+        try:
+            found = self.compile_unfolded(e, scope)
+            if found is not None and not x.levels.level_of(e, scope):
+                with suppress(EvaluationError, ArithmeticError, LookupError, TypeError, NameError):
+                    return x.load_constant(x.define_constant(found, "k"))
+            return found
+        finally:
+            self.code.where = before
+
+    def compile_plain(self, e: s.Expr, scope: Scope) -> ast.expr:
+        return self.x.compile_boolean(e, scope, self.frame)
+
+    def compile_each(self, parts: Sequence[s.Expr], scope: Scope) -> list[ast.expr]:
+        """Compile several formulas; the result is empty if none has a choice."""
+        found = [self.compile(part, scope) for part in parts]
+        pairs = zip(found, parts, strict=True) if any(found) else ()
+        return [code or self.compile_plain(part, scope) for code, part in pairs]
+
+    def compile_unfolded(self, e: s.Expr, scope: Scope) -> ast.expr | None:
+        x, code = self.x, self.code
+        match e:
+            case s.Apply() if (meaning := x.levels.resolve_name(e, scope)[0]) is not None:
+                return self.compile_name(meaning, e, scope)
+            case s.Apply("\\/", parts):
+                found = (self.compile(p, scope) or self.compile_plain(p, scope) for p in parts)
+                return code.call("any_of", *found)
+            case s.Apply("/\\", parts) if conjuncts := self.compile_each(parts, scope):
+                return code.and_(conjuncts)
+            case s.Apply("=>", (left, right)) if then := self.compile(right, scope):
+                return code.or_([code.unary(ast.Not(), self.compile_plain(left, scope)), then])
+            case s.If(test, yes, no) if arms := self.compile_each((yes, no), scope):
+                return code.conditional(self.compile_plain(test, scope), *arms)
+            case s.Case():
+                return self.compile_case(e, scope)
+            case s.Quantified("\\E" | "\\A"):
+                return self.compile_quantifier(e, scope)
+            case s.Subexpression():
+                return self.compile(*x.levels.resolve_subexpression(e, scope))
+            case s.Let():
+                inside, values = x.compile_let_bindings(e, scope, self.frame)
+                body = self.compile(e.body, inside)
+                for name, value in reversed(values):
+                    body = body and code.call(code.lambda_([name], body), value)
+                return body
+            case _:
+                return None
+
+    def compile_case(self, e: s.Case, scope: Scope) -> ast.expr | None:
+        arms = self.compile_each(
+            [*(arm for _, arm in e.arms), *([e.other] if e.other else [])], scope
+        )
+        if not arms:
+            return None
+        found = self.code.call("raise_no_case") if e.other is None else arms.pop()
+        for (test, _), arm in zip(reversed(e.arms), reversed(arms), strict=True):
+            found = self.code.conditional(self.compile_plain(test, scope), arm, found)
+        return found
+
+    def compile_quantifier(self, e: s.Quantified, scope: Scope) -> ast.expr | None:
+        over, inside = compile_ordered_generators(self.x, e, scope, self.frame)
+        body = self.compile(e.body, inside)
+        if e.kind == "\\A":
+            return body and self.code.call("all", self.code.generator(body, over))
+        body = body or self.compile_plain(e.body, inside)
+        return self.code.call("any_of_all", self.code.generator(body, over))
+
+    def compile_name(self, meaning: Meaning, e: s.Apply, scope: Scope) -> ast.expr | None:
+        given = [Substitution(arg, scope) for arg in e.args]
+        if any(self.x.levels.meaning_level(arg) & DRAWN for arg in given):
+            return None  # an argument must be drawn only once
+        match meaning:
+            case Substitution(s.Lambda(names, body), inside):
+                return self.compile(body, inside.child_scope(dict(zip(names, given, strict=True))))
+            case Substitution(body, inside) | CachedExpression(_, body, inside) if not given:
+                return self.compile(body, inside)
+            case Substitution(s.Apply() as operator, inside):
+                found = self.x.levels.resolve_name(operator, inside)[0]
+                return None if found is None else self.compile_name(found, e, scope)
+            case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
+                if not (given or self.x.levels.definition_level(meaning)):
+                    return None  # TLC has computed this constant beforehand
+                return self.compile_definition(meaning, definition.body, given)
+            case _:
+                return None
+
+    def compile_definition(
+        self, defined: DefinedOperator, body: s.Expr, given: Sequence[Substitution]
+    ) -> ast.expr | None:
+        """Inline a definition. A recursive one is inlined once."""
+        if any(defined is other for other in self.unfolding):
+            return None
+        parameters = (p.name for p in defined.definition.parameters)
+        names: dict[str, Meaning] = dict(zip(parameters, given, strict=True))
+        self.unfolding.append(defined)
+        try:
+            return self.compile(body, defined.scope.child_scope(names))
+        finally:
+            self.unfolding.pop()

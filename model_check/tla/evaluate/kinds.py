@@ -1,0 +1,205 @@
+"""Comparisons that TLA+ leaves open, because they depend on whether 1 is "a" or the like.
+
+Two values *clash* if they differ only in parts of different kinds. ``<<1, 2>>`` clashes with
+``<<"a", 2>>``, and is different from ``<<"a", 3>>``. An equality or a membership test that depends
+on a clash is an error, as in TLC. So is a set with elements of different kinds. A model value
+without a type is different from every other value.
+
+**Source** "Specifying Systems", sections 14.2.1 and 14.7.2.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from functools import lru_cache
+from itertools import combinations
+from typing import Any
+
+from ..errors import EvaluationError
+from .values import (
+    Function,
+    LazyFunction,
+    ModelValue,
+    Value,
+    contains,
+    domain,
+    show,
+    values_equal,
+)
+from .work_budget import charge_work
+
+__all__ = [
+    "KindError",
+    "are_elements",
+    "equal",
+    "has_kind",
+    "is_element",
+    "is_mixed",
+    "kind_of",
+    "require_countable",
+    "require_one_kind",
+]
+
+FEW_ELEMENTS = 8
+"""A larger set is summarised before its elements are compared one by one."""
+
+Clash = tuple[Value, Value] | None
+Summary = frozenset[tuple[tuple[object, ...], object]]
+
+
+class KindError(EvaluationError):
+    """TLA+ does not answer a question about values of different kinds."""
+
+    def __init__(self, question: str) -> None:
+        super().__init__(
+            f"TLA+ does not say whether {question}",
+            "write a model value for one of them: that differs from every other value",
+        )
+
+
+def kind_of(value: Value) -> object:
+    """Return a value's kind, or None if it can be compared with anything."""
+    kind = value.__class__
+    if kind is int or kind is str or kind is bool or kind is frozenset:
+        return kind
+    if kind is ModelValue:
+        return value.type
+    if kind is tuple or kind is Function or kind is LazyFunction:
+        return dict
+    return frozenset if hasattr(kind, "finite") else None
+
+
+def has_kind(x: Value, kind: type, s: object) -> bool:
+    """Whether a value has the kind of the elements of ``s``. **Errors** KindError for another."""
+    own = kind_of(x)
+    if own is not None and own is not kind:
+        raise KindError(f"{show(x)} is in {show(s)}")
+    return own is kind
+
+
+def equal(a: Value, b: Value) -> bool:
+    """Evaluate ``a = b``. **Errors** KindError."""
+    if values_equal(a, b):
+        return True
+    _refuse(_find_clash(a, b))
+    return False
+
+
+def is_element(x: Value, s: Any) -> bool:
+    r"""Evaluate ``x \in s``. **Errors** KindError."""
+    if contains(s, x):
+        return True
+    if s.__class__ is frozenset:
+        _refuse(_find_clashing_element(x, s))
+    return False
+
+
+def are_elements(pairs: Iterable[tuple[Value, Any]]) -> bool:
+    """Whether each value is in its set. One that certainly is not decides. **Errors** KindError."""
+    undecided = None
+    for x, s in pairs:
+        try:
+            if not is_element(x, s):
+                return False
+        except KindError as error:
+            undecided = undecided or error
+    if undecided is not None:
+        raise undecided
+    return True
+
+
+def is_mixed(s: Collection[Value]) -> bool:
+    """Whether some elements are of different kinds."""
+    classes = set(map(type, s))
+    return (len(classes) > 1 or ModelValue in classes) and len({*map(kind_of, s)} - {None}) > 1
+
+
+def require_one_kind(s: Collection[Value]) -> None:
+    """Check the elements of a new set. **Errors** KindError."""
+    if is_mixed(s):
+        examples = {kind_of(x): x for x in s if kind_of(x) is not None}
+        first, second, *_ = sorted(examples.values(), key=show)
+        _refuse((first, second))
+
+
+def require_countable(s: frozenset[Value]) -> None:
+    """Check that all elements are certainly different. **Errors** KindError."""
+    if len(s) > 1 and _has_two_kinds_at_a_path(_summarise_set(s, id(s))):
+        charge_work(len(s) ** 2 // 2)
+        for a, b in combinations(s, 2):
+            _refuse(_find_clash(a, b))
+
+
+def _refuse(clash: Clash) -> None:
+    if clash is not None:
+        raise KindError(f"{show(clash[0])} is {show(clash[1])}")
+
+
+def _find_clash(a: Value, b: Value) -> Clash:
+    """Given two unequal values, return parts of them that clash, unless some certainly differ."""
+    kind, other = kind_of(a), kind_of(b)
+    if kind != other:
+        return None if kind is None or other is None else (a, b)
+    if kind is not dict and kind is not frozenset:
+        return None
+    if not (getattr(a, "finite", True) and getattr(b, "finite", True)):
+        return None
+    a, b = (x.force() if isinstance(x, LazyFunction) else x for x in (a, b))
+    if len(a) != len(b):
+        return None
+    if kind is frozenset:
+        sides = ((x, s) for own, s in ((a, b), (b, a)) for x in own if not contains(s, x))
+        return _first_if_all(_find_clashing_element(x, frozenset(s)) for x, s in sides)
+    if a.__class__ is b.__class__ is tuple:
+        pairs = zip(a, b, strict=True)
+    elif values_equal(domain(a), domain(b)):
+        pairs = zip(a.values(), map(b.get, a), strict=True)
+    else:
+        return _find_clash(domain(a), domain(b))
+    return _first_if_all(_find_clash(x, y) for x, y in pairs if not values_equal(x, y))
+
+
+def _first_if_all(clashes: Iterable[Clash]) -> Clash:
+    first = None
+    for clash in clashes:
+        if clash is None:
+            return None
+        first = first or clash
+    return first
+
+
+def _find_clashing_element(x: Value, s: frozenset[Value]) -> Clash:
+    if kind_of(x) is None:
+        return None
+    if len(s) > FEW_ELEMENTS:
+        together = _summarise_set(s, id(s)).union(_kinds_by_path(x, ()))
+        if not _has_two_kinds_at_a_path(together):
+            return None
+    return next(filter(None, (_find_clash(x, y) for y in s)), None)
+
+
+@lru_cache(1 << 8)
+def _summarise_set(s: frozenset[Value], _: int) -> Summary:
+    """The id of the set is a part of the key, since Python takes {0, 1} for BOOLEAN."""
+    return frozenset(found for x in s for found in _kinds_by_path(x, ()))
+
+
+def _kinds_by_path(
+    value: Value, path: tuple[object, ...]
+) -> Iterator[tuple[tuple[object, ...], object]]:
+    """Yield the kind of each part of a value, with the field names and indices that lead there."""
+    if (kind := kind_of(value)) is not None:
+        yield path, kind
+    if isinstance(value, LazyFunction) or getattr(value, "finite", False):
+        value = value.force()
+    if isinstance(value, frozenset):
+        for x in value:
+            yield from _kinds_by_path(x, (*path, frozenset))
+    elif isinstance(value, tuple | Function):
+        for key, x in value.items() if isinstance(value, Function) else enumerate(value, 1):
+            yield from _kinds_by_path(key, (*path, domain))
+            yield from _kinds_by_path(x, (*path, key))
+
+
+def _has_two_kinds_at_a_path(summary: Summary) -> bool:
+    return len({path for path, _ in summary}) < len(summary)
