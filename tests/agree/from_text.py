@@ -128,6 +128,7 @@ def _proved(model: Model, chance: Random) -> Iterator[str]:
         instances=[model],
         network=model.network,
         restarts=model.restarts > 0,
+        order=chance.choice(("axioms", "int")),
     )
     yield "attempted"
     try:

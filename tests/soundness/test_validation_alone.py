@@ -13,6 +13,7 @@ import pytest
 
 from ballotproof.model_check import prove as proving
 from ballotproof.model_check.backends.fol import cardinality, evaluate, execute, terms, values
+from ballotproof.model_check.backends.fol.extrema import Extrema
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
@@ -217,6 +218,28 @@ class Dormant(Protocol):
         return not self.alarm
 
 
+class Lowest(Protocol):
+    """Counts the rounds that begin, and the larger instance of the validation has only three."""
+
+    begun: Set[Round]
+    n: int
+
+    def init(self) -> None:
+        self.begun = Set()
+        self.n = 0
+
+    @action
+    def begin(self, r: Round) -> None:
+        require(r > Round.first() and r not in self.begun)
+        self.begun.add(r)
+        if min(x for x in self.begun) > Round.first():
+            self.n += 1
+
+    @invariant
+    def few(self) -> bool:
+        return self.n <= 3
+
+
 @contextmanager
 def capturing():
     """Equality of sequences names its variable as the signature does."""
@@ -337,3 +360,14 @@ def test_a_fault_in_the_encoding_is_stopped(name):
         assert closes(proof)
     with fault(), pytest.raises(Disagreement):
         closes(proof)
+
+
+def test_an_axiom_that_is_false_outside_an_integer_order_is_stopped():
+    small = Model(name="small", protocol=Lowest, sizes={Round: 2})
+    proof = Proof(name="p", protocol=Lowest, of=Lowest, instances=[small], order="int")
+    assert not closes(proof)
+    with rewritten(Extrema, "_declare", "signature.is_integer_order(sort)", "False"):
+        with unvalidated():
+            assert closes(proof)
+        with pytest.raises(Disagreement, match="the axiom of min"):
+            closes(proof)

@@ -103,7 +103,8 @@ class Extrema:
             members.append(t.exists(f.binders, f.guard, t.equal(result, value), f.patterns))
             within = signature.less_or_equal(sort, low, high)
             bounds.append(t.forall(f.binders, f.guard, within, f.patterns))
-        tags = signature.tag_facts([(result, sort)])
+        # The arguments range over all integers, so the result need not belong to an integer order.
+        tags = [] if signature.is_integer_order(sort) else signature.tag_facts([(result, sort)])
         law = t.conjunction((t.disjunction(members), *bounds, *tags))
         key = t.alpha_normalise(
             t.conjunction((law, *(_variable_marker_atom(x) for x in (*variables, result))))

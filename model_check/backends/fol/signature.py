@@ -205,14 +205,12 @@ class Signature:
         Not every integer belongs to an order that is embedded in the integers, so for such an
         argument the tag is a premise.
         """
-        if not self.style.tags:
-            return
         variables = tuple(t.variable(f"x{i}", s) for i, s in enumerate(f.domain))
         applied = t.apply_function(f, variables)
         given: list[Term] = []
         known: list[Term] = []
         for x, s in zip(variables, domain, strict=True):
-            carried = self._is_integer_order(s) and not relation
+            carried = self.is_integer_order(s) and not relation
             if not (relation and s == INT and self.style.instantiates_indices_only):
                 (given if carried else known).extend(self.tag_facts([(x, s)]))
         if f.range != t.BOOL and not (range_ == INT and self.style.instantiates_indices_only):
@@ -228,14 +226,17 @@ class Signature:
             fact = t.forall(variables, t.TRUE, fact, [(applied,)])
         self.axioms.setdefault(f, []).append(fact)
 
-    def _is_integer_order(self, s: Sort) -> bool:
+    def is_integer_order(self, s: Sort) -> bool:
+        """Return whether a sort is embedded in the integers. Its tag is then no mere hint: it tells
+        its elements from the other integers."""
         return isinstance(s, ElementSort) and s.ordered and self.style.order == "int"
 
     def tag_facts(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
         """Return the facts that these terms are tagged."""
         result = []
         for x, s in tagged:
-            if isinstance(s, BoolSort | EnumSort) or not self.style.tags:
+            is_wanted = self.style.tags or self.is_integer_order(s)
+            if isinstance(s, BoolSort | EnumSort) or not is_wanted:
                 continue
             if s == INT and self.style.integers == "untagged":
                 continue

@@ -19,15 +19,11 @@ from ...backends.fol.terms import Term
 from ...induction.queries import QueryEncoder
 from ...ir import nodes as n
 from ...ir import sorts as s
-from .finite_structure import Assignment, FiniteStructure
+from .finite_structure import Assignment, FiniteStructure, InconsistentEncoding
 
-__all__ = ["InconsistentEncoding", "StateEncoding"]
+__all__ = ["StateEncoding"]
 
 R = TypeVar("R")
-
-
-class InconsistentEncoding(Exception):
-    """The first-order encoding contradicts itself in a state."""
 
 
 class StateEncoding:

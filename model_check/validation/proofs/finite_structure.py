@@ -9,19 +9,19 @@ would need all integers raises :class:`UndeterminedFormula`.
 from __future__ import annotations
 
 import operator
+import random
 import zlib
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from ....spec.lang.errors import InternalError
 from ...backends.fol import terms as t
 from ...backends.fol.extrema import Extremum
 from ...backends.fol.terms import Function, Term
 from ...backends.fol.values import as_term
 
-__all__ = ["Assignment", "FiniteStructure", "UndeterminedFormula"]
+__all__ = ["Assignment", "FiniteStructure", "InconsistentEncoding", "UndeterminedFormula"]
 
 Assignment = dict[Term, Any]
 """Values of the *unknowns*: variables, and the constants that stand for action parameters."""
@@ -31,6 +31,9 @@ Definitions = Mapping[Function, tuple[tuple[Term, ...], Term]]
 
 MAX_WORK = 2_000_000
 """The maximum number of bindings tried in one state."""
+
+RANDOM_INSTANCES = 3
+"""A sampled formula is evaluated on its least, its greatest and this many random values."""
 
 OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "<=": operator.le, "<": operator.lt, "+": operator.add, "-": operator.sub,
@@ -46,6 +49,10 @@ FOUND = t.variable("found!", "")
 
 class UndeterminedFormula(Exception):
     """A formula cannot be evaluated: an integer variable has no bounds, or it takes too long."""
+
+
+class InconsistentEncoding(Exception):
+    """The first-order encoding contradicts itself in a state."""
 
 
 class FiniteStructure:
@@ -88,6 +95,20 @@ class FiniteStructure:
     def evaluate(self, term: Term, given: Assignment) -> Any:
         """Return the value of a term or formula. **Errors** UndeterminedFormula."""
         return self._compile(term)(given)
+
+    def holds_on_samples(self, formula: Term, chance: random.Random) -> bool:
+        """Evaluate a formula. If it is universal, try only a few values of its variables, with
+        integers from -1 on. **Errors** UndeterminedFormula."""
+        if formula.op != "forall":
+            return bool(self.evaluate(formula, {}))
+        integers = range(-1, max([2, *self._carriers.values()]) + 1)
+        domains = [integers if x.sort == t.INT else self.universe[x.sort] for x in formula.binders]
+        if not all(domains):
+            return True
+        rows = [[x[0] for x in domains], [x[-1] for x in domains]]
+        rows += ([chance.choice(x) for x in domains] for _ in range(RANDOM_INSTANCES))
+        (body,) = formula.args
+        return all(self.evaluate(body, dict(zip(formula.binders, x, strict=True))) for x in rows)
 
     def find_solutions(
         self, formula: Term, wanted: Iterable[Term], given: Assignment
@@ -181,7 +202,7 @@ class FiniteStructure:
             if self.evaluate(meaning.law, {**inner, meaning.result: x}):
                 return x
         if elements:
-            raise InternalError(f"engines disagree: the axiom of {function.name} is false")
+            raise InconsistentEncoding(f"the axiom of {function.name} is false")
         return self._arbitrary_value(function, row)
 
     def _arbitrary_value(self, function: Function, row: tuple[Any, ...]) -> Any:

@@ -24,8 +24,8 @@ from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
 from ..reference import Arguments, Outcome, PythonReference
-from .encoding import InconsistentEncoding, StateEncoding
-from .finite_structure import Assignment, UndeterminedFormula
+from .encoding import StateEncoding
+from .finite_structure import Assignment, InconsistentEncoding, UndeterminedFormula
 from .rankings import RankingValidator
 
 __all__ = ["FormulaValidator"]
@@ -55,6 +55,7 @@ class FormulaValidator:
         self.undetermined = 0
         self._random = chance
         self._state: State = ()
+        self._checked_axioms: set[Term] = set()
         self._holds = cache(reference.holds)
         self._hypothesis = cache(self._hypothesis_formula)
         self._goals: dict[tuple[str, ObligationKind, str], Mapping[Term, Term]] = {}
@@ -103,6 +104,21 @@ class FormulaValidator:
                 if not all(value(axiom, {}) for axiom in axioms):
                     what = f"an axiom about {function.name} is false in an instance"
                     raise reference.disagreement_error(what, None, None)
+
+    def check_defining_axioms(self) -> None:
+        """Evaluate some instances of each new axiom that defines or tags a function.
+
+        An integer variable also gets values outside every order that is embedded in the integers:
+        an axiom that is false there makes every proof obligation provable.
+        """
+        for function, axioms in self.lowering.signature.axioms.items():
+            for axiom in axioms:
+                if axiom not in self._checked_axioms:
+                    self._checked_axioms.add(axiom)
+                    with self._handle_evaluation_errors(None):
+                        if not self.structure.holds_on_samples(axiom, self._random):
+                            what = f"an axiom about {function.name} is false in an instance"
+                            raise self.reference.disagreement_error(what, None, None)
 
     # --------------------------------------------------------------------------- invariants
     def compare_invariants(self) -> None:

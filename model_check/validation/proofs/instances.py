@@ -186,6 +186,8 @@ class _InstanceValidator:
         if first:
             validator.compare_initial()
             validator.compare_axioms()
+        if only is None:
+            validator.check_defining_axioms()
 
     def require_invariants(self, state: State) -> None:
         """Check that the proved invariants hold in a reachable state, also without ghost fields."""

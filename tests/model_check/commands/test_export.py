@@ -18,10 +18,14 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.convert import formula
 from ballotproof.model_check.convert.dot import export_dot
 from ballotproof.model_check.convert.latex import export_latex
+from ballotproof.model_check.convert.smt2 import export_smt2
 from ballotproof.model_check.frontend.discover import find_models, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import BOOL
+from ballotproof.spec.lang import Model, Proof
+
+from ...soundness.test_validation_alone import Lowest, Round
 
 ODD = r'"; \N \undefined{ 100% & &lt; #_^~ <ü>'
 
@@ -53,6 +57,16 @@ def test_z3_answers_the_script(target, answers):
     said = z3.Z3_eval_smtlib2_string(context.ref(), text).splitlines()
     assert len(said) == 2 * text.count("(check-sat)")
     assert set(said[1::2]) == answers
+
+
+def test_an_order_among_the_integers_has_consistent_axioms():
+    small = Model(name="small", protocol=Lowest, sizes={Round: 2})
+    script = export_smt2(
+        Proof(name="p", protocol=Lowest, of=Lowest, instances=[small], order="int")
+    )
+    context = z3.Context()
+    said = z3.Z3_eval_smtlib2_string(context.ref(), script).splitlines()
+    assert dict(zip(said[::2], said[1::2], strict=True))["begin/few"] == "sat"
 
 
 def test_the_graph_has_every_state():
