@@ -32,6 +32,7 @@ __all__ = [
     "Evidence",
     "ExitCode",
     "FalseAssumptionError",
+    "OtherConfigurationFails",
     "Holds",
     "Property",
     "Unknown",
@@ -83,6 +84,10 @@ class ExitCode(IntEnum):
 
 class FalseAssumptionError(UsageError):
     """A false assumption stops a command before it has a model to give a verdict on."""
+
+
+class OtherConfigurationFails(UsageError):
+    """A TLA+ module fails with other constants, so that it has no proof for every size."""
 
 
 SEVERITY = (

@@ -15,7 +15,7 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.phrases import count
-from ..answers.verdict import ExitCode, FalseAssumptionError
+from ..answers.verdict import ExitCode, FalseAssumptionError, OtherConfigurationFails
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import UnusedCodeWarning
 from .options import Options
@@ -65,6 +65,8 @@ def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
             return f"error: {error}", ExitCode.SPEC
         case FalseAssumptionError():
             return f"error: {error}", ExitCode.ASSUMPTION
+        case OtherConfigurationFails():
+            return f"error: {error}", ExitCode.SAFETY
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
         case _:

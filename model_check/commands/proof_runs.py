@@ -39,7 +39,7 @@ class ProofAttempt(Generic[T]):
     error: BallotproofError | None = None
 
 
-def lookup_with_import(options: Options | ProveOptions) -> Lookup:
+def lookup_with_import(options: Options | ProveOptions, *, for_every_size: bool = True) -> Lookup:
     """Return a function that finds the proofs of a target, and imports a TLA+ module as one.
 
     **Errors** UsageError for options of TLA+ with another target.
@@ -55,7 +55,7 @@ def lookup_with_import(options: Options | ProveOptions) -> Lookup:
 
         configuration = Path(options.config) if options.config else None
         model = TlaModel(Path(target), configuration, options.constants)
-        return [import_proof(FoundModule(target, model))]
+        return [import_proof(FoundModule(target, model), for_every_size=for_every_size)]
 
     return lookup
 

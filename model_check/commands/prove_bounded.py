@@ -74,7 +74,7 @@ def run_bounded(options: Options) -> int:
     """``ballotproof prove --bounded``."""
     proofs: list[tuple[FoundProof, VerificationConditions]] = []
     errors: list[FailedAnswer] = []
-    lookup = lookup_with_import(options)
+    lookup = lookup_with_import(options, for_every_size=False)
     for found in named_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
             proofs.append((found, _build_obligations(found, options)))

@@ -27,6 +27,7 @@ from ..answers.verdict import AssumptionFalse, FalseAssumptionError
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
+from ..convert.from_tla.neighbours import search_neighbours
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..models import FoundModule, TlaModel
@@ -37,11 +38,11 @@ from ..tla.names import DefinedOperator
 __all__ = ["import_model", "import_proof"]
 
 
-def import_model(found: FoundModule) -> FoundModel:
+def import_model(found: FoundModule, *, for_every_size: bool = False) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
-    FalseAssumptionError if an ASSUME is false.
+    FalseAssumptionError if an ASSUME is false; with ``for_every_size``, OtherConfigurationFails.
     """
     source, translation = _translate(found.model)
     for warning in translation.warnings:
@@ -60,12 +61,14 @@ def import_model(found: FoundModule) -> FoundModel:
     if found.model.properties:
         selected = ", ".join(found.model.properties)
         restrict(main.protocol, conditions=[f"the properties are limited to {selected}"])
+    if for_every_size:
+        search_neighbours(found.model, translation.constants, translation.general)
     return FoundModel(found.module, replace(main, properties=None, expect=None))
 
 
-def import_proof(found: FoundModule) -> FoundProof:
+def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundProof:
     """State that the invariants of a module are inductive. **Errors** as :func:`import_model`."""
-    model = import_model(found).model
+    model = import_model(found, for_every_size=for_every_size).model
     protocol = model.protocol
     proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
     return FoundProof(found.module, proof)

@@ -324,7 +324,8 @@ class BaseTranslator(ValueBuilder, ABC):
         else:
             over, *more = f.domains
             covered = not more and over.how[:1] == ("all",) and key.type <= self.element_type(over)
-            unchecked = f.how[:1] != ("field",) and not covered
+            is_total = f.how[:1] == ("field",) and all(x.how[:1] == ("all",) for x in f.domains)
+            unchecked = not is_total and not covered
         if unchecked:
             self.narrowing.partial.add(name)
         return self.read_entry(f, key)

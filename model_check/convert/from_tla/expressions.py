@@ -191,6 +191,17 @@ class ExpressionTranslator(BaseTranslator):
             )
         return made
 
+    def may_be_empty_in_other_models(self, e: s.Apply, scope: Scope) -> bool:
+        """Whether a named set, which becomes a sort, is computed in a way that can leave it empty.
+        A constant or an interval is empty only at size 0, which no proof covers."""
+        if self.narrowing.aliased_constant(e, scope) is not None:
+            return False
+        match self.expand_aliases(e, scope)[0]:
+            case s.SetLiteral() | s.Apply(".." | "SUBSET"):
+                return False
+            case _:
+                return True
+
     def translate_application(self, e: s.Apply, scope: Scope) -> Thing:
         meaning, _ = self.levels.resolve_name(e, scope)
         match meaning:
@@ -212,6 +223,8 @@ class ExpressionTranslator(BaseTranslator):
             if sort.name not in (e.name, self.narrowing.aliased_constant(e, scope)):
                 if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
                     self.narrowing.assume(f"{e.name} is {sort.name}")
+            elif self.may_be_empty_in_other_models(e, scope):
+                self.narrowing.assume(f"{e.name} is not empty")
             return self.type_as_set(make_type("sort", sort))
         if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)

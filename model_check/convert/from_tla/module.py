@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -70,8 +71,13 @@ class Omission:
 
 @dataclass(frozen=True, slots=True)
 class ImportResult:
+    """The translated text and what it leaves out. ``constants`` has the configured values, and
+    ``general`` names those that no restriction mentions."""
+
     text: str
     left: list[Omission]
+    constants: Mapping[str, Value]
+    general: frozenset[str]
 
     @property
     def warnings(self) -> list[str]:
@@ -94,7 +100,9 @@ def import_model(model: Model, *, with_expectation: bool = True) -> ImportResult
                 results = compare_with_module(
                     writer.make_comparison(), with_expectation=with_expectation
                 )
-                return ImportResult(writer.module_text(*results), writer.omissions())
+                text = writer.module_text(*results)
+                general = frozenset(writer.constants) - writer.restricted_names
+                return ImportResult(text, writer.omissions(), writer.constants, general)
             except RetryTranslation:
                 continue
             except TranslationRejected as rejected:
@@ -123,6 +131,8 @@ class _ModuleTranslator:
             if not c.arity and (c.bound or root.apply_replacement(c) is not c)
         ]
         values = {name: self.t.constant_value(s.Apply(name), root.scope) for name in given}
+        self.constants = {name: value for name, value in values.items() if value is not None}
+        self.restricted_names: set[str] = set()
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]
         for name in sorted(sets, key=lambda name: -len(values[name])):
             self.types.declare_sort(name, values[name])
@@ -378,6 +388,7 @@ class _ModuleTranslator:
     def restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
+        self.restricted_names = {*sizes, *re.findall(r"\w+", " ".join(conditions))}
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
         conditions += dict.fromkeys(

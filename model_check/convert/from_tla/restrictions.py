@@ -104,16 +104,19 @@ class Restrictions:
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
                     text = self.bounded.get(given.name) or " ".join(given.text.split())
                     conditions.append(f"{given.name} is {text}")
-        distinct = []
+        distinct, sets = [], dict[str, frozenset[Value]]()
         for name, constant in self.root.constants.items():
             if name in self.fixed and not constant.arity:
                 value = self.machine.evaluate_constant(s.Apply(name), self.root.scope)
                 if isinstance(value, frozenset) and value:
-                    sizes[name] = len(value)
+                    sizes[name], sets[name] = len(value), value
                 elif isinstance(value, ModelValue) and value.name == name:
                     distinct.append(name)
                 elif name not in replaced:
                     conditions.append(f"{name} is {describe_value(value)}")
+        for name, members in sets.items():  # sizes alone do not say how sets overlap
+            if name not in replaced and any(members & sets[x] for x in sets if x != name):
+                conditions.append(f"{name} is {describe_value(members)}")
         if distinct:
             verb = "differ" if distinct[1:] else "differs"
             conditions.append(f"{', '.join(distinct)} {verb} from all other values")

@@ -181,7 +181,9 @@ class Comprehension:
             form.of.members
         ) <= MOST_CHOICES:
             sort = t.types.declare_sort(
-                f"{t.types.annotation(element)}Set", Subsets(frozenset(form.of.members)).force()
+                f"{t.types.annotation(element)}Set",
+                Subsets(frozenset(form.of.members)).force(),
+                is_powerset=True,
             )
         if sort is None:
             return self.add_loop(

@@ -191,11 +191,14 @@ class TypeInference:
         self.changes = 0
 
     # ------------------------------------------------------------------------------- sorts
-    def declare_sort(self, name: str, value: frozenset[Value]) -> Sort | None:
-        """Return the sort for a named set, or None if the set cannot be a sort."""
+    def declare_sort(
+        self, name: str, value: frozenset[Value], *, is_powerset: bool = False
+    ) -> Sort | None:
+        """Return the sort for a named set, or None if the set cannot be a sort. A power set is kept
+        apart from a named set that has the same value in this model."""
         members = sort_values(value)
         numbers = all(type(x) is int for x in members)
-        key = (name, value) if numbers else value
+        key = (name, value) if numbers or is_powerset else value
         if key in self.sorts or not value or value in self.lessons.no_sorts:
             return self.sorts.get(key)
         base = None

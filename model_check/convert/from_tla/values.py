@@ -91,7 +91,7 @@ class ValueBuilder(TranslationContext):
             case LazySet() if value.finite and value.size_bound() <= MOST_LISTED:
                 return self.literal(value.force())
             case frozenset() if len(value) <= MOST_LISTED:
-                return self.make_set([self.literal(x) for x in sort_values(value)])
+                return self.make_set([self.literal(x) for x in sort_values(value)], is_fixed=True)
             case _:
                 raise cannot_import("a very large constant")
 
@@ -211,10 +211,13 @@ class ValueBuilder(TranslationContext):
             loose=True,
         )
 
-    def make_set(self, things: Sequence[Thing]) -> TypedCode:
+    def make_set(self, things: Sequence[Thing], *, is_fixed: bool = False) -> TypedCode:
+        """Build a set of these elements. That they are all elements of a sort in this model says
+        nothing about other sizes, unless the set ``is_fixed`` to its configured value."""
         of, items = self.unify(*map(self.to_storable, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
-        if value and len(value) > 1 and sort_values(value) == self.types.members(of):
+        is_whole = value and len(value) > 1 and sort_values(value) == self.types.members(of)
+        if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
             return self.type_as_set(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
         return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))

@@ -1,0 +1,119 @@
+"""``prove Foo.tla`` claims no more than is true when expressions coincide in the configured model.
+
+Each module holds as configured and fails with other constants. The search of neighbouring
+configurations finds that; without it, the translation alone gives no unconditional proof.
+"""
+
+import shlex
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.commands import tla_import
+
+from .test_command import run
+from .test_native import put
+
+HEAD = "EXTENDS Integers, FiniteSets\n"
+CASES = {
+    "a literal is the whole sort": (
+        r"""CONSTANTS Node, Primary, Backup  VARIABLE s
+Init == s = {Primary, Backup}
+Next == \E n \in Node : s' = s \cup {n}
+Inv == s = Node""",
+        "Node = {a, b} Primary = a Backup = b",
+        "Node = {a, b, extra1}",
+        None,
+    ),
+    "a named set is the power set": (
+        r"""CONSTANTS Node, F  VARIABLE down
+Tolerated == {S \in SUBSET Node : Cardinality(S) <= F}
+Init == \E T \in Tolerated : down = T
+Next == \E S \in SUBSET Node : down' = S
+Inv == \E T \in Tolerated : down \subseteq T""",
+        "Node = {a, b} F = 2",
+        "Node = {a, b, extra1}",
+        None,
+    ),
+    "a computed set is empty": (
+        r"""CONSTANT Node  VARIABLE up
+Quorum == {S \in SUBSET Node : Cardinality(S) >= 2}
+Init == up = Node
+Next == \E n \in Node : up' = up \cup {n}
+Inv == (\A n \in Node : n \in up) /\ \E Q \in Quorum : Q \subseteq up""",
+        "Node = {a, b, c}",
+        "Node = {a}",
+        "Quorum is not empty",
+    ),
+    "a function on part of a sort": (
+        r"""CONSTANTS Node, Voter, Boss  VARIABLE ok
+Init == ok = [n \in Voter |-> TRUE]
+Next == ok' = [ok EXCEPT ![Boss] = TRUE]
+Inv == ok[Boss]""",
+        "Node = {a, b, c} Voter = {a, b} Boss = a",
+        "Voter = {b}",
+        "each use of ok has a value",
+    ),
+    "halves do not intersect": (
+        r"""CONSTANT Node  VARIABLE x
+Quorum == {S \in SUBSET Node : Cardinality(S) * 2 >= Cardinality(Node)}
+Init == x = 0
+Next == UNCHANGED x
+Inv == \A P, Q \in Quorum : \E n \in P : n \in Q""",
+        "Node = {a, b, c}",
+        "Node = {a, b, c, extra1}",
+        "quorums intersect",
+    ),
+    "a number is negative": (
+        """CONSTANT N  VARIABLE x
+Init == x = N
+Next == UNCHANGED x
+Inv == x >= 0""",
+        "N = 0",
+        "N = -1",
+        None,
+    ),
+}
+
+
+def write(folder, text, constants):
+    configuration = f"INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE CONSTANTS {constants}"
+    return str(put(folder, HEAD + text, configuration))
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_failing_configuration_is_named_with_a_command_that_shows_it(name, tmp_path):
+    text, constants, failing, _ = CASES[name]
+    done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
+    assert (done.exit_code, f"because with {failing}: " in done.output) == (12, True), done.output
+    _, *command = shlex.split(done.output.rpartition("\n`")[2].partition("`")[0])
+    assert run(*command).exit_code in (12, 65)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_translation_alone_claims_nothing_false(name, tmp_path):
+    text, constants, _, condition = CASES[name]
+    with patch.object(tla_import, "search_neighbours"):
+        done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
+    if condition is None:
+        assert "proved for" not in done.output
+        assert done.exit_code in (12, 14), done.output
+    else:
+        assert (done.exit_code, condition in " ".join(done.output.split())) == (0, True), (
+            done.output
+        )
+
+
+def test_a_configuration_that_an_assumption_excludes_is_not_searched(tmp_path):
+    text, constants, _, _ = CASES["halves do not intersect"]
+    done = run("prove", write(tmp_path, text + "\nASSUME Cardinality(Node) % 2 = 1", constants))
+    assert done.exit_code == 0, done.output
+
+
+def test_fixed_sets_that_overlap_are_spelled_out(tmp_path):
+    text = r"""CONSTANTS Node, Voter, Old  VARIABLE ok
+Init == ok = [n \in Voter |-> TRUE]
+Next == UNCHANGED ok
+Inv == ok \in [Old -> BOOLEAN] /\ \A n \in Voter : ok[n]"""
+    done = run("prove", write(tmp_path, text, "Node = {a, b, c} Voter = {a, b} Old = {a, b}"))
+    assert "if Voter is {a, b} and Old is {a, b}" in " ".join(done.output.split())
