@@ -106,14 +106,14 @@ class FormulaValidator:
                     raise reference.disagreement_error(what, None, None)
 
     def check_defining_axioms(self) -> None:
-        """Evaluate some instances of each new axiom that defines or tags a function.
+        """Evaluate some instances of each new closed axiom that defines or tags a function.
 
         An integer variable also gets values outside every order that is embedded in the integers:
         an axiom that is false there makes every proof obligation provable.
         """
         for function, axioms in self.lowering.signature.axioms.items():
             for axiom in axioms:
-                if axiom not in self._checked_axioms:
+                if axiom not in self._checked_axioms and not self.structure.free_unknowns(axiom):
                     self._checked_axioms.add(axiom)
                     with self._handle_evaluation_errors(None):
                         if not self.structure.holds_on_samples(axiom, self._random):
