@@ -26,9 +26,10 @@ steps, whether or not Q holds before or after them.
 
 **The order is well-founded.** Map a bool to 0 or 1, an int k to max(k, 0), and a set to its size,
 which is finite for every Python value. A rank that does not rise (falls) is then mapped to a tuple
-of natural numbers that does not rise (falls) lexicographically. No sort needs to be finite for
-this. Every sort of an instance is finite, however, so a rank such as "the terms above the present
-one" is admitted, and a proof that uses it says nothing about infinitely many terms.
+of natural numbers that does not rise (falls) lexicographically. A rank with further
+parameters is compared pointwise; its tuples add up to one that behaves in the same way, because
+every sort of an instance is finite. For that reason a rank such as "the terms above the present
+one" is admitted too, and a proof that uses it says nothing about infinitely many terms.
 
 **Soundness** Take a fair behaviour in which P holds at some point and Q never from then on; for
 ``eventually_always``, one in which Q is false infinitely often. Ghost fields block no step, so
@@ -238,6 +239,19 @@ class RankingFormulas:
     # ------------------------------------------------------------------------------- the rank
     def compare_ranks(self, *, strictly: bool) -> n.Expr:
         """The rank falls in the step, or without ``strictly``, it does not rise."""
+        further = self.argument.rank.parameters[len(self.parameters) :]
+
+        def compare_all(op: n.Op, *, strictly: bool) -> n.Expr:
+            point = [self.builder.variable(p.name, p.sort) for p in further]
+            return quantify(op, point, self._compare_at(point, strictly=strictly))
+
+        if not strictly:
+            return compare_all(n.Op.ALL, strictly=False)
+        falls = compare_all(n.Op.ANY, strictly=True)
+        return n.And((compare_all(n.Op.ALL, strictly=False), falls)) if further else falls
+
+    def _compare_at(self, point: Sequence[n.Var], *, strictly: bool) -> n.Expr:
+        """Compare the ranks lexicographically, for one value of the further parameters."""
         rank = self.argument.rank
         old, new = (self.builder.variable("rank", rank.result) for _ in range(2))
         result: n.Expr = n.Literal(not strictly, BOOL)
@@ -245,8 +259,8 @@ class RankingFormulas:
         for a, b in reversed(list(pairs)):
             at_most, below = _compare(a, b, a.sort)
             result = n.And((at_most, n.Or((below, result))))
-        result = n.Bind(new.name, in_next_state(self._call(rank)), result, BOOL)
-        return n.Bind(old.name, self._call(rank), result, BOOL)
+        result = n.Bind(new.name, in_next_state(self._call(rank, point)), result, BOOL)
+        return n.Bind(old.name, self._call(rank, point), result, BOOL)
 
 
 def _components(rank: n.Expr) -> list[n.Expr]:

@@ -12,6 +12,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.proof import Proof
 from ...spec.lang.ranking import Ranking
+from ..frontend.functions import is_enumerable
 from ..frontend.read import read_helper
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, INT, SetSort, Sort, TupleSort
@@ -48,7 +49,8 @@ class _RankingReader:
     def read(self) -> RankingArgument:
         ranking, goal = self.ranking, self.read_goal()
         rank = self.read_method("rank", ranking.rank)
-        self.check_parameters("rank", rank, [goal.parameters])
+        points = [p for p in rank.parameters[len(goal.parameters) :] if is_enumerable(p.sort)]
+        self.check_parameters("rank", rank, [(*goal.parameters, *points)])
         if not _is_rank(rank.result):
             raise self.error(
                 "rank",

@@ -1,24 +1,38 @@
 """Why Raft elects a leader: in a term of its own, a candidate gets every vote that it asks for.
 
 **Claim** Once time-outs settle and a quorum responds, the quickest server leads from some time on
-(:mod:`ballotproof.spec.raft.live`).
+(:mod:`ballotproof.spec.raft.live`). A leader that nobody deposes commits what it has proposed.
 
-**The argument** The *rank* is the work that is left, most significant first: the terms up to the
-final one, the victory, and the votes that are not counted, not granted, and not asked for.
+**The argument** For the election, the *rank* is the work that is left, most significant first: the
+terms up to the final one, the victory, and the votes that are not counted, granted, or asked for.
 
 1. Nobody gets above the final term (`final_term_highest`), since a message is never ahead of its
    sender (`messages_behind`). So the quickest server is deposed only while it climbs to that term.
 2. The final term is its own (`final_term_unrivalled`, `final_requests_own`): it is there first,
    nobody else stands in it, and so nobody votes for another.
 3. So each responsive server grants its request, and with their votes it leads.
+
+**The commit** Each server that lags has a rank of its own: the entries that it is not known to
+store, then nextIndex, then the reply and the message that are still to be sent. A success raises
+matchIndex, and a refusal lowers nextIndex. When the two meet, the server cannot refuse, since it
+stores what the leader knows it to store. That is a part of Raft's safety, so this proof extends
+:mod:`ballotproof.proofs.raft.replication`, and takes as long: ``prove raft.live --all`` runs it.
 """
 
 from __future__ import annotations
 
 from ...spec.lang import Model, Proof, Ranking, invariant
 from ...spec.raft.election import RequestVote, Role, Server, Term, Vote
-from ...spec.raft.live import QUICKEST_AND_QUORUM_RESPOND, SettledElection
+from ...spec.raft.live import (
+    LEADER_AND_QUORUM_RESPOND,
+    QUICKEST_AND_QUORUM_RESPOND,
+    SettledElection,
+    SettledRaft,
+)
+from ...spec.raft.replication import AppendEntries, AppendReply, Value
+from . import replication
 from .election import LEMMAS, ElectionProof
+from .replication import RaftProof
 
 Servers = frozenset[Server]
 
@@ -129,6 +143,143 @@ class SettledElectionProof(ElectionProof, SettledElection):
         )
 
 
+class SettledRaftProof(RaftProof, SettledRaft):
+    """Raft, with the reasons why nothing stops the leader."""
+
+    @invariant
+    def messages_behind(self) -> bool:
+        """No message is of a later term than its sender.
+
+        Holds because it carries the sender's term, and terms do not decrease.
+        """
+        return all(m.term <= self.term[m.source] for m in self.network)
+
+    @invariant
+    def appends_leave_leader(self) -> bool:
+        """AppendEntries goes from the leader of its term to another server.
+
+        Holds because a leader sends it (`leaders_elected`), and a term has one (`winners_first`).
+        """
+        return all(
+            self.leader_of[m.term] == m.source and m.dest != m.source
+            for m in self.network.of(AppendEntries)
+        )
+
+    @invariant
+    def leader_stays(self) -> bool:
+        """The leader leads the highest term, and has a responsive quorum.
+
+        Holds because nobody times out, no message is of a higher term (`messages_behind`), and its
+        own term has no other leader (`leaders_elected`, `appends_leave_leader`).
+        """
+        s = self.leader
+        return s is None or (
+            self.responsive is not None
+            and self.role[s] == Role.LEADER
+            and all(self.term[r] <= self.term[s] for r in Server)
+        )
+
+    @invariant
+    def proposal_stays(self) -> bool:
+        """The proposed entry is in the leader's log, and of its term.
+
+        Holds because it takes no entries from others (`leader_stays`, `messages_behind`,
+        `leaders_elected`, `appends_leave_leader`).
+        """
+        s, n = self.leader, self.proposed
+        return s is None or (n > 0 and self.holds(self.log[s], n, self.term[s]))
+
+    # ------------------------------------------------------------------------------ ranking
+    def work_left(self, r: Server) -> tuple[int, int, int, bool, bool]:
+        """What stands between the leader and the commit, as far as server r is concerned. The
+        leader keeps its term and its indices (`leader_stays`, `messages_behind`, `leaders_elected`,
+        `appends_leave_leader`, `next_above_match`, `match_not_negative`)."""
+        s = self.leader
+        if s is None:
+            return 0, 0, 0, False, False
+        if not self.lags(s, r):
+            return self.proposed - self.commit[s], 0, 0, False, False
+        return (
+            self.proposed - self.commit[s],
+            self.proposed - self.match_index[s, r],
+            self.next_index[s, r],
+            not self.has_useful_reply(s, r),
+            not self.has_useful_append(s, r),
+        )
+
+    def lags(self, s: Server, r: Server) -> bool:
+        """Leader s does not know that r stores the proposed entry."""
+        return r != s and self.match_index[s, r] < self.proposed
+
+    def is_useful_append(self, m: AppendEntries) -> bool:
+        """The message follows nextIndex, and reaches beyond matchIndex."""
+        s, r = m.source, m.dest
+        # An equation would put arithmetic into the solver's trigger for this message.
+        return (
+            m.term == self.term[s]
+            and m.prev_index < self.next_index[s, r] <= m.prev_index + 1
+            and self.last_new(m) > self.match_index[s, r]
+        )
+
+    def is_useful_reply(self, m: AppendReply) -> bool:
+        """The reply will raise matchIndex, or lower nextIndex."""
+        s, r = m.dest, m.source
+        match = self.match_index[s, r]
+        is_news = m.match > match if m.success else self.next_index[s, r] > match + 1
+        return m.term == self.term[s] and is_news
+
+    def has_useful_append(self, s: Server, r: Server) -> bool:
+        """Leader s has sent r a useful message."""
+        appends = self.network.of(AppendEntries)
+        return any(m.source == s and m.dest == r and self.is_useful_append(m) for m in appends)
+
+    def has_useful_reply(self, s: Server, r: Server) -> bool:
+        """Server r has sent leader s a useful reply."""
+        replies = self.network.of(AppendReply)
+        return any(m.source == r and m.dest == s and self.is_useful_reply(m) for m in replies)
+
+    def must_send(self, s: Server, r: Server) -> bool:
+        """Server r lags, and nothing useful is on its way to it. The leader has something to send
+        (`proposal_stays`, `next_in_log`)."""
+        return self.lags(s, r) and not self.has_useful_append(s, r)
+
+    def must_append(self, m: AppendEntries) -> bool:
+        """A server that lags has not usefully answered a useful message. It refuses none that
+        follows matchIndex (`match_stored`, `nothing_stored_ahead`, `stored_length`, `stored_log`,
+        `appends_consistent`)."""
+        s, r = m.source, m.dest
+        return (
+            s == self.leader
+            and self.lags(s, r)
+            and self.is_useful_append(m)
+            and not self.has_useful_reply(s, r)
+        )
+
+    def must_hear(self, m: AppendReply) -> bool:
+        """A server that lags has sent a useful reply."""
+        return self.lags(m.dest, m.source) and self.is_useful_reply(m)
+
+    def must_commit(self) -> bool:
+        """No responsive server lags, so the entry can be committed (`proposal_stays`)."""
+        s, q = self.leader, self.responsive
+        return s is not None and q is not None and not any(self.lags(s, r) for r in q)
+
+
+def lemmas_of_handlers() -> dict[str, tuple[str, ...]]:
+    """Return the hints of Raft's safety proof, repeated for the actions that name fair steps."""
+    aliases = {
+        "append_entries": "leader_sends",
+        "handle_append_entries": "quorum_appends",
+        "advance_commit": "leader_commits",
+    }
+    return replication.LEMMAS | {
+        key.replace(action, alias): lemmas
+        for key, lemmas in replication.LEMMAS.items()
+        for action, alias in aliases.items()
+        if key.startswith(f"{action}/")
+    }
+
+
 PROOFS = [
     Proof(
         name="election",
@@ -157,5 +308,36 @@ PROOFS = [
                 sizes={Server: 3, Term: 3},
             ),
         ],
+    ),
+    Proof(
+        name="commit",
+        protocol=SettledRaftProof,
+        of=SettledRaft,
+        lemmas=lemmas_of_handlers() | {"commits_can_progress": ("leader_stays", "proposal_stays")},
+        fairness=LEADER_AND_QUORUM_RESPOND,
+        timing=["the leader has the highest term", "nobody times out"],
+        rankings=[
+            Ranking(
+                of=SettledRaft.commits,
+                rank=SettledRaftProof.work_left,
+                helpful={
+                    SettledRaft.leader_sends: SettledRaftProof.must_send,
+                    SettledRaft.quorum_appends: SettledRaftProof.must_append,
+                    SettledRaft.leader_hears: SettledRaftProof.must_hear,
+                    SettledRaft.leader_commits: SettledRaftProof.must_commit,
+                },
+            )
+        ],
+        instances=[
+            Model(
+                name="2 servers, 2 terms with leaders, log 2, 1 value",
+                protocol=SettledRaftProof,
+                sizes={Server: 2, Term: 3, Value: 1},
+                constants={"max_log": 2},
+                lengths=2,
+                integers=(0, 3),
+            ),
+        ],
+        slow=True,
     ),
 ]

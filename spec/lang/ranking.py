@@ -22,7 +22,8 @@ class Ranking:
 
     ``rank`` returns the work that is left: a bool (lower when False), an int (lower when it was
     positive and is smaller), a frozenset (lower when a proper subset), or a tuple of these, which
-    is compared lexicographically.
+    is compared lexicographically. With a further parameter, such as a server, it is one rank for
+    each value: none may rise, and the whole falls if one does.
 
     ``helpful`` maps fair actions to the conditions under which they lower the rank. A condition
     also takes the ``each`` parameters of the action's fairness assumption, in that order. While the

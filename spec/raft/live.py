@@ -23,7 +23,8 @@ the terms run out: all servers stand in the last one that is left to them, and r
 ever.
 
 **For every size** :class:`SettledElection` has a timing assumption that also makes sense with
-infinitely many terms, and only one server and one quorum have to go on. Its liveness is proved.
+infinitely many terms, and only one server and one quorum have to go on. Its liveness is proved,
+and so is that of :class:`SettledRaft`: a leader that nobody deposes commits what it has proposed.
 
 **Left out** Crashes, and leaders that are cut off and deposed: who leads here does so for good, as
 there is nobody left to time out.
@@ -38,11 +39,13 @@ from ..lang import (
     Violated,
     action,
     eventually_always,
+    leads_to,
     require,
     strongly_fair,
     weakly_fair,
 )
 from .election import Election, Quorum, RequestVote, Role, Server, Term, Vote
+from .replication import AppendEntries, AppendReply, Raft, Value
 
 
 class LiveElection(Election):
@@ -139,6 +142,84 @@ class SettledElection(Election):
         return self.quickest is None or self.role[self.quickest] == Role.LEADER
 
 
+class SettledRaft(Raft):
+    """Raft with logs, in which a leader may come to be left alone."""
+
+    leader: Server | None  # the leader that nobody deposes, once there is one
+    proposed: int  # the index of the entry that it had appended last by then
+    responsive: Quorum | None  # the servers that answer it
+
+    def init(self) -> None:
+        super().init()
+        self.leader = None
+        self.proposed = 0
+        self.responsive = None
+
+    @action
+    def settle(self, s: Server, q: Quorum) -> None:
+        """The leader of the highest term has proposed an entry, and nobody will time out again.
+
+        This may happen after any of its proposals, so what follows holds for each of them.
+        """
+        require(self.leader is None)
+        require(self.role[s] == Role.LEADER)
+        require(all(self.term[r] <= self.term[s] for r in Server))
+        log = self.log[s]
+        require(len(log) > 0 and self.term_at(log, len(log)) == self.term[s])
+        self.leader = s
+        self.proposed = len(log)
+        self.responsive = q
+
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        """As before, until time-outs have settled."""
+        require(self.leader is None)
+        super().timeout(s, t)
+
+    # The next four actions add no step. They name the steps that fairness is assumed of.
+    @action
+    def leader_sends(self, s: Server, r: Server) -> None:
+        """The leader sends an entry to a responsive server."""
+        require(s == self.leader and self.responds(r))
+        self.append_entries(s, r)
+
+    @action
+    def quorum_appends(self, m: AppendEntries) -> None:
+        """A responsive server takes or refuses an entry."""
+        require(m in self.network)
+        require(self.responds(m.dest))
+        self.handle_append_entries(m)
+
+    @action
+    def leader_hears(self, m: AppendReply) -> None:
+        """The leader receives the answer of a responsive server."""
+        require(m in self.network)
+        require(m.dest == self.leader and self.responds(m.source))
+        self.handle_append_reply(m)
+
+    @action
+    def leader_commits(self, s: Server, q: Quorum, n: int) -> None:
+        """The leader finds that a quorum stores an entry."""
+        require(s == self.leader)
+        self.advance_commit(s, q, n)
+
+    def responds(self, r: Server) -> bool:
+        """Server r is in the responsive quorum."""
+        return self.responsive is not None and r in self.responsive
+
+    @leads_to
+    def commits(self) -> tuple[bool, bool]:
+        """Once time-outs have settled, the leader's proposed entry is committed."""
+        s = self.leader
+        return s is not None, s is not None and self.commit[s] >= self.proposed
+
+
+LEADER_AND_QUORUM_RESPOND = [
+    weakly_fair(SettledRaft.leader_sends, each=("s", "r")),
+    weakly_fair(SettledRaft.quorum_appends, each="m"),
+    weakly_fair(SettledRaft.leader_hears, each="m"),
+    weakly_fair(SettledRaft.leader_commits),
+]
 QUICKEST_AND_QUORUM_RESPOND = [
     weakly_fair(SettledElection.timeout),
     weakly_fair(SettledElection.quickest_asks, each=("s", "r")),
@@ -193,5 +274,13 @@ MODELS = [
         sizes={Server: 2, Term: 3},
         fairness=QUICKEST_AND_QUORUM_RESPOND,
         expect=Holds(states=845, depth=15),
+    ),
+    Model(
+        name="the leader hears no reply",
+        protocol=SettledRaft,
+        sizes={Server: 2, Term: 2, Value: 1},
+        constants={"max_log": 1},
+        fairness=[f for f in LEADER_AND_QUORUM_RESPOND if "leader_hears" not in f.actions],
+        expect=Violated("commits", steps=1, cycle=0),
     ),
 ]

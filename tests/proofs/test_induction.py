@@ -43,7 +43,7 @@ SMALL_RAFT = Model(
     integers=(0, 2),
 )
 
-SLOW = ("multi", "fast", "replication", "history")
+SLOW = ("multi", "fast", "replication", "history", "live")
 """Proofs whose instances take more than a few seconds."""
 
 

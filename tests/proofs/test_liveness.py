@@ -21,18 +21,22 @@ from ballotproof.spec.paxos.live import UnrivalledPaxos
 from ballotproof.spec.paxos.single_decree import Prepare
 from ballotproof.spec.raft import election
 from ballotproof.spec.raft.election import Server, Term
-from ballotproof.spec.raft.live import SettledElection
+from ballotproof.spec.raft.live import SettledElection, SettledRaft
 from ballotproof.spec.voting import Ballot, Quorum
 
-PAXOS, ELECTION = paxos.PROOFS[0], raft.PROOFS[0]
+PAXOS, ELECTION, COMMIT = *paxos.PROOFS, *raft.PROOFS
 QUICK = ProverSettings(resources=20_000, thorough=False)
 
 
 def small_model(proof: Proof) -> Model:
-    sizes = dict.fromkeys(proof.instances[0].sizes, 2)
-    names = [r.of.__name__ for r in proof.rankings]
+    instance = proof.instances[0]
     return Model(
-        name="m", protocol=proof.of, sizes=sizes, fairness=proof.fairness, properties=names
+        name="small",
+        protocol=proof.of,
+        sizes=dict.fromkeys(instance.sizes, 2),
+        constants=dict.fromkeys(instance.constants, 1),
+        fairness=proof.fairness,
+        properties=[r.of.__name__ for r in proof.rankings],
     )
 
 
@@ -53,8 +57,15 @@ def small_model(proof: Proof) -> Model:
             "quickest_counts(m), quickest_leads, if only the quickest server times out and it "
             "waits for its votes in some new term and no message is lost",
         ),
+        (
+            COMMIT,
+            "every size if quorums intersect, without crashes; liveness (commits) under weak "
+            "fairness of each leader_sends(s, r), each quorum_appends(m), each leader_hears(m), "
+            "leader_commits, if the leader has the highest term and nobody times out and no "
+            "message is lost",
+        ),
     ],
-    ids=["paxos", "election"],
+    ids=["paxos", "election", "commit"],
 )
 def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
     made = prove(proof, ProverSettings(), cache=False)
@@ -63,7 +74,7 @@ def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
 
 @pytest.mark.parametrize(
     ("proof", "removed"),
-    [pytest.param(p, f, id=f.actions[0]) for p in (PAXOS, ELECTION) for f in p.fairness],
+    [pytest.param(p, f, id=f.actions[0]) for p in (PAXOS, ELECTION, COMMIT) for f in p.fairness],
 )
 def test_each_fairness_assumption_is_needed(proof: Proof, removed: Fairness) -> None:
     """Without it the ranking is refused, and no other could succeed: the property is false."""
@@ -129,6 +140,27 @@ class UsedTerm(SettledElection):
         self.responsive = q
 
 
+class StillTimesOut(SettledRaft):
+    @action
+    def timeout(self, s: Server, t: Term) -> None:
+        require(t > self.term[s] and self.role[s] != election.Role.LEADER)
+        self.term[s] = t
+        self.voted_for[s] = s
+        self.role[s] = election.Role.CANDIDATE
+        self.votes[s] = frozenset({s})
+
+
+class StaleLeader(SettledRaft):
+    @action
+    def settle(self, s: Server, q: election.Quorum) -> None:
+        require(self.leader is None and self.role[s] == election.Role.LEADER)
+        log = self.log[s]
+        require(len(log) > 0 and self.term_at(log, len(log)) == self.term[s])
+        self.leader = s
+        self.proposed = len(log)
+        self.responsive = q
+
+
 @pytest.mark.parametrize(
     ("proof", "variant", "lemma"),
     [
@@ -137,6 +169,8 @@ class UsedTerm(SettledElection):
         (ELECTION, AllTimeOut, "final_term_unrivalled"),
         (ELECTION, NeverWaits, "final_term_highest"),
         (ELECTION, UsedTerm, "final_term_unrivalled"),
+        pytest.param(COMMIT, StillTimesOut, "leader_stays", marks=pytest.mark.slow),
+        pytest.param(COMMIT, StaleLeader, "leader_stays", marks=pytest.mark.slow),
     ],
 )
 def test_each_timing_assumption_is_needed(

@@ -44,6 +44,8 @@ class _PythonRanking:
     def __init__(self, execution: Execution, argument: RankingArgument, chosen: Values) -> None:
         self.execution, self.argument, self.chosen = execution, argument, chosen
         self.kind = argument.goal.kind
+        choices = execution.choices_of_claim(argument.rank.name)
+        self.points = [x[len(chosen) :] for x in list(choices) if x[: len(chosen)] == chosen]
 
     def call(self, name: str, state: Snapshot, each: Values = ()) -> Any:
         return self.execution.evaluate_method(name, (*self.chosen, *each), state)
@@ -80,14 +82,19 @@ class _PythonRanking:
         return bool(self.helpful_choices(helpful, state))
 
     def compare_ranks(self, state: Snapshot, after: Snapshot, *, strictly: bool) -> bool:
+        changes = [self.change_of_rank(state, after, point) for point in self.points]
+        return all(x <= 0 for x in changes) and (not strictly or -1 in changes)
+
+    def change_of_rank(self, state: Snapshot, after: Snapshot, point: Values) -> int:
+        """Return -1 if the rank at a point falls, 1 if it rises, and 0 otherwise."""
         rank = self.argument.rank
-        old, new = (_flatten(self.call(rank.name, x), rank.result) for x in (state, after))
+        old, new = (_flatten(self.call(rank.name, x, point), rank.result) for x in (state, after))
         for a, b in zip(new, old, strict=True):
             if not a <= b:
-                return False
+                return 1
             if a < b and (isinstance(b, frozenset) or b > 0):
-                return True
-        return not strictly
+                return -1
+        return 0
 
     def holds(self, premise: Premise, state: Snapshot, arguments: Values, after: Snapshot) -> bool:
         """Evaluate a premise for the step with these arguments from ``state`` to ``after``."""

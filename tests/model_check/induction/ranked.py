@@ -64,7 +64,7 @@ class Jobs(Protocol):
 class JobsProof(Jobs):
     {members}
 
-    def rank(self{parameter}) -> {rank_type}:
+    def rank(self{parameter}{point}) -> {rank_type}:
         return {rank}
 
     def waits(self{parameter}) -> bool:
@@ -116,6 +116,7 @@ LIVE = {
     "disturbance": "self.noise = not self.noise",
     "form": "eventually_always",
     "parameter": "",
+    "point": "",
     "result": "bool",
     "claim": "self.all_done()",
     "members": "pass",

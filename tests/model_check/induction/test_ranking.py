@@ -34,6 +34,11 @@ from .ranked import FUELLED, LEADS_TO, PENDING, SETS, TO_DO, TO_PING, load_proof
 Slots = Mapping[str, str]
 
 EACH_NODE = {"parameter": ", z: Node", "claim": "z in self.done"}
+POINTWISE = {
+    "point": ", x: Node",
+    "rank_type": "tuple[bool, bool, bool]",
+    "rank": "not self.open, x not in self.done, Ping(x) not in self.sent",
+}
 PING_ANY = {"ping_fairness": "weakly_fair(Jobs.ping)", "ping_parameter": ""}
 GUARDED_PING = {
     "ping_guard": "self.open and Ping(x) not in self.sent",
@@ -46,6 +51,11 @@ ONLY_AT_FIRST = {
     "claim": "self.open",
     "disturbance": "self.noise = self.open",
 }
+
+GHOST = """seen: Set[Node]
+    def init(self) -> None: super().init(); self.seen = Set()
+    @action
+    def finish(self, m: Ping) -> None: super().finish(m); self.seen.add(m.to)"""
 
 CORRECT: dict[str, Slots] = {
     "eventually always": {},
@@ -61,6 +71,7 @@ CORRECT: dict[str, Slots] = {
     "pending at first": {**ONLY_AT_FIRST, **PENDING, "pending": "not self.noise"},
     "a parameter": EACH_NODE,
     "an int": FUELLED,
+    "a rank for each node": POINTWISE,
     "fairness without each": GUARDED_PING,
     "strong fairness": {"start_fairness": "strongly_fair(Jobs.start)"},
 }
@@ -80,6 +91,15 @@ NOT_LIVE: dict[str, tuple[Slots, str]] = {
     "another action will do": (
         {"start_fairness": "weakly_fair(Jobs.start, Jobs.disturb)"},
         "disturb/start_lowers_rank_by_disturb",
+    ),
+    "one node gains what another loses": (
+        {**POINTWISE, "finish_effect": "self.done = Set({m.to})"},
+        "finish/finish_lowers_rank",
+    ),
+    "only a ghost changes": (
+        {"finish_effect": "pass", "finish_helps": "m.to not in self.seen", "members": GHOST,
+         "rank": f"not self.open, {TO_DO.replace('done', 'seen')}, {TO_PING}"},
+        "any state/can_progress",
     ),
     "a step that changes nothing": ({"finish_effect": "pass"}, "finish/finish_lowers_rank"),
     "a guard after the effect": (
@@ -178,6 +198,7 @@ def test_a_premise_that_never_holds_is_vacuous(tmp_path: Path) -> None:
         ({"start_fairness": "weakly_fair(Jobs.all_done)"}, "not an action of Jobs"),
         ({"ping_fairness": "weakly_fair(Jobs.ping)"}, "must take the parameters"),
         ({"rank_type": "tuple[int, ...]", "rank": "(1, 2)"}, "no well-founded order"),
+        ({"point": ", k: int"}, "must take the parameters"),
         (PENDING, "the rank of eventually_always must never rise"),
         ({"form": "eventually", "more": "pending=lambda self: True"}, "is not a method of"),
         ({"form": "eventually", "more": "pending=JobsProof.rank"}, "which returns"),

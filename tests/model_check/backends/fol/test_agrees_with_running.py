@@ -89,7 +89,7 @@ def models() -> list[FoundModel]:
     return list(chosen.values())
 
 
-SLOW = ("proofs.raft.replication", "proofs.raft.history", "broken.")
+SLOW = ("proofs.raft.replication", "proofs.raft.history", "proofs.raft.live", "broken.")
 """Instances with many elements, since formulas are evaluated by trying all; and variants that
 differ from a shipped protocol by a line."""
 
