@@ -281,6 +281,6 @@ MODELS = [
         sizes={Server: 2, Term: 2, Value: 1},
         constants={"max_log": 1},
         fairness=[f for f in LEADER_AND_QUORUM_RESPOND if "leader_hears" not in f.actions],
-        expect=Violated("commits", steps=1, cycle=0),
+        expect=Violated("commits", steps=9, cycle=0),
     ),
 ]
