@@ -13,12 +13,15 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
+from itertools import islice
+from typing import TYPE_CHECKING
 
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import SOURCE_MAPS, BallotproofError, Unsupported
 from ..spec.lang.model import Model
 from .answers.counterexample import Behaviour
-from .answers.verdict import ExitCode, Unknown, violations_of
+from .answers.verdict import ExitCode, Unknown, Verdict, violations_of
 from .check import check
 from .explore.search import Limits, StopReason
 from .induction.conditions import conditions_of
@@ -34,6 +37,9 @@ from .induction.prover import ProofStatus, ProverSettings
 from .induction.witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
 from .prove import ProofResult, cpu_time_s, prove
 
+if TYPE_CHECKING:
+    from .sweep.sampling import SampledProtocol
+
 __all__ = ["DEFAULT_SECONDS", "QUERY_RESOURCES", "Inference", "Obstacle", "prove_automatically"]
 
 DEFAULT_SECONDS = 600.0
@@ -43,6 +49,10 @@ QUERY_RESOURCES = 1_600_000
 MAX_ROUNDS = 8
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
+
+FIRST_TURNS, LAST_TURNS = 2, 10
+"""The turns of random search before lemmas are inferred, and before the attempt is given up. A
+turn takes about a second."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,6 +119,16 @@ def prove_automatically(
         return replace(run.give_up("interrupted"), interrupted=True)
 
 
+def _find_violation(verdict: Verdict, model: Model) -> InvariantViolation | None:
+    """Return the counterexample of a search, if any. **Errors** KeyboardInterrupt."""
+    if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
+        raise KeyboardInterrupt
+    for x in violations_of(verdict):
+        if x.counterexample.behaviour is not None:
+            return InvariantViolation((x.name,), model, x.counterexample.behaviour)
+    return None
+
+
 class _Run:
     """One attempt at a proof. ``search`` exists once the proof as it was given has failed."""
 
@@ -153,6 +173,9 @@ class _Run:
                 return self.retry_with_own_quorums(violation)
             return self.refuted(violation)
         except Unsupported as error:
+            with suppress(Unsupported):
+                if violation := self.check_models() or self.search_randomly(LAST_TURNS):
+                    return self.refuted(violation)
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.give_up(f"no lemmas were inferred: {error}")
@@ -195,11 +218,12 @@ class _Run:
     def try_given_lemmas(self) -> Inference | None:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
-        if self.conditions.has_sequences and (violation := self.check_models()):
-            return self.refuted(violation)  # sooner than the solver gives up on such a protocol
+        turns = FIRST_TURNS if self.conditions.has_sequences else int(bool(self.start.inherited))
+        if violation := self.search_randomly(turns):
+            return self.refuted(violation)  # sooner than the solver gives up on a large proof
         dropped = list(self.unused)
         while True:
-            self.report("searching the instances")
+            self.begin_phase("searching the instances")
             source = ProofSource(self.start, dropped=tuple(dropped))
             found = find_witnesses(conditions_of(source.proof) if dropped else self.conditions)
             if found.broken is None or not set(found.broken.claims) <= set(self.optional):
@@ -212,21 +236,43 @@ class _Run:
             return self.finish(source, self.unproved_result(found))
         if self.start.inherited and not self.prove(source, self.trial_settings).unproved:
             return self.give_up("")
+        if self.start.inherited and (violation := self.search_randomly(FIRST_TURNS)):
+            return self.refuted(violation)
         return None
+
+    def begin_phase(self, text: str) -> float:
+        """Report a phase, and return the seconds that are left. **Errors** TimeoutError."""
+        if (seconds := (self.limits.deadline_s or math.inf) - time.monotonic()) <= 0:
+            raise TimeoutError
+        self.report(text)
+        return seconds
+
+    def search_randomly(self, turns: int) -> InvariantViolation | None:
+        """Continue the swarm search of the user's models and of larger ones."""
+        if self.has_fixed_quorums or not self.start.models or not self.conditions.goals:
+            return None
+        for search in islice(self.random_searches, turns):
+            seconds = self.begin_phase(f"random search of `{search.model.name}`")
+            if violation := _find_violation(search.take_turn(seconds), search.model):
+                return violation
+        return None
+
+    @cached_property
+    def random_searches(self) -> Iterator[SampledProtocol]:
+        from .sweep.refutation import schedule_searches  # noqa: PLC0415  # slow to load
+
+        restarts = self.start.proof.restarts
+        return schedule_searches(self.start.models, self.conditions.goals, restarts=restarts)
 
     def check_models(self) -> InvariantViolation | None:
         """Model-check the user's own models, which finds a deep violation that walks may miss."""
         goals, states = self.conditions.goals, CHECKED_STATES
         for model in sorted(self.start.models, key=lambda m: m.slow) if goals else ():
-            self.report(f"checking the model `{model.name}`")
+            seconds = self.begin_phase(f"checking the model `{model.name}`")
             model = replace(model, properties=goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
-            seconds = (self.limits.deadline_s or math.inf) - time.monotonic()
-            verdict = check(model, limits=Limits(states=states, seconds=max(seconds, 0.001)))
-            if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
-                raise KeyboardInterrupt
-            for x in violations_of(verdict):
-                if x.counterexample.behaviour is not None:
-                    return InvariantViolation((x.name,), model, x.counterexample.behaviour)
+            verdict = check(model, limits=Limits(states=states, seconds=seconds))
+            if violation := _find_violation(verdict, model):
+                return violation
             if (states := states - verdict.evidence.states) <= 0:
                 break
         return None
@@ -246,7 +292,7 @@ class _Run:
             models = witness_models(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
         if not (has_lemmas := search.run()):
-            if not self.conditions.has_sequences and (violation := self.check_models()):
+            if violation := self.check_models() or self.search_randomly(LAST_TURNS):
                 return self.refuted(violation)
             self.add_instance_with_counterexample(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
@@ -315,6 +361,7 @@ class _Run:
         def report(done: int, of: int, name: str) -> None:
             self.report(f"proving {done} of {of}: {name}")
 
+        self.begin_phase("proving")
         result = prove(
             source.proof,
             settings,

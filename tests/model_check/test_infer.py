@@ -431,6 +431,12 @@ def prove_bug(target: str, *, with_models: bool) -> int:
     return prove_automatically(start, settings, seconds=20, cache=False).code
 
 
+def test_a_deep_bug_of_a_variant_is_found_before_any_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(infer, "prove")
+    run = prove("broken.raft_no_prev_check", "--auto")
+    assert run.exit_code == 12, run.output
+
+
 def test_a_bug_is_refuted_without_the_model_checker() -> None:
     (target,) = [x for x in safety_bugs() if "twopc_early_commit" in x]
     assert prove_bug(target, with_models=False) == 12
