@@ -35,7 +35,7 @@ import msgspec
 
 from ... import __version__
 from ...spec.lang.errors import UsageError
-from ...spec.lang.execute import map_keys, node_sort
+from ...spec.lang.execute import action_parameters, map_keys, node_sort
 from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import FifoNetwork, Network, SetNetwork
@@ -46,7 +46,7 @@ from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, element
 from ..files import read_text, refuse_large_trace, write_text
 from ..frontend.overrides import format_network, parse_network
 from .counterexample import Behaviour, Step, ViolatedProperty
-from .rendering import record_fields, render, sort_values
+from .rendering import is_record, record_fields, render, sort_values
 
 __all__ = [
     "NONE",
@@ -310,8 +310,7 @@ class Codec:
         """The types of an action's parameters, those that the model adds included."""
         method = self._actions.get(action)
         if method is not None:
-            hints = hints_of(method)
-            return {name: t for name, t in hints.items() if name != "return"}
+            return action_parameters(self.protocol, method)
         if action == "restart":
             return {"node": node_sort(self.protocol)}
         fault, _, network = action.partition("_")  # of several networks, it names one
@@ -368,7 +367,7 @@ class Codec:
 
         arguments = get_args(t)
         match get_origin(t):
-            case None if t is bool and isinstance(raw, bool):
+            case None if t in (bool, str) and type(raw) is t:
                 return raw
             case None if t is int:
                 number = decode_integer(raw)
@@ -557,7 +556,9 @@ def encode(value: Any, t: Any) -> Any:
             return {"#set": [render(x) for x in value]}
         case Sort() | Enum():
             return render(value)
-        case tuple():
+        case str():
+            return value
+        case tuple() if not is_record(value):
             return _encode_tuple(value, t)
         case frozenset() | Set():
             inner = _element_type(t, frozenset, Set)

@@ -57,7 +57,7 @@ def sort_key(value: Any) -> tuple[Any, ...]:
             return (5, type(value).__name__, tuple(map(sort_key, value)))
         case Sort():
             return (4, type(value).__name__, value.index)
-        case tuple():
+        case tuple() if not is_record(value):
             return (7, len(value), tuple(map(sort_key, value)))
         case frozenset():
             return (8, len(value), tuple(sorted(map(sort_key, value))))
@@ -102,7 +102,7 @@ def render(value: Any) -> str:
             return value.name
         case SubsetOf():
             return "{" + ", ".join(map(render, value)) + "}"
-        case tuple():
+        case tuple() if not is_record(value):
             return "(" + ", ".join(map(render, value)) + (",)" if len(value) == 1 else ")")
         case Network() if value._queues:
             queues = sorted(value._queues.items(), key=lambda item: sort_key(item[0]))

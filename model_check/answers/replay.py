@@ -223,7 +223,7 @@ class _Replayer:
             return []
         try:
             with self.execution.universe:
-                method(self.execution.thaw(before), *step.arguments.values())
+                self.execution.call(method, self.execution.thaw(before), *step.arguments.values())
         except Disabled as disabled:
             span = innermost_span(disabled)
             return [] if span is None else [f"at {span}", *span.excerpt().splitlines()]

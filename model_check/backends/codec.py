@@ -19,22 +19,23 @@ do not depend on the sort.
 
 from __future__ import annotations
 
-import inspect
 import itertools
 from collections.abc import Iterator, Mapping
 from enum import Enum
 from functools import cached_property
 from typing import Any, assert_never, get_args, get_origin
 
+from ...spec.lang.callees import named_objects, reachable_functions
 from ...spec.lang.errors import InternalError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
-from ...spec.lang.source import hints_of, methods_in_class_body
+from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Universe
 from ..ir import nodes as n
 from ..ir.sorts import (
+    STRINGS,
     BagSort,
     BoolSort,
     ElementSort,
@@ -49,6 +50,8 @@ from ..ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
+    member_of_string,
+    string_of_member,
 )
 
 __all__ = ["Codec", "State", "Value", "all_records", "referenced_classes"]
@@ -153,7 +156,7 @@ class Codec:
             case ElementSort() | SubsetSort():
                 return x.index
             case EnumSort():
-                return sort.members.index(x.name)
+                return sort.members.index(member_of_string(x) if sort.name == STRINGS else x.name)
             case RecordSort():
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
@@ -188,6 +191,8 @@ class Codec:
                 return int(v)
             case ElementSort() | SubsetSort():
                 return self.python_elements(sort)[v]
+            case EnumSort() if sort.name == STRINGS:
+                return string_of_member(sort.members[v])
             case EnumSort():
                 return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
@@ -313,6 +318,11 @@ def referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
         annotation, _ = persistence(annotation)
         for part in get_args(annotation):
             visit(part)
+        if type(annotation) in (tuple, frozenset):  # a constant of the module
+            for part in annotation:
+                visit(part)
+        if isinstance(annotation, Enum):
+            found.setdefault(type(annotation))
         if not isinstance(annotation, type) or get_origin(annotation) is not None:
             return
         if issubclass(annotation, Enum):
@@ -327,23 +337,10 @@ def referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
         visit(annotation)
     for const in constants_of(protocol).values():
         visit(const.annotation())
-    for cls in reversed(protocol.__mro__):
-        for method in methods_in_class_body(cls).values():
-            if cls not in (Protocol, object):
-                for annotation in hints_of(method).values():
-                    visit(annotation)
-                for value in _globals_used(method.__code__, method.__globals__):
-                    visit(value)
-                abstract = getattr(method, "__abstract__", None)
-                if abstract is not None:
-                    for other in referenced_classes(abstract):
-                        found.setdefault(other)
+    for method in reachable_functions(protocol):
+        for value in (*hints_of(method).values(), *named_objects(method)):
+            visit(value)
+        abstract = getattr(method, "__abstract__", None)
+        if abstract is not None:
+            found.update(dict.fromkeys(referenced_classes(abstract)))
     return list(found)
-
-
-def _globals_used(code: Any, namespace: Mapping[str, Any]) -> Iterator[Any]:
-    """Yield the objects that a function names, those inside its comprehensions included."""
-    yield from (namespace[name] for name in code.co_names if name in namespace)
-    for constant in code.co_consts:
-        if inspect.iscode(constant):
-            yield from _globals_used(constant, namespace)

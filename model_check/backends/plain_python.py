@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, cast, get_origin
 
-from ...spec.lang.execute import Execution, Snapshot
+from ...spec.lang.execute import Execution, Snapshot, action_parameters
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network
 from ...spec.lang.protocol import Protocol, methods_of
@@ -206,7 +206,7 @@ class PlainPythonSystem:
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         method = self.execution.actions.get(transition.action)
         if method is not None:
-            names = list(inspect.signature(method).parameters)[1:]
+            names = list(action_parameters(self.model.protocol, method))
         else:
             names = ["node" if transition.action == "restart" else "m"]
         return dict(zip(names, transition.arguments, strict=True))

@@ -27,7 +27,11 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     afterwards. Return None if there is none."""
     if not isinstance(update.target, ast.Name) or not is_mutable_set(update.target, scope):
         return None
-    loops = [x for x in ast.walk(function) if isinstance(x, ast.For) and update in ast.walk(x)]
+    loops = [
+        x
+        for x in ast.walk(function)
+        if isinstance(x, ast.For | ast.While) and update in ast.walk(x)
+    ]
     region: ast.stmt = loops[0] if loops else update  # the outermost loop
     copies = [
         {name, value.id}
@@ -53,6 +57,7 @@ def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
         match node:
             case (
                 ast.Assign(targets=[ast.Name(id=name)], value=value)
+                | ast.NamedExpr(target=ast.Name(id=name), value=value)
                 | ast.AnnAssign(target=ast.Name(id=name), value=ast.expr() as value)
             ):
                 yield name, value

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import field, fields
 from enum import Enum
 from types import UnionType
-from typing import Any
+from typing import Any, TypeVar
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -17,16 +17,27 @@ from ...spec.lang.network import Network
 from ...spec.lang.source import (
     class_ast,
     class_span,
-    hints_of,
     member_span,
     name_span,
     part_of_annotation,
     show_type,
+    written_hints_of,
 )
+from ...spec.lang.stored_types import adopt_record_class, is_named_tuple, is_string_type
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
 from .advice import advise_on_type
+from .coercion import join_sorts
 from .duplicates import check_class_duplicates
+from .python_sorts import (
+    DictSort,
+    ListSort,
+    MutableRecordSort,
+    MutableSetSort,
+    NamedTupleSort,
+    NestedSetSort,
+    is_hashable,
+)
 from .special_methods import RECORD_BASE_ADVICE, check_value_class
 
 __all__ = [
@@ -36,6 +47,7 @@ __all__ = [
 
 
 Fail = Callable[..., SpecError]
+S = TypeVar("S", bound=ir.Sort)
 
 
 @dataclass
@@ -46,8 +58,44 @@ class AnnotationTranslator:
     elements: dict[type[Any], ir.ElementSort | ir.SubsetSort] = field(default_factory=dict)
     records: dict[type[Any], ir.RecordSort] = field(default_factory=dict)
     enums: dict[type[Enum], ir.EnumSort] = field(default_factory=dict)
+    strings: tuple[str, ...] = ()  # the members that stand for strings, as far as they are known
+    new_strings: set[str] = field(default_factory=set)  # those that were found besides
+    has_python_sorts: bool = False
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
+
+    def use(self, sort: S) -> S:
+        """Note that the specification has a sort of :mod:`.python_sorts`, and return it."""
+        self.has_python_sorts = True
+        return sort
+
+    def string_sort(self) -> ir.EnumSort:
+        """Return the enumeration of all strings that the specification writes."""
+        return ir.EnumSort(ir.STRINGS, self.strings or (ir.member_of_string(""),))
+
+    def class_of(self, sort: ir.Sort) -> type[Any] | None:
+        """Return the class of a record, sort or enumeration; None for any other sort."""
+        known = (*self.records.items(), *self.elements.items(), *self.enums.items())
+        return next((cls for cls, its in known if its == sort), None)
+
+    def hashable_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+        """Translate the type of the elements of a set, or of the keys of a dict."""
+        if not is_hashable(sort := self.value_sort(annotation, fail)):
+            raise fail(Diagnostic.UNHASHABLE, type=show_type(annotation))
+        return sort
+
+    def _container_sort(
+        self, origin: Any, arguments: tuple[Any, ...], fail: Fail
+    ) -> ir.Sort | None:
+        if origin is list and len(arguments) == 1:
+            return ListSort(self.value_sort(arguments[0], fail))
+        if origin in (set, Set) and len(arguments) == 1:
+            of = self.hashable_sort(arguments[0], fail)
+            return MutableSetSort(of) if origin is set else NestedSetSort(of)
+        if origin in (dict, Map) and len(arguments) == 2:
+            key = (self.key_sort if origin is Map else self.hashable_sort)(arguments[0], fail)
+            return DictSort(key, self.value_sort(arguments[1], fail), origin is Map)
+        return None
 
     def value_sort(self, annotation: Any, fail: Fail, *, whole: bool = False) -> ir.Sort:
         """Translate the type of a value: a local, parameter, record field or collection element, or
@@ -56,8 +104,12 @@ class AnnotationTranslator:
         ``fail(diagnostic, **values)`` builds an error located at the annotation.
         """
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
-        if origin in (Map, Set, Bag, Network):
+        if origin in (Bag, Network):
             raise fail(Diagnostic.NESTED_STATE, type=show_type(annotation))
+        if (container := self._container_sort(origin, arguments, fail)) is not None:
+            return self.use(container)
+        if is_string_type(annotation):
+            return self.string_sort()
         if annotation is bool:
             return ir.BOOL
         if annotation is int:
@@ -67,7 +119,7 @@ class AnnotationTranslator:
         if origin is tuple and arguments:
             return ir.TupleSort(tuple(self.value_sort(a, fail) for a in arguments))
         if origin is frozenset:
-            return ir.SetSort(self.value_sort(arguments[0], fail))
+            return ir.SetSort(self.hashable_sort(arguments[0], fail))
         if origin in (typing.Union, UnionType):
             rest = [a for a in arguments if a is not type(None)]
             inner = self._union_sort(rest, annotation, fail)
@@ -77,7 +129,7 @@ class AnnotationTranslator:
                 return self.element_sort(annotation)
             if issubclass(annotation, Enum):
                 return self.enum_sort(annotation)
-            if getattr(annotation, "__record__", False):
+            if adopt_record_class(annotation):
                 return self.record_sort(annotation, fail)
         raise fail(Diagnostic.FIELD_TYPE, type=show_type(annotation)).advised(
             advise_on_type(annotation, whole=whole)
@@ -90,6 +142,11 @@ class AnnotationTranslator:
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
             raise error.advised(advise_on_type(annotation, whole=False))
+        if any(join_sorts(a, b) is None for a in records for b in records):
+            error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
+            raise error.advised(
+                "named tuples of different classes can be equal: write `@dataclass(frozen=True)`"
+            )
         return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
 
     def field_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
@@ -100,20 +157,21 @@ class AnnotationTranslator:
                 self.key_sort(arguments[0], fail), self.value_sort(arguments[1], fail)
             )
         if origin is Set:
-            return ir.SetSort(self.value_sort(arguments[0], fail))
+            return ir.SetSort(self.hashable_sort(arguments[0], fail))
         if origin is Bag:
-            return ir.BagSort(self.value_sort(arguments[0], fail))
+            return ir.BagSort(self.hashable_sort(arguments[0], fail))
         if origin is Network:
-            return self.value_sort(arguments[0], fail)
+            return self.hashable_sort(arguments[0], fail)
         return self.value_sort(annotation, fail, whole=True)
 
     def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the key type of a map."""
         sort = self.value_sort(annotation, fail)
         parts = sort.items if isinstance(sort, ir.TupleSort) else (sort,)
-        if not all(isinstance(p, ir.ElementSort | ir.SubsetSort | ir.EnumSort) for p in parts):
+        finite = ir.ElementSort | ir.SubsetSort | ir.EnumSort
+        if not all(isinstance(p, finite) and p != self.string_sort() for p in parts):
             error = fail(Diagnostic.MAP_KEY, type=sort)
-            numbers = "declare `class Slot(TotalOrder)` and write `Map[Slot, ...]`: maps are total"
+            numbers = "write `dict[int, ...]`, or `Map[Slot, ...]` with `class Slot(TotalOrder)`"
             raise error.advised(numbers if sort == ir.INT else None)
         return sort
 
@@ -145,7 +203,7 @@ class AnnotationTranslator:
             if cls in self._open:
                 raise fail(Diagnostic.RECURSIVE_RECORD, record=cls.__name__)
             self._register_class(cls)
-            hints = hints_of(cls)
+            hints = written_hints_of(cls)
             self._open.append(cls)
             try:
                 parts = []
@@ -154,7 +212,12 @@ class AnnotationTranslator:
                     parts.append((f.name, self.value_sort(hints[f.name], error_factory(at))))
             finally:
                 self._open.pop()
-            self.records[cls] = ir.RecordSort(cls.__name__, tuple(parts))
+            sort = ir.RecordSort(cls.__name__, tuple(parts))
+            if is_named_tuple(cls):
+                sort = self.use(NamedTupleSort(sort.name, sort.fields))
+            elif not cls.__dataclass_params__.frozen:
+                sort = self.use(MutableRecordSort(sort.name, sort.fields))
+            self.records[cls] = sort
         return self.records[cls]
 
     def _register_class(self, cls: type[Any], *, own_sorts: bool = False) -> None:
@@ -178,6 +241,8 @@ def _check_class_body(cls: type[Any], *, own_sorts: bool = False) -> None:
     twice.raise_if_any()
     for statement in node.body:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef):
+            if hasattr(cls, "__record__") and not statement.name.startswith("__"):
+                continue  # it is translated where it is called
             found = f"the method {statement.name}()"
             span = name_span(file, statement)
             raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(span, cls=cls.__name__, what=found)

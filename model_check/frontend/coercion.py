@@ -11,6 +11,7 @@ from collections.abc import Callable
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, NeverSort, is_ordered, is_subsort
+from .python_sorts import DictSort, ListSort, NamedTupleSort, is_mutable
 
 __all__ = [
     "COLLECTIONS",
@@ -54,16 +55,20 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
     if isinstance(a, ir.OptionSort) or isinstance(b, ir.OptionSort):
         inner = join_sorts(strip_optional(a), strip_optional(b))
         return ir.OptionSort(inner) if inner is not None else None
-    for kind in COLLECTIONS:
-        if isinstance(a, kind) and isinstance(b, kind):
-            inner = join_sorts(a.of, b.of)
-            return kind(inner) if inner is not None else None
+    if isinstance(a, COLLECTIONS) and isinstance(b, COLLECTIONS) and type(a) is type(b):
+        inner = join_sorts(a.of, b.of)
+        return type(a)(inner) if inner is not None else None
+    if isinstance(a, DictSort) and isinstance(b, DictSort) and a.is_map == b.is_map:
+        return a if b.key == NEVER else b if a.key == NEVER else None
     if isinstance(a, ir.TupleSort) and isinstance(b, ir.TupleSort):
         if len(a.items) != len(b.items):
             return None
         sorts = [join_sorts(x, y) for x, y in zip(a.items, b.items, strict=True)]
         return None if None in sorts else ir.TupleSort(tuple(s for s in sorts if s is not None))
     records = [r for s in (a, b) for r in ir.records_of(s)]
+    lengths = [len(r.fields) for r in set(records) if isinstance(r, NamedTupleSort)]
+    if len(set(lengths)) < len(lengths):  # they could be equal in Python
+        return None
     if len(records) > 1 and all(ir.records_of(s) for s in (a, b)):
         return ir.UnionSort(tuple(dict.fromkeys(records)))
     return None
@@ -100,6 +105,8 @@ def has_unknown_element_sort(sort: ir.Sort) -> bool:
             return has_unknown_element_sort(sort.of)
         case ir.TupleSort():
             return any(has_unknown_element_sort(s) for s in sort.items)
+        case DictSort():
+            return has_unknown_element_sort(sort.pair)
         case _:
             return False
 
@@ -109,6 +116,10 @@ def show_sort(sort: ir.Sort) -> str:
     match sort:
         case NeverSort() | ir.OptionSort(of=NeverSort()):
             return "None"
+        case ir.SetSort(of=NeverSort()) | ListSort(of=NeverSort()) | DictSort(key=NeverSort()) if (
+            is_mutable(sort)
+        ):
+            return f"an empty {str(sort).partition('[')[0]}"
         case ir.SetSort(of=NeverSort()):
             return "an empty frozenset"
         case ir.SeqSort(of=NeverSort()):
@@ -129,6 +140,14 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
         case n.Literal(value=None):
             optional = isinstance(sort, ir.OptionSort)
             return n.Literal(None, sort, span=e.span) if optional else None
+        case _ if (
+            (is_mutable(sort) or is_mutable(e.sort))
+            and isinstance(sort, COLLECTIONS)
+            and type(strip_optional(e.sort)) is not type(sort)
+        ):
+            return None  # a list is not a tuple, nor a set a frozenset
+        case n.SetOf(items=(), sort=DictSort(is_map=False)) if isinstance(sort, DictSort):
+            return None if sort.is_map else n.SetOf((), sort, span=e.span)
         case n.Seq() | n.Tuple() if isinstance(sort, ir.SeqSort):
             return _coerce_items(e.items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
         case n.Tuple() if isinstance(sort, ir.TupleSort) and len(sort.items) == len(e.items):
@@ -166,7 +185,7 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
         absent, nothing = n.IsNone(e, span=e.span), n.Literal(None, e.sort, span=e.span)
         return try_coerce(n.If(absent, nothing, unwrap_optional(e), e.sort, span=e.span), sort)
     if isinstance(sort, ir.SetSort | ir.SeqSort) and type(e.sort) is type(sort):
-        return _coerce_elementwise(e, sort)
+        return None if is_mutable(sort) else _coerce_elementwise(e, sort)
     return None
 
 
@@ -214,7 +233,7 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
             [test for test, _ in parts],
             n.Tuple(tuple(x for _, x in parts), sort, span=span),
         )
-    elif isinstance(sort, ir.SetSort | ir.SeqSort):
+    elif isinstance(sort, ir.SetSort | ir.SeqSort) and not is_mutable(sort):
         kept = filter_by_sort(e, sort)
         if kept is None:
             return None
@@ -299,5 +318,5 @@ def element_sort_of(collection: n.Expr) -> ir.Sort:
 def is_ordered_domain(domain: n.Expr) -> bool:
     """Return whether a domain is ordered: a sequence, range, total order or enumeration."""
     if isinstance(domain, n.All):
-        return isinstance(domain.of, ir.EnumSort) or is_ordered(domain.of)
+        return not domain.as_set and (isinstance(domain.of, ir.EnumSort) or is_ordered(domain.of))
     return isinstance(domain.sort, ir.SeqSort)

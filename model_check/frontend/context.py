@@ -7,7 +7,7 @@ import builtins
 from collections.abc import Callable, Iterable
 from dataclasses import field
 from enum import Enum
-from typing import Any, TypeGuard, get_args
+from typing import Any, NamedTuple, TypeGuard, get_args
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -28,6 +28,7 @@ from ...spec.lang.source import (
     suggest_import,
     valid_hints_and_errors,
 )
+from ...spec.lang.stored_types import adopt_record_class
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -35,29 +36,73 @@ from ..ir.sorts import NEVER, is_subsort
 from .advice import advise_on_diagnostic
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
+from .python_sorts import DictSort, is_hashable, mutable_parts
 from .scope import Scope
 
 __all__ = [
+    "Callee",
+    "HelperHasEffects",
+    "InPlaceChange",
     "MethodContext",
     "Missing",
     "ProtocolContext",
+    "Reference",
     "getattr_static",
     "is_record_class",
     "is_sort_or_enum",
 ]
 
-SORTS = (*get_args(ir.Sort), type(NEVER))
+SORTS = (*get_args(ir.Sort), type(NEVER), DictSort)
 
 OPERATIONS = {
     "Set": "it supports add, discard, of, in, len and `for`",
     "Bag": "it supports add, remove, count, of, in, len and `for`",
     "Network": "it supports send, receive, of, in and `for`",
-    "Map": "it supports `self.f[k]` and `self.f[k] = x`",
+    "Map": "it supports `self.f[k]`, `self.f[k] = x`, and `for` over keys, values and items",
+    "list": "it supports append, extend, insert, pop, remove, clear, sort, reverse, copy, count, "
+    "index, +, [i], [m:n], del, in, len and `for`",
+    "set": "it supports add, discard, remove, clear, update, copy, |, &, -, <=, in, len and `for`",
+    "dict": "it supports get, pop, setdefault, update, clear, copy, [k], del, in, len, and `for` "
+    "over keys, values and items",
     "frozenset": "it supports |, &, -, <=, in, len and `for`; a Set field also has add, "
     "discard and of",
-    "tuple": "it supports +, [i], [m:n], in, len and `for`",
+    "tuple": "it supports +, [i], [m:n], count, index, in, len and `for`",
 }
 """The operations of each kind of collection, as advice in diagnostics."""
+
+
+class Callee(NamedTuple):
+    """A function as it is called: as a method of the protocol, as one of the record ``receiver``,
+    or by its name in a module."""
+
+    function: Callable[..., Any]
+    is_method: bool = True
+    receiver: ir.Sort | None = None
+
+
+class InPlaceChange(NamedTuple):
+    """A statement that changes the object of this ``sort`` at ``path``; see :mod:`.places`."""
+
+    span: Span
+    sort: ir.Sort
+    shown: str
+    path: tuple[str, ...]
+    replaces: str | None
+    stored: tuple[n.Expr, ...]
+
+
+class Reference(NamedTuple):
+    """A name for a place, from where the IR local ``marker`` is assigned; see :mod:`.places`."""
+
+    span: Span
+    name: str
+    marker: str
+    root: n.Field | n.Var
+    path: tuple[str, ...]
+
+
+class HelperHasEffects(Exception):
+    """A helper with a value turns out to change something, so its calls must be expanded."""
 
 
 @dataclass
@@ -84,6 +129,13 @@ class ProtocolContext:
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     errors: ErrorCollector = field(default_factory=ErrorCollector)
     unknown_names: set[str] = field(default_factory=set)  # members whose declaration has an error
+    total_dicts: dict[str, DictSort] = field(default_factory=dict)  # stored as maps
+    effectful: set[Callee] = field(default_factory=set)  # helpers with a value and an effect
+    lookups: dict[tuple[Span, ir.Sort], str] = field(default_factory=dict)  # see `dict_encoding`
+    # These mark nodes by the identity of their spans, which survives rewriting.
+    views: dict[int, Span] = field(default_factory=dict)
+    changes: dict[int, InPlaceChange] = field(default_factory=dict)
+    references: dict[int, Reference] = field(default_factory=dict)
     # Not translated again.
     refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)
 
@@ -104,13 +156,23 @@ class MethodContext:
         pure: str | None = None,
         result: ir.Sort | None = None,
         after: bool = False,
+        callee: Callee | None = None,
     ) -> None:
+        self.callee = callee or Callee(method)
         self.declared = declared
         self.method = method
         self.name = method.__name__
         self.node = method_ast(method)
         self.file = method.__code__.co_filename
         self.self_name = method.__code__.co_varnames[0] if method.__code__.co_argcount else "self"
+        if not self.callee.is_method:
+            self.self_name = "no self"
+        self.caller: MethodContext | None = None  # of a call that is expanded in place
+        self.borrowed: set[str] = set()  # the IR locals of callers that it may change
+        self.parameters: set[str] = set()
+        self.choices: list[n.Parameter] | None = None  # those among ties, in an action
+        self.evaluated: dict[ast.expr, n.Expr] = {}  # translated before their statement
+        self.assigned_early: set[ast.NamedExpr] = set()
         self.after_name: str | None = None
         self.reads_after = after
         self.pure = pure
@@ -127,6 +189,26 @@ class MethodContext:
         self.errors = ErrorCollector()
         self.unknown_names: set[str] = set()  # names whose meaning is unknown after an error
         self.skipped_statements = 0  # the number of statements skipped because of an error
+
+    @property
+    def outermost(self) -> MethodContext:
+        """The method into which this one is expanded, or this one."""
+        return self if self.caller is None else self.caller.outermost
+
+    @property
+    def is_value_helper(self) -> bool:
+        """Whether the statements become part of a helper that has a value."""
+        return self.outermost.pure is None and self.outermost.result is not None
+
+    def assignable_locals(self, scope: Scope) -> set[str]:
+        """Return the IR names of the locals whose value may change."""
+        return {x.name for x in scope.names.variables.values()} | self.borrowed
+
+    def stand_in(self, e: n.Expr, node: ast.AST) -> ast.expr:
+        """Return a syntax node, at the place of ``node``, that is translated to ``e``."""
+        result = ast.copy_location(ast.Constant(...), node)
+        self.evaluated[result] = e
+        return result
 
     # ------------------------------------------------------------------------------ errors
     def span(self, node: ast.AST) -> Span:
@@ -145,6 +227,22 @@ class MethodContext:
         if self.mutable_field_kind(e) == "Set" and isinstance(e.sort, ir.SetSort):
             return f"Set[{e.sort.of}]"
         return show_sort(e.sort)
+
+    def show_domain(self, domain: n.Expr) -> str:
+        """Name what a loop or comprehension ranges over."""
+        return str(domain.of) if isinstance(domain, n.All) else self.show_type(domain)
+
+    def require_hashable(self, sort: ir.Sort, node: ast.AST) -> ir.Sort:
+        """Return the sort of the elements of a set. **Errors** BP340 if they are mutable."""
+        if self.declared.annotations.has_python_sorts and not is_hashable(sort):
+            raise self.make_error(Diagnostic.UNHASHABLE, node, type=sort)
+        return sort
+
+    def refuse_repeated_object(self, e: n.Expr, node: ast.AST, instead: str) -> None:
+        """Refuse to put one mutable object into many places."""
+        if mutable_parts(e.sort):
+            advice = f"write {instead}, which creates one for each place"
+            raise self.unsupported_error(node, "repeating one mutable object", advice)
 
     def show_network_type(self, network: str) -> str:
         return f"Network[{self.declared.messages[network]}]"
@@ -314,9 +412,10 @@ class MethodContext:
     def check_may_write(self, node: ast.AST) -> None:
         """Raise an error if this method may not change the state."""
         if self.pure is not None:
-            raise self.make_error(Diagnostic.PROPERTY_WRITES, node, name=self.name, kind=self.pure)
-        if self.result is not None:
-            raise self.make_error(Diagnostic.HELPER_WRITES_AND_RETURNS, node, name=self.name)
+            name = self.outermost.name
+            raise self.make_error(Diagnostic.PROPERTY_WRITES, node, name=name, kind=self.pure)
+        if self.is_value_helper:
+            raise HelperHasEffects
 
     def forget_narrowing(self, fields: Iterable[str], scope: Scope) -> None:
         """Discard the narrowed sorts of these state fields."""
@@ -395,7 +494,7 @@ def getattr_static(cls: type[Any], name: str) -> Any:
 
 
 def is_record_class(value: Any) -> TypeGuard[type[Any]]:
-    return isinstance(value, type) and getattr(value, "__record__", False)
+    return adopt_record_class(value)
 
 
 def is_sort_or_enum(value: Any) -> TypeGuard[type[Any]]:

@@ -25,6 +25,7 @@ from ...spec.lang.source import (
     span_in,
     valid_hints_and_errors,
 )
+from ...spec.lang.total_dicts import is_total_dict
 from ...spec.lang.values import Bag, Map, Set
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -32,6 +33,7 @@ from .advice import advise_on_decorator
 from .annotations import error_factory
 from .context import ProtocolContext
 from .duplicates import check_duplicate_definitions
+from .python_sorts import DictSort
 
 __all__ = ["check_methods", "is_language_decorator", "read_constants", "read_fields"]
 
@@ -72,6 +74,8 @@ def _read_field(d: ProtocolContext, name: str, annotation: Any) -> None:
     inner, persists = persistence(annotation)
     span = member_span(d.protocol, name)
     sort = d.annotations.field_sort(inner, error_factory(span))
+    if isinstance(sort, DictSort) and is_total_dict(d.protocol, name, inner):
+        d.total_dicts[name], sort = sort, ir.MapSort(sort.key, sort.value)
     kind = get_origin(inner)
     if kind is NetworkField:
         messages, (network, sort) = sort, _network_representation(d, name, sort)
@@ -202,6 +206,8 @@ def _check_method(
     name, at, method = node.name, name_span(file, node), vars(cls)[node.name]
     if isinstance(node, ast.AsyncFunctionDef) or inspect.isgeneratorfunction(method):
         raise Diagnostic.ASYNC_OR_GENERATOR.error(at, name=name)
+    if type(method) is property and method.fset is None and len(node.decorator_list) == 1:
+        return
     _check_decorators(file, node, sys.modules[cls.__module__])
     if not inspect.isfunction(method) or name.startswith("__"):
         return

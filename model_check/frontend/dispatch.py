@@ -17,14 +17,16 @@ import ast
 import builtins
 import re
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .coercion import COLLECTIONS, narrow, nonempty_test
+from .builders import boolean, number
+from .coercion import COLLECTIONS, NOTHING, narrow, nonempty_test, strip_optional, unwrap_optional
 from .context import MethodContext
+from .dict_encoding import map_to_pairs
 from .error_recovery import (
     depends_on_earlier_error,
     header_nodes,
@@ -32,18 +34,26 @@ from .error_recovery import (
     mark_names_unknown,
     nested_blocks,
 )
+from .python_sorts import DictSort, MutableSetSort, NamedTupleSort, UnorderedListSort, retag
 from .scope import Scope, dotted_path
+from .strictness import force_evaluation
 from .truthiness import result_variables
 
 __all__ = [
     "BUILTINS",
     "EXPRESSIONS",
+    "ITERATORS",
+    "PRELUDES",
     "STATEMENTS",
+    "Iteration",
+    "Keep",
     "builtin",
     "builtin_name",
     "conditional_branches",
     "describe_node",
     "expression",
+    "has_length",
+    "iterator",
     "keyword_node",
     "statement",
     "to_bool",
@@ -63,6 +73,30 @@ EXPRESSIONS: dict[type[ast.expr], Expression] = {}
 STATEMENTS: dict[type[ast.stmt], Statement] = {}
 BUILTINS: dict[str, Expression] = {}
 _NAMES: dict[int, str] = {}
+
+
+class Iteration(NamedTuple):
+    """An iterable: for each value of ``sort`` in ``domain`` it yields ``element`` of that value.
+    ``keys_of`` is the dict, if these are its keys."""
+
+    domain: n.Expr
+    sort: ir.Sort
+    element: Callable[[n.Expr], n.Expr] = lambda x: x
+    keys_of: n.Expr | None = None
+
+
+Keep = Callable[[n.Expr], n.Expr]
+"""Fixes the present value of an expression, for a loop whose body may change what it reads."""
+Iterate = Callable[[MethodContext, ast.Call, Scope, Keep], Iteration]
+
+ITERATORS: dict[int, Iterate] = {}
+PRELUDES: list[Callable[[MethodContext, ast.stmt, Scope], tuple[list[n.Stmt], bool]]] = []
+"""These translate what must precede a statement, and say whether that is all of it."""
+
+
+def iterator(function: object) -> Callable[[Iterate], Iterate]:
+    """Register the translator of a function whose result can only be iterated over."""
+    return _register_in(ITERATORS, (id(function),))
 
 
 def expression(*kinds: type[ast.expr]) -> Callable[[E], E]:
@@ -110,7 +144,13 @@ def translate_operand(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 ) -> n.Expr:
     """Translate an expression that may be truth-only (see ``MethodContext.is_truth_only``)."""
+    wanted = expect and strip_optional(expect)
+    if expect and isinstance(wanted, MutableSetSort) and is_mutable_set(node, scope):
+        return m.coerce(_translate_new_set(m, node, scope, wanted), expect, node)
     e = translate_without_narrowing(m, node, scope, expect)
+    if isinstance(wanted, DictSort) and isinstance(e, n.Field | n.After) and wanted.is_map:
+        if e.sort == ir.MapSort(wanted.key, wanted.value):
+            e = map_to_pairs(m, e, wanted, scope)
     known = scope.narrowed.get(dotted_path(node) or "")
     if known is not None and e.sort != known:
         e = narrow(e, known)
@@ -123,10 +163,25 @@ def translate_operand(
     return m.mark_truth_only(result, [e]) if m.is_truth_only(e) else result
 
 
+def _translate_new_set(
+    m: MethodContext, node: ast.expr, scope: Scope, sort: MutableSetSort
+) -> n.Expr:
+    """Translate a set display, comprehension or operation where a ``set`` is expected."""
+    if isinstance(node, ast.IfExp):
+        return translate_without_narrowing(m, node, scope, sort)
+    if isinstance(node, ast.Name):
+        advice = f"write `set({node.id})`, or annotate it where it is assigned: `{node.id}: {sort}`"
+        raise m.unsupported_error(node, "storing a set whose type is not declared", advice)
+    frozen = ir.SetSort(sort.of)
+    return retag(m.coerce(translate_without_narrowing(m, node, scope, frozen), frozen, node), sort)
+
+
 def translate_without_narrowing(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 ) -> n.Expr:
     """Translate an expression with its declared sort, without narrowing."""
+    if node in m.evaluated:
+        return m.evaluated[node]
     read = EXPRESSIONS.get(type(node))
     if read is None:
         raise m.unsupported_error(node, f"this {describe_node(node)}")
@@ -142,17 +197,45 @@ def to_bool(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
     """Build the IR for Python's ``bool(e)``."""
     if e.sort == ir.BOOL:
         return e
-    if isinstance(e.sort, COLLECTIONS):
+    if has_length(e.sort):
         return nonempty_test(e)
+    if e.sort == ir.INT:
+        return n.Not(n.Eq(e, number(0, e.span), span=e.span), span=e.span)
+    if e.sort == NOTHING:
+        return force_evaluation(e, boolean(False, e.span))
+    if isinstance(e.sort, ir.OptionSort):
+        present = n.Not(n.IsNone(e, span=e.span), span=e.span)
+        if all(_is_always_true(m, x) for x in ir.records_of(e.sort.of) or [e.sort.of]):
+            return present
+        if e.sort.of in (ir.BOOL, ir.INT) or has_length(e.sort.of):
+            return n.And((present, to_bool(m, unwrap_optional(e), node)), span=e.span)
     raise m.make_error(Diagnostic.CONDITION_NOT_BOOL, node, type=m.show_type(e))
+
+
+def has_length(sort: ir.Sort) -> bool:
+    """Return whether ``len`` of a value is the size of what represents it."""
+    is_dict = isinstance(sort, DictSort) and not sort.is_map
+    return is_dict or isinstance(sort, (*COLLECTIONS, UnorderedListSort))
+
+
+def _is_always_true(m: MethodContext, sort: ir.Sort) -> bool:
+    if isinstance(sort, NamedTupleSort | ir.TupleSort):
+        return True
+    cls = m.declared.annotations.class_of(sort)
+    names = ("__bool__", "__len__")
+    return cls is not None and not any(x in vars(base) for base in cls.__mro__ for x in names)
 
 
 def translate_immutable_value(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 ) -> n.Expr:
     """Translate an expression that becomes part of a value, and so must be immutable."""
-    refuse_mutable_set(m, node, scope)
-    return m.require_immutable(translate_expression(m, node, scope, expect), node)
+    if expect is None:
+        refuse_mutable_set(m, node, scope)
+    e = translate_expression(m, node, scope, expect)
+    if isinstance(strip_optional(e.sort), UnorderedListSort):
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type="the source of this list")
+    return m.require_immutable(e, node)
 
 
 def conditional_branches(node: ast.expr) -> list[ast.expr]:
@@ -180,7 +263,10 @@ def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
         case ast.IfExp(body=body, orelse=orelse):
             return is_mutable_set(body, scope) or is_mutable_set(orelse, scope)
         case ast.Name(id=name):
-            return name in scope.names.sets
+            local = scope.locals.get(name)
+            return name in scope.names.sets and not (
+                local and type(local.expr.sort) is MutableSetSort
+            )
         case _:
             return False
 
@@ -220,13 +306,14 @@ def _is_cascading_error(m: MethodContext, node: ast.stmt) -> bool:
 def _translate_statement(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
     if type(node) not in STATEMENTS:
         word = _statement_keyword(node)
-        error = m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
-        if isinstance(node, ast.Assert) and m.pure is not None:
-            error.advised(
-                f"write `return {ast.unparse(node.test)}`: a property returns True or False"
-            )
-        raise error
-    return STATEMENTS[type(node)](m, node, scope)
+        raise m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
+    result: list[n.Stmt] = []
+    for prelude in PRELUDES:
+        statements, is_complete = prelude(m, node, scope)
+        result += statements
+        if is_complete:
+            return result
+    return result + STATEMENTS[type(node)](m, node, scope)
 
 
 def _statement_keyword(node: ast.stmt) -> str:

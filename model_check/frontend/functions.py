@@ -6,18 +6,21 @@ import ast
 import inspect
 from collections import Counter
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
 from ...spec.lang.source import span_of, statements_in, valid_hints_and_errors
+from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import is_subsort
 from ..ir.wellformed import always_returns
 from .coercion import strip_optional
-from .context import MethodContext, ProtocolContext, getattr_static
+from .constants import translate_python_constant
+from .context import Callee, HelperHasEffects, MethodContext, ProtocolContext, getattr_static
 from .dispatch import (
     describe_node,
     keyword_node,
@@ -30,7 +33,10 @@ from .truthiness import is_used_only_as_condition
 
 __all__ = [
     "check_function",
+    "has_effects",
     "is_enumerable",
+    "match_arguments",
+    "read_signature",
     "resolve_super_method",
     "translate_action",
     "translate_effect_call",
@@ -45,14 +51,20 @@ ENUMERABLE_SORTS = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
 
 # ------------------------------------------------------------------------------------- calls
 def translate_value_call(
-    m: MethodContext, target: Function, node: ast.Call, scope: Scope, after: bool
+    m: MethodContext,
+    callee: Callee,
+    node: ast.Call,
+    scope: Scope,
+    after: bool,
+    receiver: ast.expr | None = None,
 ) -> n.Expr:
-    """Translate a call of a helper that returns a value."""
-    function = _get_or_translate_function(m.declared, target, after, m.span(node))
+    """Translate a call of a helper that returns a value, or of a method of ``receiver``."""
+    target = callee.function
+    function = _get_or_translate_function(m.declared, callee, after, m.span(node))
     if function.result is None:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
     m.reads.update(dict.fromkeys(function.reads))
-    args = _translate_arguments(m, target, function, node, scope)
+    args = _translate_arguments(m, callee, function, node, scope, receiver)
     result = n.Call(function.name, args, function.result, span=m.span(node))
     return (
         m.mark_truth_only(result, filter(m.is_truth_only, args))
@@ -68,7 +80,7 @@ def translate_effect_call(
     hints, _ = valid_hints_and_errors(target)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.check_may_write(node)
-    function = _get_or_translate_function(m.declared, target, False, m.span(node))
+    function = _get_or_translate_function(m.declared, Callee(target), False, m.span(node))
     if function.result is not None:
         raise m.make_error(Diagnostic.EXPRESSION_STATEMENT, node)
     m.reads.update(dict.fromkeys(function.reads))
@@ -85,22 +97,46 @@ def translate_effect_call(
                 if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
                     if is_subsort(local.expr.sort, dict(function.parameters)[name]):
                         scope.rebind(argument.id, LocalBinding(local.expr))
-    args = _translate_arguments(m, target, function, node, scope)
+    args = _translate_arguments(m, Callee(target), function, node, scope)
     m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
     return [n.Perform(function.name, args, span=m.span(node))]
 
 
-def _translate_arguments(
-    m: MethodContext, target: Function, function: n.Function, node: ast.Call, scope: Scope
-) -> tuple[n.Expr, ...]:
-    name, names = target.__name__, [p for p, _ in function.parameters]
-    given: dict[str, ast.expr] = dict(zip(names, node.args, strict=False))
+def has_effects(d: ProtocolContext, callee: Callee, at: Span) -> bool:
+    """Return whether a helper with a value changes the state or one of its arguments."""
+    with suppress(SpecError):  # the call itself reports it
+        _get_or_translate_function(d, callee, False, at)
+    return callee in d.effectful
+
+
+def match_arguments(
+    m: MethodContext, callee: Callee, names: list[str], node: ast.Call, receiver: ast.expr | None
+) -> dict[str, ast.expr]:
+    """Return the argument, or the default value, for each of these parameters of a call."""
+    name, arguments = callee.function.__name__, [*([receiver] if receiver else []), *node.args]
+    given: dict[str, ast.expr] = dict(zip(names, arguments, strict=False))
     for keyword in node.keywords:
         if keyword.arg is None or keyword.arg not in names or keyword.arg in given:
             raise m.make_error(Diagnostic.KEYWORD_ARGUMENTS, keyword.value, name=name)
         given[keyword.arg] = keyword.value
-    if len(given) != len(names) or len(node.args) > len(names):
-        raise m.argument_count_error(node, name, len(names))
+    for x, default in zip(names[::-1], (callee.function.__defaults__ or ())[::-1], strict=False):
+        if x not in given and (value := translate_python_constant(m, default, m.span(node))):
+            given[x] = m.stand_in(value, node)
+    if len(given) != len(names) or len(arguments) > len(names):
+        raise m.argument_count_error(node, name, len(names) - (receiver is not None))
+    return given
+
+
+def _translate_arguments(
+    m: MethodContext,
+    callee: Callee,
+    function: n.Function,
+    node: ast.Call,
+    scope: Scope,
+    receiver: ast.expr | None = None,
+) -> tuple[n.Expr, ...]:
+    target = callee.function
+    given = match_arguments(m, callee, [p for p, _ in function.parameters], node, receiver)
     result = []
     for p, sort in function.parameters:
         tested = sort == ir.BOOL and is_used_only_as_condition(
@@ -138,11 +174,16 @@ def translate_helper(d: ProtocolContext, method: Function) -> n.Function:
 
 
 def _get_or_translate_function(
-    d: ProtocolContext, method: Function, after: bool, at: Span
+    d: ProtocolContext, callee: Callee, after: bool, at: Span
 ) -> n.Function:
     """Return the IR function of a helper, translating it on first use. There is one copy for each
     state (before or after the step) and for each depth of the recursions that it is part of."""
+    method = callee.function
     key, depth = _unique_function_name(d, method, after), getattr(method, "__depth__", None)
+    if not callee.is_method and (callee.receiver or getattr_static(d.protocol, key) is method):
+        key += f".of.{callee.receiver}"
+    if callee in d.effectful:
+        raise Diagnostic.HELPER_WRITES_AND_RETURNS.error(at, name=method.__name__)
     if method in d.refused:
         raise d.refused[method]
     around = Counter(
@@ -158,10 +199,13 @@ def _get_or_translate_function(
         try:
             ended = before.count(method) == depth
             d.functions[key] = (
-                _recursion_limit_stub(d, key, method, at)
+                _recursion_limit_stub(d, key, callee, at)
                 if ended
-                else _translate_function(d, key, method, after)
+                else _translate_function(d, key, callee, after)
             )
+        except HelperHasEffects:
+            d.effectful.add(callee)
+            raise Diagnostic.HELPER_WRITES_AND_RETURNS.error(at, name=method.__name__) from None
         finally:
             d.open.pop()
             d.recursing = before
@@ -183,10 +227,11 @@ def _transitive_callees(d: ProtocolContext, method: Function) -> set[Function]:
     return reached
 
 
-def _recursion_limit_stub(d: ProtocolContext, key: str, method: Function, at: Span) -> n.Function:
+def _recursion_limit_stub(d: ProtocolContext, key: str, callee: Callee, at: Span) -> n.Function:
     """Build the stub for a call beyond the declared recursion depth. It raises a run-time error,
     which the Python engine then explains."""
-    m = MethodContext(d, method)
+    method = callee.function
+    m = MethodContext(d, method, callee=callee)
     result = _result_sort(m)
     if result is None:
         raise Diagnostic.RECURSIVE_HELPER.error(at, name=method.__name__)
@@ -199,10 +244,11 @@ def _recursion_limit_stub(d: ProtocolContext, key: str, method: Function, at: Sp
     return n.Function(key, given, (n.Return(nothing, span=at),), result, (), (), span=at)
 
 
-def _translate_function(d: ProtocolContext, key: str, method: Function, after: bool) -> n.Function:
-    m = MethodContext(d, method, after=after)
+def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: bool) -> n.Function:
+    method = callee.function
+    m = MethodContext(d, method, after=after, callee=callee)
     kind = getattr(method, "__kind__", None)
-    is_action = kind == "action" or m.name == "init"
+    is_action = kind == "action" or (m.name == "init" and callee.is_method)
     m.pure = None if is_action else kind
     scope = Scope({}, NameAllocator())
     with m.errors.catching():
@@ -230,6 +276,16 @@ def _translate_function(d: ProtocolContext, key: str, method: Function, after: b
     )
 
 
+def read_signature(m: MethodContext) -> tuple[list[n.Parameter], ir.Sort | None]:
+    """Return the parameters and the result sort of a helper. **Errors** SpecError."""
+    if m.method in m.declared.refused:
+        raise m.declared.refused[m.method]
+    parameters = translate_parameters(m, Scope({}, NameAllocator()), draws=False)
+    result = _result_sort(m)
+    m.errors.raise_if_any()
+    return parameters, result
+
+
 def _result_sort(m: MethodContext) -> ir.Sort | None:
     """Return the result sort of a helper, or None if it returns nothing. **Errors** BP117."""
     returns = m.type_hints().get("return")
@@ -254,12 +310,14 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     m, scope = MethodContext(d, method), Scope({}, NameAllocator())
     d.open.append(_unique_function_name(d, method))
     given = translate_parameters(m, scope, draws=True)
+    m.choices = []
+    scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
     statements = translate_block(m, m.node.body, scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)
     doc = inspect.getdoc(method) or ""
-    return n.Action(name, tuple(given), statements, doc=doc, span=span_of(method))
+    return n.Action(name, (*given, *m.choices), statements, doc=doc, span=span_of(method))
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:
@@ -271,10 +329,17 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
         if bad is not None:
             m.errors.add(m.make_error(Diagnostic.PARAMETER_STAR, bad))
             m.unknown_names.add(bad.arg)
-    if args.defaults:
+    defaults = (translate_python_constant(m, x, n.NOWHERE) for x in m.method.__defaults__ or ())
+    if args.defaults and (draws or hasattr(m.method, "__kind__") or None in defaults):
         m.errors.add(m.make_error(Diagnostic.PARAMETER_DEFAULT, args.defaults[0]))
-    hints, result = m.type_hints(), []
-    for argument in args.args[1:]:
+    hints, result, receiver = m.type_hints(), [], m.callee.receiver
+    m.parameters = {x.arg for x in args.args}
+    for argument in args.args[:1] if receiver is not None else ():
+        assert receiver is not None
+        scope.names.used.add(argument.arg)
+        scope.locals[argument.arg] = LocalBinding(n.Var(argument.arg, receiver))
+        result.append(n.Parameter(argument.arg, receiver, span=m.span(argument)))
+    for argument in args.args[int(m.callee.is_method or receiver is not None) :]:
         name, span = argument.arg, m.span(argument)
         _refuse_private_parameter(m, argument)
         if argument.annotation is None:
@@ -308,7 +373,8 @@ def check_function(m: MethodContext) -> None:
     code, args = m.method.__code__, m.node.args
     if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
         m.errors.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
-    if not (args.posonlyargs or args.args or args.vararg):
+    needs_self = m.callee.is_method or m.callee.receiver is not None
+    if needs_self and not (args.posonlyargs or args.args or args.vararg):
         m.errors.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
     for node in statements_in(m.node):
         if isinstance(node, ast.Global | ast.Nonlocal):
@@ -327,4 +393,5 @@ def _check_parameter_domains(m: MethodContext, given: list[n.Parameter], scope: 
 
 def is_enumerable(sort: ir.Sort) -> bool:
     """Return whether a parameter of this sort ranges over all its values without a domain."""
-    return isinstance(strip_optional(sort), ENUMERABLE_SORTS)
+    inner = strip_optional(sort)
+    return isinstance(inner, ENUMERABLE_SORTS) and str(inner) != ir.STRINGS

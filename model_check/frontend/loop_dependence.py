@@ -11,9 +11,12 @@ from collections.abc import Callable
 
 from ..ir import nodes as n
 from ..ir.sorts import TupleSort
-from ..ir.walk import statements_in, subexpressions
+from ..ir.walk import map_children, map_statement, rewrite_statements, statements_in, subexpressions
 
 __all__ = ["find_order_dependence"]
+
+LOCAL = "$"
+"""The prefix of a field that stands for a local."""
 
 
 def find_order_dependence(
@@ -26,11 +29,11 @@ def find_order_dependence(
 
     ``kept`` are the locals that existed before the loop.
     """
+    carried = {x.name for x in statements_in(body) if isinstance(x, n.Let)} & kept
+    body = _locals_as_fields(body, carried)
     assigns: dict[str, list[n.Assign]] = {}
     for node in statements_in(body):
         match node:
-            case n.Let() if node.name in kept:
-                return f"{node.name} is carried from one iteration to the next"
             case n.Perform() if function(node.function).writes:
                 return f"{node.function}() changes the state"
             case n.Assign():
@@ -40,8 +43,9 @@ def find_order_dependence(
     varying = {name} | {x.name for x in statements_in(body) if isinstance(x, n.Let | n.Loop)}
     for field, writes in assigns.items():
         forms = {_classify_write(field, w, name, varying) for w in writes}
+        local = field.startswith(LOCAL) and f"{field[1:]} is carried from one iteration to the next"
         if len(forms) != 1 or None in forms:
-            return f"each iteration gives self.{field} a new value"
+            return local or f"each iteration gives self.{field} a new value"
         (form,) = forms
         own = _read_modify_write_ids(field, writes)
         if field in _fields_read_by_effect_calls(body, function):
@@ -49,9 +53,27 @@ def find_order_dependence(
         for e in subexpressions(body):
             reads = isinstance(e, n.Field) and e.name == field and id(e) not in own
             calls = isinstance(e, n.Call) and field in function(e.function).reads
-            if (reads or calls) and not _reads_only_own_entry(field, writes, body, form):
-                return f"an iteration reads self.{field}, which other iterations change"
+            if calls or (reads and not _reads_only_own_entry(field, writes, body, form)):
+                return local or f"an iteration reads self.{field}, which other iterations change"
     return None
+
+
+def _locals_as_fields(body: tuple[n.Stmt, ...], names: set[str]) -> tuple[n.Stmt, ...]:
+    """Rewrite these locals to fields, so that the same rules apply to both."""
+
+    def rewrite(e: n.Expr) -> n.Expr:
+        if isinstance(e, n.Var) and e.name in names:
+            return n.Field(LOCAL + e.name, e.sort)
+        return map_children(rewrite, e)
+
+    def rewrite_let(s: n.Stmt) -> n.Stmt:
+        return n.Assign(LOCAL + s.name, s.value) if isinstance(s, n.Let) and s.name in names else s
+
+    return (
+        rewrite_statements(rewrite_let, (map_statement(rewrite, s) for s in body))
+        if names
+        else body
+    )
 
 
 def _fields_read_by_effect_calls(
@@ -93,6 +115,8 @@ def _classify_commutative_update(value: n.Expr, is_old: Callable[[n.Expr], bool]
             return "without"
         case n.Add(left=old) | n.Sub(left=old) if is_old(old):
             return "sum"
+        case n.Min(left=old) | n.Max(left=old) if is_old(old):
+            return type(value).__name__
         case _:
             return None
 
@@ -147,7 +171,8 @@ def _read_modify_write_ids(field: str, writes: list[n.Assign]) -> set[int]:
         match write.value if put is None else put.value:
             case (
                 n.With(collection=old) | n.Without(collection=old) | n.UnionOf(left=old)
-                | n.Minus(left=old) | n.Add(left=old) | n.Sub(left=old)
+                | n.Minus(left=old) | n.Add(left=old) | n.Sub(left=old) | n.Min(left=old)
+                | n.Max(left=old)
             ):  # fmt: skip
                 if put is None:
                     found.add(id(old))
@@ -178,4 +203,4 @@ def _reads_only_own_entry(
         id(x) in own or id(x) in entries
         for x in subexpressions(body)
         if isinstance(x, n.Field) and x.name == field
-    ) and not any(isinstance(x, n.Call) for x in subexpressions(body))
+    )

@@ -7,11 +7,26 @@ import ast
 from ...spec.lang.errors import SpecError
 from ..ir import sorts as ir
 from .coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
-from .context import MethodContext, is_record_class
-from .dispatch import translate_expression
+from .context import MethodContext, getattr_static, is_record_class
+from .dispatch import translate_expression, translate_operand
+from .python_sorts import MutableRecordSort
 from .scope import Scope, dotted_path
 
-__all__ = ["narrow_by_test", "narrow_if_true"]
+__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path"]
+
+
+def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
+    """Return the dotted path of a name or attribute, unless its value could change without an
+    assignment to that path: it goes through a property or a mutable object."""
+    path, records = dotted_path(node), m.declared.annotations.records
+    for name in (path or "").split(".")[1:]:
+        if any(
+            isinstance(getattr_static(x, name), property) for x in (m.declared.protocol, *records)
+        ):
+            return None
+    steps = (path or "").split(".")[1 + (path or "").startswith(f"{m.self_name}.") :]
+    mutable = [x for x in records.values() if isinstance(x, MutableRecordSort)]
+    return None if any(x.field(name) for x in mutable for name in steps) else path
 
 
 def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) -> Facts | None:
@@ -28,7 +43,7 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
             left=left,
             ops=[ast.Is() | ast.IsNot() | ast.Eq() | ast.NotEq() as op],
             comparators=[ast.Constant(value=None)],
-        ) if (path := dotted_path(left)) is not None:
+        ) if (path := narrowable_path(m, left)) is not None:
             sort = _try_infer_sort(m, left, scope)
             present = isinstance(op, ast.IsNot | ast.NotEq) == truth
             if sort is None:
@@ -38,8 +53,16 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
             if scope.narrowed.get(path) == NOTHING:
                 return None if present else {}
             return {path: sort.of if present else NOTHING}
+        case ast.Name() | ast.Attribute() | ast.NamedExpr() if truth and (
+            path := narrowable_path(m, test)
+        ):
+            sort = translate_operand(m, test, scope).sort
+            if scope.narrowed.get(path) == NOTHING:
+                return None
+            return {path: sort.of} if isinstance(sort, ir.OptionSort) and sort != NOTHING else {}
         case ast.Call(func=func, args=[value, cls_node]) if (
-            m.resolve_object(func, scope) is isinstance and (path := dotted_path(value)) is not None
+            m.resolve_object(func, scope) is isinstance
+            and (path := narrowable_path(m, value)) is not None
         ):
             cls = m.resolve_class(cls_node, scope)
             sort = _try_infer_sort(m, value, scope)

@@ -20,12 +20,15 @@ from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..ir import nodes as n
 from .advice import suggest_initial_value
+from .annotations import AnnotationTranslator
 from .context import ProtocolContext
 from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
 from .field_flow import check_field_reads, definitely_assigned_fields
 from .functions import translate_action, translate_helper
 from .properties import translate_property, translate_refinement
+from .python_sorts import erase_sorts
+from .sharing import check_sharing
 from .special_methods import check_protocol_class
 
 __all__ = ["read", "read_helper"]
@@ -74,12 +77,25 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
     """Translate a protocol, caching shipped ones by network and number of restarts, the only parts
     of a model that affect the IR. A user's protocol is not cached: its globals may have changed."""
     if not protocol.__module__.startswith(_SHIPPED):
-        return _translate_protocol(ProtocolContext(protocol, model))
+        return _translate_and_erase(protocol, model)
     key = protocol, repr((model.network, model.restarts))
     members = [x for cls in protocol.__mro__ for x in vars(cls).values()]
     if key not in _read or _read[key][0] != members:
-        _read[key] = members, _translate_protocol(ProtocolContext(protocol, model))
+        _read[key] = members, _translate_and_erase(protocol, model)
     return _read[key][1]
+
+
+def _translate_and_erase(
+    protocol: type[Protocol], model: Model, strings: tuple[str, ...] = ()
+) -> n.Spec:
+    """Translate a protocol to the sorts of the IR; twice, if the first time finds its strings."""
+    annotations = AnnotationTranslator(strings=strings)
+    spec = _translate_protocol(ProtocolContext(protocol, model, annotations))
+    if annotations.new_strings:
+        return _translate_and_erase(
+            protocol, model, tuple(sorted({*strings, *annotations.new_strings}))
+        )
+    return erase_sorts(spec) if annotations.has_python_sorts else spec
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:
@@ -105,6 +121,12 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
     d.errors.raise_if_any()
     assert init is not None
+    if d.annotations.has_python_sorts:
+        mappings = [
+            (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
+        ]
+        check_sharing(d, [*(x.body for x in (init, *actions, *properties)), *mappings])
+        d.errors.raise_if_any()
     actions += make_network_fault_actions(d, actions)
     if d.model.restarts:
         init, crash = make_restart_action(d, init, actions)

@@ -105,6 +105,8 @@ def dotted_path(node: ast.expr) -> str | None:
     match node:
         case ast.Name(id=name):
             return name
+        case ast.NamedExpr(target=target):
+            return target.id
         case ast.Attribute(value=value, attr=attr):
             inner = dotted_path(value)
             return f"{inner}.{attr}" if inner is not None else None

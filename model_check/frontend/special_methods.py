@@ -17,9 +17,10 @@ from typing import Any
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.protocol import Protocol, field_names
 from ...spec.lang.source import class_span, member_span
+from ...spec.lang.stored_types import is_named_tuple
 from ...spec.lang.values import Const, Sort, SubsetOf
 
-__all__ = ["RECORD_BASE_ADVICE", "check_protocol_class", "check_value_class"]
+__all__ = ["RECORD_BASE_ADVICE", "check_protocol_class", "check_value_class", "has_generated_order"]
 
 HARMLESS = frozenset({
     "__abstractmethods__", "__annotate__", "__annotate_func__", "__annotations__",
@@ -113,10 +114,15 @@ def _find_member_problems(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
 
 
 def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterator[str]:
+    if is_named_tuple(cls):
+        yield from _find_named_tuple_problems(cls)
+        return
     generated = vars(cls).get("__generated__")
     if generated is None:
-        yield "no @record decorator"
+        yield "no @record or @dataclass decorator"
         return
+    for name in sorted({"__eq__", "__init__"} - generated.keys() - vars(cls).keys()):
+        yield f"no generated {name}"
     attributes = _resolve_attributes(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
     if _is_empty_method(attributes.get("__post_init__", (cls, None))[1]):
@@ -143,6 +149,26 @@ def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterat
     for other in others:
         if other is not cls and (issubclass(cls, other) or issubclass(other, cls)):
             yield f"{_RELATED} {other.__name__}"
+
+
+def _find_named_tuple_problems(cls: type[Any]) -> Iterator[str]:
+    made = {"__getnewargs__", "__new__", "__record__", "__replace__"}
+    yield from _find_disallowed_special_methods(cls, made)
+    if cls.__new__.__code__.co_filename != "<string>":
+        yield "its own __new__"
+    if cls.__match_args__ != cls._fields or not cls._fields:
+        yield "no fields, or its own __match_args__"
+    for name in cls._fields:
+        if type(vars(cls)[name]).__name__ != "_tuplegetter":
+            yield f"a descriptor for the field {name}"
+
+
+def has_generated_order(cls: type[Any] | None) -> bool:
+    """Return whether a record is compared field by field, by ``@dataclass(order=True)``."""
+    members = vars(cls or object)
+    generated = members.get("__generated__", {})
+    names = ("__lt__", "__le__", "__gt__", "__ge__")
+    return all(x in generated and generated[x] is members.get(x) for x in names)
 
 
 def _is_empty_method(value: object) -> bool:

@@ -14,6 +14,7 @@ __all__ = [
     "BOOL",
     "INT",
     "NEVER",
+    "STRINGS",
     "BagSort",
     "BoolSort",
     "ElementSort",
@@ -32,7 +33,9 @@ __all__ = [
     "common_sort",
     "is_ordered",
     "is_subsort",
+    "member_of_string",
     "records_of",
+    "string_of_member",
 ]
 
 
@@ -177,6 +180,20 @@ Sort = (
 BOOL = BoolSort()
 INT = IntSort()
 
+STRINGS = "str"
+"""The name of the enumeration whose members stand for the strings of a specification."""
+
+
+def member_of_string(text: str) -> str:
+    """Return the name of the member that stands for a string. It is always an identifier."""
+    is_plain = text.isascii() and text.isidentifier() and not text.startswith("_")
+    return text if is_plain else f"_{text.encode(errors='surrogatepass').hex()}"
+
+
+def string_of_member(name: str) -> str:
+    """Return the string for which a member stands."""
+    return bytes.fromhex(name[1:]).decode(errors="surrogatepass") if name[0] == "_" else name
+
 
 def records_of(sort: Sort) -> tuple[RecordSort, ...]:
     """Return the record sorts that a value of this sort can have."""
@@ -240,7 +257,7 @@ def is_subsort(a: Sort, b: Sort) -> bool:
         case _:
             pass
     for kind in (OptionSort, SeqSort, SetSort, BagSort):
-        if isinstance(a, kind) and isinstance(b, kind):
+        if type(a) is kind and type(b) is kind:  # the front end's mutable sorts are invariant
             return is_subsort(a.of, b.of)
     return False
 

@@ -16,10 +16,16 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.execute import Execution, Snapshot, enumerate_type, parameter_names
+from ...spec.lang.execute import (
+    Execution,
+    Snapshot,
+    action_parameters,
+    enumerate_type,
+    parameter_names,
+)
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
-from ...spec.lang.source import class_span, hints_of, member_span, span_of
+from ...spec.lang.source import class_span, member_span, span_of
 from ...spec.lang.values import Universe
 from ..answers.rendering import render, render_call
 from ..backends.codec import Codec, State, Value
@@ -105,8 +111,10 @@ class _CountingExecution(Execution):
         self, method: Callable[..., Any], state: Callable[[], Protocol]
     ) -> Iterator[tuple[Any, ...]]:
         if method not in self._domains:
-            hints, names = hints_of(method), parameter_names(method)
-            self._domains[method] = [enumerate_type(hints.get(name)) for name in names]
+            declared, types = parameter_names(method), action_parameters(self.protocol, method)
+            self._domains[method] = [
+                enumerate_type(x) if name in declared else None for name, x in types.items()
+            ]
         domains = self._domains[method]
         every = super().choices(method, state)
         if not self.may_sample:

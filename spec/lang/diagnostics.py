@@ -44,8 +44,8 @@ class Diagnostic(Enum):
     FIELD_TYPE = (
         "BP105",
         "the type {type} is outside the specification language",
-        "use sorts, enums, records and unions of records, bool, int, T | None, tuple[T, ...], "
-        "frozenset[T], and for fields Map, Set, Bag, Network",
+        "use sorts, enums, records and unions of records, bool, int, str, T | None, tuple, list, "
+        "set, frozenset, dict, Map, Set, and for fields Bag and Network",
     )
     MAP_KEY = (
         "BP106",
@@ -55,8 +55,7 @@ class Diagnostic(Enum):
     NESTED_STATE = (
         "BP107",
         "{type} can only be the type of a whole state field",
-        "inside values write frozenset[T] or tuple[T, ...]; for a map of maps write a tuple key, "
-        "`Map[tuple[K, L], V]`",
+        "inside values write set[T], list[T] or dict[K, V]",
     )
     PARAMETER_WITHOUT_TYPE = (
         "BP108",
@@ -71,8 +70,8 @@ class Diagnostic(Enum):
     PARAMETER_DEFAULT = (
         "BP110",
         "a parameter cannot have a default value here",
-        "remove it: every possible value of an action's parameter is tried, and a helper is given "
-        "all of its arguments",
+        "remove it: every possible value of an action's parameter is tried, and a helper's "
+        "default must be an immutable constant",
     )
     PARAMETER_STAR = (
         "BP111",
@@ -161,8 +160,8 @@ class Diagnostic(Enum):
     )
     HELPER_WRITES_AND_RETURNS = (
         "BP127",
-        "{name}() both changes the state and returns a value",
-        "split it: one helper that returns the value, one with `-> None` that makes the change",
+        "{name}() changes the state or an argument, and is called inside an expression",
+        "in an action, call it first and name its result: `result = ...{name}(...)`",
     )
     ASSUMPTION_READS_STATE = (
         "BP128",
@@ -200,8 +199,8 @@ class Diagnostic(Enum):
     CLASS_WITH_BEHAVIOUR = (
         "BP134",
         "{cls} has {what}, which is not supported",
-        "records, sorts and enumerations cannot define behaviour, because only the Python engine "
-        "would run it; write a helper method of the protocol",
+        "only the Python engine would run it; write an ordinary method of a record or of the "
+        "protocol",
     )
     LIVENESS_PARAMETER = (
         "BP135",
@@ -250,12 +249,12 @@ class Diagnostic(Enum):
     STATEMENT = (
         "BP201",
         "`{statement}` is outside the specification language",
-        "use require, assignment, if/else, match, for over a finite domain, and return",
+        "use require, assert, assignment, if/else, match, for, while, and return",
     )
     WHILE = (
         "BP202",
-        "`while` is outside the specification language",
-        "make each iteration a separate step, or write `for x in` a sort, range or sequence",
+        "`else` on a while loop is outside the specification language",
+        "after the loop, write `if not (...):` with the loop's condition",
     )
     UNDECLARED_FIELD = (
         "BP203",
@@ -296,8 +295,8 @@ class Diagnostic(Enum):
     )
     LOOP_JUMP = (
         "BP210",
-        "`{word}` is outside the specification language",
-        "put a condition on the loop: `for x in xs: if ...`, or test any(...) first",
+        "{domain} is unordered, so it is not defined which iterations run before this `break`",
+        "choose the element with a parameter of the action, or test `any(...)`",
     )
     LOOP_TARGET = (
         "BP211",
@@ -306,8 +305,8 @@ class Diagnostic(Enum):
     )
     RETURN_IN_LOOP = (
         "BP212",
-        "`return` inside a for loop is outside the specification language",
-        "use any(...), all(...), min(...) or max(...) to search",
+        "{domain} is unordered, so it is not defined which iteration reaches this `return` first",
+        "search with any(...), all(...), min(...), max(...) or the(...)",
     )
     MATCH_PATTERN = (
         "BP213",
@@ -331,7 +330,7 @@ class Diagnostic(Enum):
     )
     METHOD_ON_NON_FIELD = (
         "BP217",
-        "only a state field can be changed by `.{method}()`",
+        "`.{method}()` cannot change anything here",
         "write `{example}`",
     )
     UNDEFINED_LOCAL = (
@@ -379,6 +378,21 @@ class Diagnostic(Enum):
         "`{operator}=` changes the set {name} in place, and {other} may be the same set",
         "write `{name} = {name} {operator} ...`, which creates a new set",
     )
+    SHARED_OBJECT = (
+        "BP227",
+        "this changes a {type} in place that {other} may also refer to",
+        "copy it where it is shared, as in `{copy}`",
+    )
+    STALE_REFERENCE = (
+        "BP228",
+        "{name} names a part of {root} that may have been replaced since",
+        "write `{place}` here instead of {name}, or copy the value where {name} is assigned",
+    )
+    READ_ONLY = (
+        "BP229",
+        "`{target}` cannot be changed in place here",
+        "{advice}",
+    )
     # ------------------------------------------------------------------- BP3xx expressions
     EXPRESSION = (
         "BP301",
@@ -393,28 +407,28 @@ class Diagnostic(Enum):
     FOREIGN_OBJECT = (
         "BP303",
         "{name} is {kind}, which a specification cannot use as a value",
-        "from outside the class, a specification can use sorts, records, enumerations, and "
-        "constants that are an int, a bool or a member of an enumeration",
+        "from outside the class, a specification can use sorts, records, enumerations, functions, "
+        "and immutable constants: an int, bool, str or member, or a tuple or frozenset of them",
     )
     FOREIGN_CALL = (
         "BP304",
         "{name}() cannot be called in a specification",
-        "write a helper method of the protocol; the supported built-in functions are all, any, "
-        "sum, min, max, len, range, isinstance, frozenset and tuple",
+        "write a function or method with annotations; the language reference lists the supported "
+        "built-in functions",
     )
     LAMBDA = (
         "BP305",
-        "lambda is outside the specification language",
+        "a lambda is supported only as the `key` of sorted, min or max",
         "write a helper method",
     )
     LIST_DISPLAY = (
         "BP306",
-        "lists are outside the specification language",
-        "write a tuple `(x, y)` or `tuple(... for ...)`: values are immutable",
+        "this is a list, but a tuple is needed here",
+        "write a tuple `(x, y)` or `tuple(... for ...)`, or declare the type as `list[...]`",
     )
     DICT_DISPLAY = (
         "BP307",
-        "a dict can only be the value of a whole map",
+        "this is a dict, but a Map is needed here",
         "write `fill(Server, 0)`, or `Map({{k: ... for k in Server}})`",
     )
     FLOAT = (
@@ -430,7 +444,7 @@ class Diagnostic(Enum):
     IS_NOT_NONE = (
         "BP310",
         "`is` compares identity, which values do not have",
-        "write == or !=; `is` is only for None",
+        "write == or !=; `is` is only for None and members of enumerations",
     )
     CONDITION_NOT_BOOL = (
         "BP311",
@@ -454,8 +468,8 @@ class Diagnostic(Enum):
     )
     NEGATIVE_INDEX = (
         "BP315",
-        "negative indices are outside the specification language",
-        "write `log[len(log) - 1]` for the last element",
+        "a negative index must be written as a number",
+        "write `log[-1]` for the last element",
     )
     KEYWORD_ARGUMENTS = (
         "BP316",
@@ -494,23 +508,23 @@ class Diagnostic(Enum):
     )
     STRING = (
         "BP323",
-        "strings are not values of the specification language",
-        "write a member of an enumeration, as in `Role.LEADER`, and declare it, `class Role(Enum)`",
+        "strings cannot be built: they only serve as names",
+        "write a string literal, or keep the parts in a tuple or record",
     )
     GENERATOR_ALONE = (
         "BP324",
-        "a generator expression must be given to all, any, sum, min, max, frozenset or tuple",
+        "a generator expression must be the argument of a built-in function such as all or sum",
         "write a set `{{... for ...}}` for a collection of values",
     )
     WALRUS = (
         "BP325",
-        "`:=` is outside the specification language",
+        "`:=` is supported only for what a statement evaluates first",
         "assign to the name in a separate statement",
     )
     TUPLE_FROM_SET = (
         "BP326",
         "{type} is unordered, so its elements cannot form a sequence",
-        "build the sequence from a sequence or range(...)",
+        "write `frozenset(...)` if the order does not matter, or `sorted(...)` to define one",
     )
     METHOD_NOT_CALLED = (
         "BP327",
@@ -529,7 +543,7 @@ class Diagnostic(Enum):
     )
     NO_COMPREHENSION = (
         "BP330",
-        "{name}() needs a comprehension here",
+        "{name}() needs a collection or a comprehension here",
         "write `{name}(... for x in ...)`",
     )
     NETWORK_VALUE = (
@@ -574,6 +588,16 @@ class Diagnostic(Enum):
         "this may be a collection and not a bool: `and` and `or` give one of their operands",
         "write `len(x) > 0` for each operand x that is a collection, or `x if x else y` to choose "
         "between two",
+    )
+    ORDER_DEPENDENT = (
+        "BP339",
+        "the result of {name}() depends on the order of `{values}`, which is not defined",
+        "{advice}",
+    )
+    UNHASHABLE = (
+        "BP340",
+        "{type} is mutable, so it cannot be an element of a set or a key",
+        "use a tuple, a frozenset or `@dataclass(frozen=True)` instead",
     )
     # ------------------------------------------------------------------------- BP4xx sorts
     NO_ORDER = (
@@ -659,8 +683,8 @@ class Diagnostic(Enum):
     )
     KEY_MISSING = (
         "BP503",
-        "the map has no entry for {key}",
-        "make the map total, by fill() or by a comprehension over all of the sort",
+        "there is no entry for {key}",
+        "test it first with `in`, or give every key an entry in init()",
     )
     INDEX_OUT_OF_RANGE = (
         "BP504",
@@ -742,6 +766,16 @@ class Diagnostic(Enum):
         "BP519",
         "this raises an error for some elements of a set, which Python may take first{others}",
         "guard the condition, as in `len(log) > 0 and log[0]`, so that no element raises one",
+    )
+    ASSERTION_FAILS = (
+        "BP520",
+        "this assertion fails",
+        "if it is meant as a guard, write `require(...)` instead of `assert`",
+    )
+    ENDLESS_LOOP = (
+        "BP521",
+        "this `while` has not ended after {limit} iterations",
+        "make sure that it ends; write a longer loop as `for i in range(...)` with `break`",
     )
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (

@@ -19,14 +19,23 @@ from typing import Any, Union, get_args, get_origin
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, SpecError
-from .instrumentation import instrument_class, instrument_statements, instrumented_globals
+from .guards import Interval, conjuncts, guarded_parameter
+from .instrumentation import (
+    BEST_ELEMENTS,
+    INTERVAL,
+    instrument_class,
+    instrument_statements,
+    instrumented_globals,
+)
 from .mistakes import explained, innermost_span, none_used
 from .model import Model
+from .mutable_values import call_with_mutable_values, freeze_value, to_stored
 from .network import BagNetwork, FifoNetwork, Network
 from .none_check import make_none_check
 from .protocol import Disabled, Protocol, fields_of, methods_of, persistence, require
 from .resolution import closure_of, resolve_expression
 from .source import class_span, hints_of, member_span, method_ast, show_type, span_in, span_of
+from .ties import CHOSEN, TieChoice, tie_choices
 from .values import Bag, Map, Set, Sort, Universe, elements
 
 __all__ = ["Execution", "Snapshot", "Step"]
@@ -198,7 +207,7 @@ class Execution:
             seen = set()
             for arguments in self.choices(self.protocol.init, self._uninitialised_state):
                 state = self._uninitialised_state()
-                if self._run_if_enabled(partial(state.init, *arguments)):
+                if self._run_if_enabled(partial(self.call, self.protocol.init, state, *arguments)):
                     for name in self.fields:
                         if name not in state.__dict__:
                             span = span_of(self.protocol.init)
@@ -227,7 +236,7 @@ class Execution:
         method = self.actions[action]
         for arguments in self.choices(method, lambda: self.thaw(snapshot)):
             state = self.thaw(snapshot)
-            if self._run_if_enabled(partial(method, state, *arguments)):
+            if self._run_if_enabled(partial(self.call, method, state, *arguments)):
                 yield Step(action, arguments, self._freeze_successor(method, state, snapshot))
 
     def _freeze_successor(
@@ -275,9 +284,21 @@ class Execution:
         method = self.actions[action]
         with self.universe:
             state = self.thaw(snapshot)
-            if not self._run_if_enabled(lambda: method(state, *arguments)):
+            if not self._run_if_enabled(lambda: self.call(method, state, *arguments)):
                 return None
             return self._freeze_successor(method, state, snapshot)
+
+    def call(self, method: Callable[..., Any], state: Protocol, *arguments: Any) -> Any:
+        """Run a method on a state and arguments in stored form. An action's arguments end with its
+        choices among ties. Call this inside the model's universe."""
+        names = parameter_names(method)
+        given = dict(zip(names, arguments, strict=False))
+        if len(arguments) <= len(names):
+            return call_with_mutable_values(method, method, state, given)
+        ties = zip(tie_choices(self.protocol, method), arguments[len(names) :], strict=True)
+        return _with_chosen(
+            dict(ties), partial(call_with_mutable_values, method, method, state, given)
+        )
 
     def _uninitialised_state(self) -> Protocol:
         return self.protocol.__new__(self.protocol)
@@ -290,7 +311,7 @@ class Execution:
             arguments = [self.thaw_for_reading(x) for x in (snapshot, after) if x is not None]
             return bool(
                 self._run_with_diagnostics(
-                    lambda: self._evaluate_property(lambda: method(*arguments))
+                    lambda: self._evaluate_property(lambda: self.call(method, *arguments))
                 )
             )
 
@@ -322,7 +343,7 @@ class Execution:
             method = getattr(self.protocol, name)
             state = self.thaw(snapshot)
             found = self._run_with_diagnostics(
-                lambda: self._evaluate_property(lambda: method(state, *arguments))
+                lambda: self._evaluate_property(lambda: self.call(method, state, *arguments))
             )
             if method.__kind__ == "leads_to":
                 return bool(found[0]), bool(found[1])
@@ -339,7 +360,7 @@ class Execution:
         with self.universe:
             method = getattr(self.protocol, name)
             image: Protocol = self._run_with_diagnostics(
-                lambda: self._evaluate_property(lambda: method(self.thaw(snapshot)))
+                lambda: self._evaluate_property(lambda: self.call(method, self.thaw(snapshot)))
             )
             return image
 
@@ -393,9 +414,12 @@ class Execution:
         hints = hints_of(method)
         natural = {name: enumerate_type(hints[name]) for name in names}
 
+        ties = tie_choices(self.protocol, method)
+
         def choose(chosen: dict[str, Any], left: list[str]) -> Iterator[tuple[Any, ...]]:
             if not left:
-                yield tuple(chosen[name] for name in names)
+                arguments = tuple(chosen[name] for name in names)
+                yield from self.break_ties(method, arguments, state) if ties else (arguments,)
                 return
             name, *rest = left
             values = natural[name]
@@ -405,6 +429,25 @@ class Execution:
                 yield from choose({**chosen, name: value}, rest)
 
         yield from choose({}, order)
+
+    def break_ties(
+        self, method: Callable[..., Any], arguments: tuple[Any, ...], state: Callable[[], Protocol]
+    ) -> Iterator[tuple[Any, ...]]:
+        """Extend the arguments of an action by each of its choices among ties (:mod:`.ties`)."""
+        names, ties = parameter_names(method), tie_choices(self.protocol, method)
+        made = dict(zip(ties, arguments[len(names) :], strict=False))
+        if len(made) == len(ties):
+            yield arguments
+            return
+        tie = ties[len(made)]
+        given = dict(zip(names, arguments, strict=False))
+        evaluate = partial(_tie_source(method, tie).evaluate, method, state(), given)
+        try:
+            best = self._run_with_diagnostics(partial(_with_chosen, made, evaluate))
+        except Disabled:
+            return
+        for value in sorted({freeze_value(x, tie.annotation) for x in best}, key=repr):
+            yield from self.break_ties(method, (*arguments, value), state)
 
     def _parameter_orders(self, method: Callable[..., Any]) -> tuple[list[str], list[str]]:
         """Return the parameter names in declaration order and in the order in which they are
@@ -465,8 +508,10 @@ class Execution:
             source = self._require_domain_source(method, name, annotation)
             at = span_in(method.__code__.co_filename, source.domain) if not source.parent else None
             raise none_used(at or span_of(method))
-        kept = list(dict.fromkeys(x for x in domain if has_type(x, annotation)))
-        return sorted(kept, key=repr) if not isinstance(domain, range | tuple) else kept
+        kept = list(
+            dict.fromkeys(to_stored(method, name, x) for x in domain if has_type(x, annotation))
+        )
+        return sorted(kept, key=repr) if not isinstance(domain, range | tuple | list) else kept
 
     def _evaluate_domain(
         self,
@@ -546,7 +591,7 @@ class DomainSource:
         names = tuple(chosen)
         if names not in self._compiled:
             self._compiled[names] = self._compile(method, names)
-        return self._compiled[names](state, *chosen.values())
+        return call_with_mutable_values(self._compiled[names], method, state, chosen)
 
     def _compile(self, method: Callable[..., Any], chosen: tuple[str, ...]) -> Callable[..., Any]:
         """Compile the source to a function of ``self`` and the parameters chosen so far. It has the
@@ -583,6 +628,34 @@ class DomainSource:
         return ast.Dict([k for k, _ in pairs], [v for _, v in pairs])
 
 
+def _with_chosen(chosen: dict[TieChoice, Any], run: Callable[[], Any]) -> Any:
+    """Call ``run`` with these results of the calls that have ties."""
+
+    def is_chosen(tie: TieChoice, x: Any) -> bool:
+        return bool(freeze_value(x, tie.annotation) == chosen[tie])
+
+    token = CHOSEN.set({tie.position: partial(is_chosen, tie) for tie in chosen})
+    try:
+        return run()
+    finally:
+        CHOSEN.reset(token)
+
+
+@lru_cache(maxsize=256)
+def _tie_source(method: Callable[..., Any], tie: TieChoice) -> DomainSource:
+    """Return the source code that computes the possible results of a call with ties."""
+    given = [tie.call.func, *tie.call.args, tie.call.keywords[0].value]
+    best = ast.copy_location(ast.Call(ast.Name(BEST_ELEMENTS, ast.Load()), given, []), tie.call)
+    return DomainSource(tuple(method_ast(method).body[: tie.statement]), best)
+
+
+def action_parameters(protocol: type[Protocol], method: Callable[..., Any]) -> dict[str, Any]:
+    """Return the types of what a step of an action chooses: its parameters, and then its ties."""
+    hints = hints_of(method)
+    declared = {name: hints.get(name) for name in parameter_names(method)}
+    return declared | {tie.name: tie.annotation for tie in tie_choices(protocol, method)}
+
+
 def _make_parameter_list(names: list[str]) -> ast.arguments:
     return ast.arguments([], [ast.arg(name) for name in names], None, [], [], None, [])
 
@@ -601,16 +674,23 @@ def find_domain_source(method: Callable[..., Any], parameter: str) -> DomainSour
 
 
 def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> DomainSource | None:
-    body, self_name = method_ast(method).body, method.__code__.co_varnames[0]
+    body = [x for s in method_ast(method).body for x in _split_guard(method, s)]
+    self_name = method.__code__.co_varnames[0]
     for i, statement in enumerate(body):
         if not isinstance(statement, ast.Expr) or not isinstance(call := statement.value, ast.Call):
             continue
         before = tuple(body[:i])
         match call.func, call.args:
-            case func, [ast.Compare(ast.Name(name), [ast.In()], [domain])] if (
-                name == parameter and resolve_expression(method, func) is require
+            case func, [guard] if (
+                (found := guarded_parameter(guard))
+                and found[0] == parameter
+                and resolve_expression(method, func) is require
             ):
-                return DomainSource(before, domain)
+                if not isinstance(domain := found[1], Interval):
+                    return DomainSource(before, domain)
+                bounds = [x if isinstance(x, ast.expr) else ast.Constant(x) for x in domain]
+                interval = ast.Call(ast.Name(INTERVAL, ast.Load()), bounds, [])
+                return DomainSource(before, ast.copy_location(interval, guard))
             case ast.Attribute(value=of, attr=callee), _ if (
                 on_self := isinstance(of, ast.Name) and of.id == self_name
             ) or (isinstance(of, ast.Call) and resolve_expression(method, of.func) is super):
@@ -628,6 +708,18 @@ def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> Domai
             case _:
                 pass
     return None
+
+
+def _split_guard(method: Callable[..., Any], statement: ast.stmt) -> list[ast.stmt]:
+    """Rewrite ``require(a and b)`` to two guards. Other statements stay as they are."""
+    match statement:
+        case ast.Expr(ast.Call(func, [ast.BoolOp() as guard], [])) if (
+            resolve_expression(method, func) is require
+        ):
+            calls = (ast.copy_location(ast.Call(func, [x], []), x) for x in conjuncts(guard))
+            return [ast.copy_location(ast.Expr(call), call) for call in calls]
+        case _:
+            return [statement]
 
 
 def find_super_method(protocol: type[Protocol], method: Callable[..., Any], name: str) -> Any:

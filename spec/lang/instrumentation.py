@@ -1,9 +1,10 @@
 """Instrument a protocol's methods so that plain Python follows the language's semantics.
 
-In Python, ``log[-1]`` is the last entry. In a specification a negative index is an error, like one
-past the end, because in protocols it comes from ``log[i - 1]`` at the first entry. So the methods
-are recompiled from their source with a check on each index and slice. Recompilation also makes
-``implies(p, q)`` short-circuit like ``and``, and makes a ``@recursive`` helper count its depth.
+``log[-1]`` is the last entry, but a computed index that is negative is an error, like one past the
+end, because in protocols it comes from ``log[i - 1]`` at the first entry. So the methods are
+recompiled from their source with a check on each index and slice. Recompilation also makes
+``implies(p, q)`` short-circuit like ``and``, counts the depth of a ``@recursive`` helper and the
+iterations of a ``while``, and lets a step choose the order of a set for ``max`` (:mod:`.ties`).
 """
 
 from __future__ import annotations
@@ -11,23 +12,41 @@ import __future__
 
 import ast
 import copy
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any, TypeVar
 from weakref import WeakSet
 
 from .bytecode import compiled_functions
+from .callees import reachable_functions
+from .diagnostics import Diagnostic
 from .errors import SpecError
-from .protocol import Protocol, implies
+from .mistakes import NegativeBound
+from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
-from .source import methods_in_class_body, module_text
+from .source import module_text
+from .ties import best_elements, chosen_first, is_keyed_call
 
-__all__ = ["NegativeBound", "instrument_class", "instrument_statements", "instrumented_globals"]
+__all__ = [
+    "BEST_ELEMENTS",
+    "INTERVAL",
+    "MAX_ITERATIONS",
+    "NegativeBound",
+    "instrument_class",
+    "instrument_statements",
+    "instrumented_globals",
+    "negative_literal",
+]
 
 CHECKED_INDEX, CHECKED_SLICE = "__item_from_start__", "__part_from_start__"
 ENTER_RECURSION = "__one_call_deeper__"
+CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
+CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
+
+MAX_ITERATIONS = 32
+"""A ``while`` must end before it tests its condition more often than this."""
 
 Limit = tuple[int, int, int]
 Namespace = TypeVar("Namespace", ast.Module, ast.ClassDef)
@@ -35,23 +54,64 @@ Namespace = TypeVar("Namespace", ast.Module, ast.ClassDef)
 _prepared: WeakSet[FunctionType] = WeakSet()
 
 
-class NegativeBound(IndexError):
-    """A bound of a slice is below zero."""
-
-
 def checked_index(of: Any, index: Any) -> Any:
     """Return ``of[index]``, refusing a negative index into a sequence."""
-    if type(index) is int and index < 0 and isinstance(of, tuple):
+    if type(index) is int and index < 0 and isinstance(of, tuple | list):
         raise IndexError(index)
     return of[index]
 
 
-def checked_slice(of: Any, low: int | None, high: int | None) -> Any:
-    """Return ``of[low:high]``, refusing negative bounds."""
-    for bound in (low, high):
-        if bound is not None and bound < 0:
+def checked_slice(of: Any, low: int | None, high: int | None, computed: tuple[bool, bool]) -> Any:
+    """Return ``of[low:high]``, refusing a negative bound that is ``computed``."""
+    for bound, checked in zip((low, high), computed, strict=True):
+        if checked and bound is not None and bound < 0:
             raise NegativeBound(bound)
     return of[low:high]
+
+
+class _CheckedList:
+    """A list as the target of an assignment or ``del``, which refuses negative indices."""
+
+    def __init__(self, items: list[Any], computed: tuple[bool, bool]) -> None:
+        self.items, self.computed = items, computed
+
+    def __getitem__(self, index: Any) -> Any:
+        if isinstance(index, slice):
+            return checked_slice(self.items, index.start, index.stop, self.computed)
+        return checked_index(self.items, index)
+
+    def __setitem__(self, index: Any, value: Any) -> None:
+        self[index]
+        self.items[index] = value
+
+    def __delitem__(self, index: Any) -> None:
+        self[index]
+        del self.items[index]
+
+
+def checked_target(of: Any, computed: tuple[bool, bool]) -> Any:
+    """Return the object to which ``of[i] = x`` or ``del of[i]`` is applied."""
+    return _CheckedList(of, computed) if type(of) is list else of
+
+
+def count_iterations() -> Iterator[int]:
+    """Yield once for each iteration that a ``while`` may begin. **Errors** BP521 after those."""
+    yield from range(MAX_ITERATIONS)
+    raise Diagnostic.ENDLESS_LOOP.error(limit=MAX_ITERATIONS)
+
+
+def negative_literal(node: ast.expr | None) -> int | None:
+    """Return 1 for the text ``-1``, and so on; None for any other expression."""
+    match node:
+        case ast.UnaryOp(ast.USub(), ast.Constant(int(value))) if value > 0:
+            return int(value)
+        case _:
+            return None
+
+
+def _call(name: str, arguments: list[ast.expr], at: ast.AST) -> ast.expr:
+    call = ast.copy_location(ast.Call(ast.Name(name, ast.Load()), arguments, []), at)
+    return ast.fix_missing_locations(call)
 
 
 class _Instrumenter(ast.NodeTransformer):
@@ -95,8 +155,20 @@ class _Instrumenter(ast.NodeTransformer):
             node.body = [ast.fix_missing_locations(whole)]
         return node
 
+    def visit_While(self, node: ast.While) -> ast.stmt:
+        self.generic_visit(node)
+        if node.orelse:
+            return node
+        leave = ast.copy_location(ast.If(node.test, [ast.Pass()], [ast.Break()]), node.test)
+        counter, rounds = ast.Name("__iteration__", ast.Store()), _call(ITERATIONS, [], node.test)
+        loop = ast.For(counter, rounds, [leave, *node.body], [], None)
+        return ast.fix_missing_locations(ast.copy_location(loop, node.test))
+
     def visit_Call(self, node: ast.Call) -> ast.expr:
         self.generic_visit(node)
+        if is_keyed_call(node):
+            position: Any = node.lineno, node.col_offset
+            node.args = [_call(CHOSEN_FIRST, [node.args[0], ast.Constant(position)], node)]
         match node:
             case ast.Call(ast.Name(name), [premise, conclusion], []) if (
                 name in self.implications and not any(isinstance(x, ast.Starred) for x in node.args)
@@ -110,16 +182,20 @@ class _Instrumenter(ast.NodeTransformer):
 
     def visit_Subscript(self, node: ast.Subscript) -> ast.expr:
         self.generic_visit(node)
-        match node:
-            case ast.Subscript(ctx=ast.Store() | ast.Del()) | ast.Subscript(slice=ast.Constant()):
-                return node
-            case ast.Subscript(slice=ast.Slice(step=None) as cut):
-                none = ast.copy_location(ast.Constant(None), node)
-                name, given = CHECKED_SLICE, [cut.lower or none, cut.upper or none]
-            case _:
-                name, given = CHECKED_INDEX, [node.slice]
-        called = ast.copy_location(ast.Name(name, ast.Load()), node)
-        return ast.copy_location(ast.Call(called, [node.value, *given], []), node)
+        index = node.slice
+        if isinstance(index, ast.Constant) or negative_literal(index):
+            return node
+        bounds = [index.lower, index.upper] if isinstance(index, ast.Slice) else [index, index]
+        computed: Any = tuple(not negative_literal(x) for x in bounds)
+        if not isinstance(node.ctx, ast.Load):
+            node.value = _call(CHECKED_TARGET, [node.value, ast.Constant(computed)], node.value)
+            return node
+        if not isinstance(index, ast.Slice):
+            return _call(CHECKED_INDEX, [node.value, index], node)
+        if index.step is not None:
+            return node
+        given = [x or ast.Constant(None) for x in bounds]
+        return _call(CHECKED_SLICE, [node.value, *given, ast.Constant(computed)], node)
 
 
 def instrument_statements(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
@@ -141,19 +217,27 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
         {
             CHECKED_INDEX: checked_index,
             CHECKED_SLICE: checked_slice,
+            CHECKED_TARGET: checked_target,
             ENTER_RECURSION: enter_recursive_call,
+            ITERATIONS: count_iterations,
+            CHOSEN_FIRST: chosen_first,
+            BEST_ELEMENTS: best_elements,
+            INTERVAL: _interval,
         }
     )
     return names
 
 
+def _interval(low: int, low_offset: int, high: int, high_offset: int) -> range:
+    return range(low + low_offset, high + high_offset)
+
+
 def instrument_class(cls: type[Any]) -> None:
-    """Instrument all methods of a class and of its bases, in place."""
-    for base in (base for base in cls.__mro__ if base is not Protocol):
-        for method in methods_in_class_body(base).values():
-            if method not in _prepared:
-                _prepared.add(method)
-                _instrument_method(method)
+    """Instrument all methods of a protocol, and the functions that they call, in place."""
+    for method in reachable_functions(cls):
+        if method not in _prepared:
+            _prepared.add(method)
+            _instrument_method(method)
 
 
 def _instrument_method(method: FunctionType) -> None:

@@ -13,10 +13,10 @@ from typing import Any
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
-from .instrumentation import NegativeBound
 from .source import innermost_frame, node_at, span_in, text_of, tree_of
 
 __all__ = [
+    "NegativeBound",
     "bag_lacks",
     "divided_by_zero",
     "explained",
@@ -26,6 +26,10 @@ __all__ = [
     "none_used",
     "nothing_to_take",
 ]
+
+
+class NegativeBound(IndexError):
+    """A bound of a slice is below zero."""
 
 
 # ------------------------------------------------------------------------------ for all engines
@@ -103,6 +107,8 @@ def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecE
     node = _expression_at(span)
     missing = _find_none_operand(node, frame) if node is not None else None
     match error:
+        case AssertionError():
+            return Diagnostic.ASSERTION_FAILS.error(span)
         case KeyError():
             if missing is not None:
                 return none_used(span_in(span.file, missing))
@@ -129,7 +135,7 @@ def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecE
                 _evaluate_in_frame(node.value, frame),
                 _evaluate_in_frame(node.slice, frame),
             )
-            if isinstance(sequence, tuple) and isinstance(index, int):
+            if isinstance(sequence, tuple | list) and isinstance(index, int):
                 return index_outside(
                     span,
                     span_in(span.file, node.value),
@@ -162,8 +168,10 @@ _UNKNOWN = object()
 
 def _evaluate_in_frame(node: ast.expr, frame: FrameType) -> Any:
     """Return the value of an expression in a frame, or ``_UNKNOWN``."""
-    code = compile(ast.Expression(node), "<explained>", "eval")
     try:
+        if not isinstance(getattr(node, "ctx", ast.Load()), ast.Load):
+            return _UNKNOWN
+        code = compile(ast.Expression(node), "<explained>", "eval")
         return eval(code, {**frame.f_globals, **frame.f_locals})  # the specification's own code
     except Exception:
         return _UNKNOWN

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field
 from enum import Enum
-from types import CodeType, UnionType
+from types import UnionType
 from typing import Any, TypeGuard, TypeVar, Union, get_args, get_origin
 
 from .arguments import check_arguments
+from .callees import is_user_function, named_objects, reachable_functions
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import BallotproofError, ErrorCollector, Span, SpecError
@@ -28,6 +28,7 @@ from .source import (
     show_type,
     valid_hints_and_errors,
 )
+from .stored_types import nested_types
 from .values import Const, Map, QuorumOf, Sort, SubsetOf, Universe, fill
 
 __all__ = ["AssumptionFails", "Deadlocks", "Expectation", "Holds", "Model", "Violated"]
@@ -322,7 +323,7 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
             parts = hints_of(annotation)
             opened.append(annotation)
             for name, part in parts.items():
-                if any(x is record for x in _nested_types(part) for record in opened):
+                if any(x is record for x in nested_types(part) for record in opened):
                     raise Diagnostic.RECURSIVE_RECORD.error(
                         member_span(annotation, name), record=annotation.__name__
                     )
@@ -341,36 +342,20 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
     for const in constants_of(protocol).values():
         with wrong.catching():
             visit(const.annotation())
-    for cls in protocol.__mro__:
-        for method in methods_in_class_body(cls).values():
-            if cls not in (Protocol, object):
-                abstract = getattr(method, "__abstract__", None)
-                if is_class(abstract, Protocol):
-                    found.update(dict.fromkeys(sorts_of(abstract)))
-                visit_annotations(method)
-                _visit_code(method.__code__, method.__globals__, visit)
+    inherited = (x for cls in protocol.__mro__ for x in methods_in_class_body(cls).values())
+    for method in dict.fromkeys(
+        (*filter(is_user_function, inherited), *reachable_functions(protocol))
+    ):
+        abstract = getattr(method, "__abstract__", None)
+        if is_class(abstract, Protocol):
+            found.update(dict.fromkeys(sorts_of(abstract)))
+        visit_annotations(method)
+        for named in named_objects(method):
+            if is_class(named, Sort):
+                visit(named)
     if errors is None:
         wrong.raise_if_any()
     return list(found)
-
-
-def _nested_types(annotation: Any) -> Iterator[Any]:
-    yield annotation
-    for part in get_args(annotation):
-        yield from _nested_types(part)
-
-
-def _visit_code(code: CodeType, namespace: Mapping[str, Any], visit: Callable[[Any], None]) -> None:
-    """Visit the sorts that a method names, including in comprehensions and as ``module.Sort``."""
-    for name in code.co_names:
-        used = namespace.get(name)
-        module = inspect.ismodule(used)
-        for sort in [getattr(used, x, None) for x in code.co_names] if module else [used]:
-            if is_class(sort, Sort):
-                visit(sort)
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            _visit_code(constant, namespace, visit)
 
 
 def _bind_constant(value: Any, const: Const[Any], universe: Universe, at: Span | None) -> Any:

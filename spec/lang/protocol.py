@@ -6,6 +6,7 @@ Python's own execution of a method defines its meaning: every engine must agree 
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from types import FunctionType
 from typing import (
     Annotated,
@@ -20,7 +21,10 @@ from typing import (
 from .diagnostics import Diagnostic
 from .errors import SpecError
 from .method_roles import with_role
-from .source import annotated_names, called_from, class_span, hints_of
+from .source import annotated_names, called_from, class_span, written_hints_of
+from .stored_types import stored_type
+from .total_dicts import is_total_dict
+from .values import Map, Set
 
 __all__ = ["Disabled", "Durable", "Protocol", "Volatile", "action", "implies", "require"]
 
@@ -110,14 +114,25 @@ _fields: dict[type[Protocol], dict[str, Any]] = {}
 
 
 def fields_of(protocol: type[Protocol]) -> dict[str, Any]:
-    """Return the state fields in order of declaration, base class first, with their annotations.
+    """Return the state fields in order of declaration, base class first, with their stored types.
 
     ``Durable`` and ``Volatile`` still wrap the types; :func:`persistence` reads them.
     """
     if protocol not in _fields:
-        hints = hints_of(protocol)
-        _fields[protocol] = {name: hints[name] for name in field_names(protocol) if name in hints}
+        hints = written_hints_of(protocol)
+        names = (name for name in field_names(protocol) if name in hints)
+        _fields[protocol] = {x: _stored_field_type(protocol, x, hints[x]) for x in names}
     return _fields[protocol]
+
+
+def _stored_field_type(protocol: type[Protocol], name: str, annotation: Any) -> Any:
+    inner, mark = persistence(annotation)
+    if get_origin(inner) is set or is_total_dict(protocol, name, inner):
+        container: Any = Set if get_origin(inner) is set else Map
+        with suppress(TypeError):  # the front end reports the wrong number of arguments
+            inner = container[get_args(inner)]
+        annotation = inner if mark is None else Annotated[inner, mark]
+    return stored_type(annotation, whole=True)
 
 
 def field_names(protocol: type[Protocol]) -> list[str]:

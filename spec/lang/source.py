@@ -21,6 +21,7 @@ from .bytecode import compiled_functions, same_code
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import ErrorCollector, Span, SpecError
+from .stored_types import adopt_record_class, make_record_hashable, nested_types, stored_type
 
 __all__ = [
     "annotated_names",
@@ -47,6 +48,7 @@ __all__ = [
     "text_of",
     "tree_of",
     "valid_hints_and_errors",
+    "written_hints_of",
 ]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
@@ -286,9 +288,21 @@ def member_span(cls: type[Any], name: str) -> Span | None:
 
 # ------------------------------------------------------------------------------- annotations
 _hints: dict[Any, dict[str, Any]] = {}
+_stored_hints: dict[Any, dict[str, Any]] = {}
 
 
 def hints_of(annotated: Any) -> dict[str, Any]:
+    """Return the annotations of a record or method as the types in which its values are stored.
+
+    **Errors** as for :func:`written_hints_of`.
+    """
+    if annotated not in _stored_hints:
+        written = written_hints_of(annotated)
+        _stored_hints[annotated] = {name: stored_type(x) for name, x in written.items()}
+    return _stored_hints[annotated]
+
+
+def written_hints_of(annotated: Any) -> dict[str, Any]:
     """Return the annotations of a class or method as types, ``Durable`` and ``Volatile`` kept.
 
     **Errors** BP302 or BP105 at each annotation that is invalid.
@@ -315,6 +329,11 @@ def valid_hints_and_errors(annotated: Any) -> tuple[dict[str, Any], ErrorCollect
                 message = f"{type(error).__name__}: {error}"
                 wrong.add(Diagnostic.PYTHON_ERROR.error(error=message))
             return hints, wrong
+        for hint in _hints[annotated].values():
+            for nested in nested_types(hint):
+                adopt_record_class(nested)
+        if adopt_record_class(annotated):
+            make_record_hashable(annotated, _hints[annotated])
     return _hints[annotated], wrong
 
 

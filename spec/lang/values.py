@@ -283,8 +283,16 @@ class Map(Generic[K, V]):
     __hash__ = None  # type: ignore[assignment]  # mutable
 
     def items(self) -> Iterator[tuple[K, V]]:
-        """Yield the pairs of key and value, for tools; a specification iterates over the sort."""
+        """Yield the pairs of key and value."""
         return iter(self._entries.items())
+
+    def keys(self) -> Iterator[K]:
+        """Yield the keys."""
+        return iter(self._entries)
+
+    def values(self) -> Iterator[V]:
+        """Yield the values, one for each key."""
+        return iter(self._entries.values())
 
     def __repr__(self) -> str:
         return "{" + ", ".join(f"{k!r}: {v!r}" for k, v in self._entries.items()) + "}"
@@ -305,10 +313,7 @@ def fill(keys: Any, value: Any) -> Any:
 
 
 class Set(Generic[T]):
-    """A finite set held in a state field, to which actions add and from which they discard.
-
-    Inside other values (a map, a record) sets are Python's ``frozenset``.
-    """
+    """A finite set held in a state field, to which actions add and from which they discard."""
 
     __slots__ = ("_by_class", "_elements")
 

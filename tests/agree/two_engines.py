@@ -151,7 +151,7 @@ class Plain:
 
         def take(method: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
             state = execution.thaw(snapshot)
-            execution._run_if_enabled(lambda: method(state, *arguments))
+            execution._run_if_enabled(lambda: execution.call(method, state, *arguments))
 
         def take_all(method: Callable[..., Any]) -> None:
             for arguments in execution.choices(method, lambda: execution.thaw(snapshot)):

@@ -128,7 +128,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("init_only_field", _ANY_CLASS),
         _mutant("own_setattr", _ANY_PROTOCOL),
         _mutant("shared_constant", _ANY_PROTOCOL),
-        _mutant("int_subclass", (names, "_is_literal", lambda x: isinstance(x, int))),
+        _mutant("int_subclass", (names, "is_literal", lambda x: isinstance(x, int))),
         _mutant(
             "member_by_spelling",
             (patterns, "_constant_enum_member", lambda _, x: [f"member {x.attr}"]),
@@ -140,7 +140,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("field_twice_in_pattern", (patterns, "_check_pattern_fields", _giving(None))),
         _mutant("super_in_generator", (calls, "_explain_invalid_super", _giving(None))),
         _mutant(
-            "unbound_in_comprehension", (collections, "_comprehension_scope", lambda x, _: x.fork())
+            "unbound_in_comprehension", (collections, "comprehension_scope", lambda x, _: x.fork())
         ),
         _mutant("parameter_hides_global", (resolution, "local_names", _without_parameters)),
         _mutant("dead_global", (functions, "statements_in", _giving(()))),

@@ -6,10 +6,15 @@ from . import (
     calls,
     collections,
     control_flow,
+    dicts,
     effects,
+    lists,
+    mutation,
     names,
     operators,
+    ordering,
     patterns,
+    side_effects,
 )
 
 __all__ = [
@@ -18,8 +23,13 @@ __all__ = [
     "calls",
     "collections",
     "control_flow",
+    "dicts",
     "effects",
+    "lists",
+    "mutation",
     "names",
     "operators",
+    "ordering",
     "patterns",
+    "side_effects",
 ]  # fmt: skip

@@ -12,8 +12,9 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
 from ..aliasing import find_live_alias
+from ..builders import tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
-from ..context import MethodContext, getattr_static
+from ..context import InPlaceChange, MethodContext, getattr_static
 from ..dispatch import (
     conditional_branches,
     is_mutable_set,
@@ -21,13 +22,18 @@ from ..dispatch import (
     translate_expression,
     translate_operand,
 )
+from ..places import ELEMENT, make_reference
+from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_parts
 from ..scope import LocalBinding, Scope
 from ..truthiness import result_variables
 from . import networks
+from .calls import translate_map_comprehension
 from .collections import translate_map_key
+from .dicts import translate_from_keys
+from .mutation import MUTATING, assign_to_part, translate_in_place_operator
 from .operators import SIGNS
 
-__all__ = ["declare_local"]
+__all__ = ["assign_local", "declare_local"]
 
 
 @statement(ast.Assign)
@@ -71,6 +77,9 @@ def translate_augmented_assignment(
     if (other := find_live_alias(m.node, node, scope)) is not None:
         name = ast.unparse(node.target)
         raise m.make_error(Diagnostic.SHARED_SET, node, operator=sign, name=name, other=other)
+    if m.declared.annotations.has_python_sorts:
+        if (changed := translate_in_place_operator(m, node, scope)) is not None:
+            return changed
     return _assign_to_target(m, node.target, value, scope, node)
 
 
@@ -85,7 +94,7 @@ def _assign_to_target(
     span = m.span(node)
     match target:
         case ast.Name():
-            return [_assign_local(m, target, value, scope, annotation)]
+            return assign_local(m, target, value, scope, annotation)
         case ast.Attribute(value=of, attr=name) if m.is_self(of, scope):
             _check_writable(m, name, target)
             write = m.write_field(name, _translate_field_value(m, name, value, scope), span)
@@ -93,7 +102,7 @@ def _assign_to_target(
             return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
-        ) if m.is_self(of, scope):
+        ) if m.is_self(of, scope) and not _is_python_container(m, name):
             _check_writable(m, name, field_node)
             field = m.read_field(name, field_node)
             if isinstance(field.sort, ir.SeqSort):
@@ -102,15 +111,23 @@ def _assign_to_target(
                 raise m.make_error(Diagnostic.NOT_INDEXABLE, target, type=m.show_type(field))
             key = translate_map_key(m, key_node, field.sort, scope)
             entry = translate_expression(m, value, scope, field.sort.value)
+            changed = DictSort(field.sort.key, field.sort.value)
+            m.declared.changes[id(span)] = InPlaceChange(
+                span, changed, str(field.sort), (), ELEMENT, (entry,)
+            )
             return [m.write_field(name, n.Put(field, key, entry, field.sort, span=span), span)]
         case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (
             m.is_next_state(of, scope)
         ):
             raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, target)
+        case ast.Attribute() | ast.Subscript() if (
+            changes := assign_to_part(m, target, value, scope)
+        ) is not None:
+            return changes
         case ast.Attribute(value=of, attr=name):
             raise _record_mutation_error(m, target, translate_expression(m, of, scope).sort, value)
-        case ast.Tuple(elts=elts) if all(isinstance(x, ast.Name) for x in elts):
-            return _unpack_tuple(m, target, value, scope)
+        case ast.Tuple():
+            return _unpack_tuple(m, target, value, scope, node)
         case ast.Subscript(value=of) if not isinstance(target.slice, ast.Slice):
             sort = translate_expression(m, of, scope).sort
             if isinstance(sort, ir.SeqSort):
@@ -137,6 +154,10 @@ def _record_mutation_error(
 
 
 # ------------------------------------------------------------------------------------ fields
+def _is_python_container(m: MethodContext, name: str) -> bool:
+    return name in m.declared.total_dicts or is_mutable(m.declared.fields.get(name, ir.BOOL))
+
+
 def _check_writable(m: MethodContext, name: str, node: ast.AST) -> None:
     m.check_may_write(node)
     if name not in m.declared.fields:
@@ -159,6 +180,8 @@ def _translate_field_value(m: MethodContext, name: str, value: ast.expr, scope: 
             case _:
                 found = f"`{ast.unparse(value)}`"
                 raise m.make_error(Diagnostic.EXPECTED, value, expected="Network()", found=found)
+    if name in m.declared.total_dicts and isinstance(sort, ir.MapSort):
+        return _translate_total_dict(m, name, sort, value, scope)
     _refuse_field_alias(m, value, scope, f"self.{name}")
     m.whole_values = conditional_branches(value)
     given = translate_expression(m, value, scope, sort)
@@ -167,13 +190,29 @@ def _translate_field_value(m: MethodContext, name: str, value: ast.expr, scope: 
     return given
 
 
+def _translate_total_dict(
+    m: MethodContext, name: str, sort: ir.MapSort, value: ast.expr, scope: Scope
+) -> n.Expr:
+    """Translate the value of a dict field that is stored as a map, which must have every key."""
+    match value:
+        case ast.DictComp():
+            return translate_map_comprehension(m, value, sort, scope, value)
+        case ast.Call(ast.Attribute(of, "fromkeys")) if m.resolve_object(of, scope) is dict:
+            if (result := translate_from_keys(m, value, scope, sort)).sort == sort:
+                return result
+        case _:
+            pass
+    example = f"self.{name} = {{k: ... for k in {sort.key}}}"
+    raise m.make_error(Diagnostic.PARTIAL_MAP, value, key=sort.key, example=example)
+
+
 def _record_set_kind_mismatch(
     m: MethodContext, name: str, value: ast.expr, scope: Scope, at: Span
 ) -> None:
     """Record a frozenset assigned to a Set field, or the reverse. The next state has the declared
     kind again, so it is an error only if the same step reads the field."""
     sort = m.declared.fields[name]
-    if isinstance(sort, ir.SetSort) and name not in m.declared.network_of:
+    if type(sort) is ir.SetSort and name not in m.declared.network_of:
         kinds = [f"frozenset[{sort.of}]", f"Set[{sort.of}]"]
         declared = name in m.declared.mutable_fields
         if any(_is_set_constructor(m, x, scope) != declared for x in conditional_branches(value)):
@@ -225,9 +264,10 @@ def _sort_before_widening(value: n.Expr) -> ir.Sort | None:
 
 
 # ------------------------------------------------------------------------------------ locals
-def _assign_local(
+def assign_local(
     m: MethodContext, target: ast.Name, value: ast.expr, scope: Scope, annotation: ast.expr | None
-) -> n.Stmt:
+) -> list[n.Stmt]:
+    """Translate the assignment of a local, which may become a reference to a part of a field."""
     name = target.id
     known = scope.names.variables.get(name)
     expect = known.sort if known is not None else None
@@ -236,15 +276,29 @@ def _assign_local(
         if expect is not None and declared != expect:
             raise m.type_change_error(target, name, expect, declared)
         expect = declared
-    if m.pure is None and m.result is None:
+    if m.pure is None and not m.is_value_helper:
         _refuse_field_alias(m, value, scope, name)
     expects_sequence = isinstance(value, ast.IfExp) and isinstance(
         expect, ir.SeqSort
     )  # `(0, 1)` is a sequence
-    e = translate_operand(m, value, scope, expect if expects_sequence else None)
+    is_typed = expect is not None and bool(mutable_parts(expect))
+    e = translate_operand(m, value, scope, expect if expects_sequence or is_typed else None)
+    if (
+        isinstance(e.sort, ir.SetSort)
+        and is_mutable_set(value, scope)
+        and _has_mutating_call(m, name)
+    ):
+        e = translate_operand(
+            m, value, scope, m.declared.annotations.use(MutableSetSort(e.sort.of))
+        )
+    if is_mutable(e.sort) and name not in scope.locals and _is_bound_once(m, name):
+        statements: list[n.Stmt] = []
+        if (reference := make_reference(m, name, e, scope, statements)) is not None:
+            scope.rebind(name, LocalBinding(reference))
+            return statements
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
-    if is_mutable_set(value, scope):
+    if is_mutable_set(value, scope) and not is_mutable(strip_optional(e.sort)):
         scope.names.sets.add(name)
     result = try_coerce(e, expect) if expect is not None else e
     if result is None and annotation is not None:
@@ -257,7 +311,24 @@ def _assign_local(
     var = declare_local(m, name, result.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
     _narrow_after_assignment(name, result, var.sort, scope)
-    return n.Let(var.name, result, span=m.span(target))
+    return [n.Let(var.name, result, span=m.span(target))]
+
+
+def _has_mutating_call(m: MethodContext, name: str) -> bool:
+    methods = (x for x in ast.walk(m.node) if isinstance(x, ast.Attribute) and x.attr in MUTATING)
+    return any(isinstance(x.value, ast.Name) and x.value.id == name for x in methods)
+
+
+def _is_bound_once(m: MethodContext, name: str) -> bool:
+    nodes = list(ast.walk(m.node))
+    updated = [x.target for x in nodes if isinstance(x, ast.AugAssign)]
+    names = [x for x in nodes if isinstance(x, ast.Name) and x.id == name and x not in updated]
+    others = any(
+        getattr(x, "arg", getattr(x, "name", None)) == name
+        for x in nodes
+        if isinstance(x, ast.arg | ast.MatchAs)
+    )
+    return not others and sum(not isinstance(x.ctx, ast.Load) for x in names) == 1
 
 
 def _track_alias_and_truthiness(
@@ -295,20 +366,18 @@ def declare_local(m: MethodContext, name: str, sort: ir.Sort, scope: Scope, node
 
 
 def _unpack_tuple(
-    m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope
+    m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
 ) -> list[n.Stmt]:
-    """Translate tuple unpacking, ``a, b = pair``."""
-    names = [x for x in target.elts if isinstance(x, ast.Name)]
+    """Translate tuple unpacking, ``a, self.b = pair``."""
     e = translate_expression(m, value, scope)
-    if not isinstance(e.sort, ir.TupleSort) or len(e.sort.items) != len(names):
+    name = "_".join(getattr(x, "id", "item") for x in target.elts)
+    whole = n.Var(scope.names.fresh(name), e.sort, span=m.span(value))
+    items = tuple_items(whole)
+    if items is None or len(items) != len(target.elts) or has_unknown_element_sort(e.sort):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
-    whole = n.Var(scope.names.fresh("_".join(x.id for x in names)), e.sort, span=m.span(value))
     result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
-    for i, x in enumerate(names):
-        item = n.Item(whole, i, e.sort.items[i], span=m.span(x))
-        local = declare_local(m, x.id, item.sort, scope, x)
-        m.require_immutable(local, x)
-        result.append(n.Let(local.name, item, span=m.span(x)))
+    for x, item in zip(target.elts, items, strict=True):
+        result += _assign_to_target(m, x, m.stand_in(item, x), scope, node)
     return result
 
 
@@ -317,6 +386,10 @@ def _example_annotation(sort: ir.Sort) -> str:
     match sort:
         case ir.OptionSort(of=of):
             return f"{_example_annotation(of)} | None"
+        case ListSort(of=of) | MutableSetSort(of=of):
+            return f"{str(sort).partition('[')[0]}[{_example_annotation(of)}]"
+        case DictSort(key=key, value=value):
+            return f"dict[{_example_annotation(key)}, {_example_annotation(value)}]"
         case ir.SetSort(of=of):
             return f"frozenset[{_example_annotation(of)}]"
         case ir.SeqSort(of=of):

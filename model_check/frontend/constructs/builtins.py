@@ -9,8 +9,8 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered
+from ..builders import number
 from ..coercion import (
-    COLLECTIONS,
     element_sort_of,
     is_ordered_domain,
     join_sorts,
@@ -18,8 +18,10 @@ from ..coercion import (
     unwrap_optional,
 )
 from ..context import MethodContext, is_sort_or_enum
-from ..dispatch import builtin, builtin_name, translate_expression
+from ..dispatch import builtin, builtin_name, has_length, translate_condition, translate_expression
+from ..python_sorts import ListSort, retag
 from ..scope import Scope
+from ..strictness import force_evaluation
 from .collections import (
     fold_elements,
     translate_comprehension,
@@ -27,6 +29,8 @@ from .collections import (
     translate_set_elements,
 )
 from .names import all_elements
+from .ordering import translate_extremum
+from .pair_quantifiers import translate_pair_quantifier
 
 __all__ = ["translate_as_set"]
 
@@ -45,8 +49,16 @@ def translate_all_any_sum(
 ) -> n.Expr:
     name = _called_builtin_name(m, node, scope)
     (argument,) = m.expect_arguments(node, 1, name)
-    if not isinstance(argument, ast.GeneratorExp):
+    if isinstance(argument, ast.Compare | ast.BoolOp | ast.UnaryOp):
         raise m.make_error(Diagnostic.NO_COMPREHENSION, argument, name=name)
+    if not isinstance(argument, ast.GeneratorExp):
+        x, target = (
+            ast.copy_location(ast.Name("x", c), argument) for c in (ast.Load(), ast.Store())
+        )
+        each = ast.GeneratorExp(x, [ast.comprehension(target, argument, [], 0)])
+        argument = ast.copy_location(each, argument)
+    if name != "sum" and (pairs := translate_pair_quantifier(m, FOLDS[name], argument, scope)):
+        return pairs
     return translate_comprehension(m, FOLDS[name], argument, scope, node)
 
 
@@ -55,6 +67,8 @@ def translate_min_max(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     name, span = _called_builtin_name(m, node, scope), m.span(node)
+    if any(keyword.arg == "key" for keyword in node.keywords):
+        return translate_extremum(m, name, node, scope)
     for keyword in node.keywords:
         if keyword.arg != "default":
             raise m.make_error(Diagnostic.MIN_MAX, keyword.value, name=name)
@@ -67,6 +81,8 @@ def translate_min_max(
         case [_, _, *_] if not node.keywords:
             parts = [unwrap_optional(translate_expression(m, a, scope)) for a in node.args]
             result = parts[0]
+            if isinstance(result.sort, ir.TupleSort | ir.RecordSort):
+                return translate_extremum(m, name, node, scope)
             if any(p.sort != result.sort for p in parts) or not is_ordered(result.sort):
                 raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
             for part in parts[1:]:
@@ -75,6 +91,8 @@ def translate_min_max(
         case _:
             raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     body = unwrap_optional(e.body, passed_on=True)
+    if isinstance(body.sort, ir.TupleSort | ir.RecordSort):
+        return translate_extremum(m, name, node, scope)
     if not is_ordered(body.sort):
         raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     if not node.keywords:
@@ -94,16 +112,28 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
     cls = m.resolve_class(argument, scope)
     if is_sort_or_enum(cls):
         return n.Size(all_elements(m, cls, m.span(argument)), span=m.span(node))
-    if isinstance(argument, ast.ListComp):
-        counted = ast.GeneratorExp(ast.Constant(1), argument.generators)
-        error = m.make_error(Diagnostic.LIST_DISPLAY, argument)
-        raise error.advised(f"write `sum{ast.unparse(counted)}`")
     e = unwrap_optional(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
-    if not isinstance(e.sort, COLLECTIONS):
+    if isinstance(e.sort, ir.TupleSort):
+        return force_evaluation(e, number(len(e.sort.items), m.span(node)))
+    if not has_length(e.sort):
         raise m.make_error(Diagnostic.LEN_OF, node, type=m.show_type(e))
     return n.Size(e, span=m.span(node))
+
+
+@builtin("bool", "int")
+def translate_conversion(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    name, at = _called_builtin_name(m, node, scope), m.span(node)
+    (argument,) = m.expect_arguments(node, 1, name)
+    if name == "bool":
+        return n.Not(n.Not(translate_condition(m, argument, scope), span=at), span=at)
+    e = translate_expression(m, argument, scope)
+    if e.sort == ir.BOOL:
+        return n.If(e, number(1, at), number(0, at), ir.INT, span=at)
+    return m.coerce(e, ir.INT, argument)
 
 
 @builtin("range")
@@ -155,12 +185,15 @@ def translate_as_set(
         inner = expect.of if isinstance(expect, ir.SetSort) else None
         return translate_comprehension(m, n.Op.SET, node, scope, node, inner)
     if isinstance(node, ast.Tuple | ast.List) and node.elts:
-        return translate_set_elements(m, node, node.elts, scope, expect)
+        result = translate_set_elements(m, node, node.elts, scope, expect)
+        m.require_hashable(element_sort_of(result), node)
+        return result
     e = translate_iterable(m, node, scope)
+    m.require_hashable(element_sort_of(e), node)
     if isinstance(e, n.All | n.Members):
         return replace(e, as_set=True)
     if isinstance(e.sort, ir.SetSort) and m.mutable_field_kind(e) is None:
-        return e
+        return e if type(e.sort) is ir.SetSort else retag(e, ir.SetSort(e.sort.of))
     return fold_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
 
 
@@ -180,8 +213,9 @@ def translate_tuple_call(
         domains = [(e, argument)]
     for domain, at in domains:
         if not is_ordered_domain(domain):
-            shown = str(domain.of) if isinstance(domain, n.All) else m.show_type(domain)
-            raise m.make_error(Diagnostic.TUPLE_FROM_SET, at, type=shown)
+            raise m.make_error(Diagnostic.TUPLE_FROM_SET, at, type=m.show_domain(domain))
+    if isinstance(e.sort, ListSort):
+        return n.Slice(e, None, None, ir.SeqSort(e.sort.of), span=e.span)
     if isinstance(e.sort, ir.SeqSort):
         return e
     return fold_elements(n.Op.SEQ, e, ir.SeqSort(element_sort_of(e)), scope, e.span)

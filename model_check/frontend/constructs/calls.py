@@ -5,16 +5,21 @@ from __future__ import annotations
 
 import ast
 import dataclasses
+import inspect
+from collections.abc import Iterator
 from typing import Any
 
+from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import implies, require
 from ....spec.lang.values import Bag, Map, Set, Sort, fill
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..coercion import element_sort_of, guarded_cast, int_literal
-from ..context import MethodContext, Missing, is_record_class, is_sort_or_enum
+from ..coercion import element_sort_of, guarded_cast, int_literal, strip_optional, unwrap_optional
+from ..constants import translate_python_constant
+from ..context import Callee, MethodContext, Missing, is_record_class, is_sort_or_enum
+from ..dict_encoding import map_to_pairs
 from ..dispatch import (
     BUILTINS,
     builtin_name,
@@ -27,15 +32,19 @@ from ..dispatch import (
 )
 from ..functions import resolve_super_method, translate_value_call
 from ..narrowing import narrow_if_true
+from ..python_sorts import DictSort, ListSort, MutableSetSort, NamedTupleSort, NestedSetSort, retag
 from ..scope import Scope
 from ..strictness import make_test_strict
 from .builtins import translate_as_set
-from .choices import READERS
+from .choices import READERS, replace_fields
 from .collections import translate_generators
-from .names import resolve_method
+from .dicts import copy_entries, translate_from_keys, translate_get
+from .lists import translate_sequence_search
+from .mutation import MUTATING
+from .names import resolve_method, resolve_record_member
 from .networks import deliverable_messages, resolve_network_field
 
-__all__ = ["is_super"]
+__all__ = ["is_super", "translate_map_comprehension"]
 
 
 @expression(ast.Call)
@@ -46,7 +55,7 @@ def translate_call(
         case ast.Name(id=name) if name not in scope.locals:
             return _translate_global_call(m, name, node, scope, expect)
         case ast.Attribute():
-            return _translate_method_call(m, node.func, node, scope)
+            return _translate_method_call(m, node.func, node, scope, expect)
         case ast.Subscript(value=of, slice=part) if (
             m.resolve_object(of, scope) is frozenset and not node.args and not node.keywords
         ):
@@ -66,7 +75,7 @@ def _translate_global_call(
     m: MethodContext, name: str, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate a call of a global name."""
-    value = m.lookup_global(name)
+    value = m.resolve_object(node.func, scope)
     if (known := builtin_name(value)) is not None:
         return BUILTINS[known](m, node, scope, expect)
     if value is implies:
@@ -79,6 +88,14 @@ def _translate_global_call(
     if value is super:
         problem = "it is not a value by itself"
         raise m.make_error(Diagnostic.SUPER_CALL, node, method=m.name, problem=problem)
+    wanted = expect and strip_optional(expect)
+    if (value is fill or value is Map) and isinstance(wanted, DictSort) and wanted.is_map:
+        total = ir.MapSort(wanted.key, wanted.value)
+        made = _translate_field_constructor(m, value.__name__, node, scope, total)
+        return map_to_pairs(m, made, wanted, scope)
+    if value is Set and isinstance(wanted, NestedSetSort):
+        made = _translate_field_constructor(m, "Set", node, scope, ir.SetSort(wanted.of))
+        return retag(made if isinstance(made, n.SetOf) else copy_entries(made), wanted)
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
         result = _translate_field_constructor(m, value.__name__, node, scope, expect)
         _check_assigned_to_field(m, value.__name__, node)
@@ -88,6 +105,8 @@ def _translate_global_call(
     for function, reader in READERS:
         if value is function:
             return reader(m, node, scope)
+    if is_user_function(value) and not hasattr(value, "__kind__"):
+        return translate_value_call(m, Callee(value, is_method=False), node, scope, False)
     if value is Missing:
         raise m.undefined_name_error(ast.copy_location(ast.Name(name), node.func))
     raise m.make_error(Diagnostic.FOREIGN_CALL, node, name=name)
@@ -99,12 +118,39 @@ def _translate_record_constructor(
     sort = m.declared.annotations.record_sort(cls, m.error_factory(node))
     names = [f for f, _ in sort.fields]
     pairs = [*_pair_positional_arguments(m, cls, node), *((k.arg, k.value) for k in node.keywords)]
+    pairs += _default_arguments(m, cls, sort, node, {name for name, _ in pairs})
     given = dict(pairs)
     if set(given) != set(names) or len(given) != len(pairs):
         fields = ", ".join(names) or "no fields"
         raise m.make_error(Diagnostic.RECORD_FIELDS, node, record=cls.__name__, fields=fields)
     parts = tuple(translate_expression(m, given[f], scope, s) for f, s in sort.fields)
     return n.Record(sort, parts, span=m.span(node))
+
+
+def _default_arguments(
+    m: MethodContext, cls: type[Any], sort: ir.RecordSort, node: ast.Call, given: set[str | None]
+) -> Iterator[tuple[str, ast.expr]]:
+    """Yield the default value of each field that is not given, if it is a constant or empty."""
+    missing = [f for f in dataclasses.fields(cls) if f.name not in given]
+    for f in missing:
+        at, its, made = m.span(node), sort.field(f.name), f.default_factory
+        default = inspect.signature(cls).parameters[f.name].default
+        value = translate_python_constant(
+            m, made() if made in (int, bool, tuple, frozenset) else default, at
+        )
+        kind = next(
+            (
+                x
+                for c, x in ((list, ListSort), (set, MutableSetSort), (dict, DictSort))
+                if made is c
+            ),
+            None,
+        )
+        if its is not None and kind is type(empty := strip_optional(its)):
+            is_map = isinstance(empty, DictSort) and empty.is_map
+            value = None if is_map else (n.Seq if made is list else n.SetOf)((), empty, span=at)
+        if value is not None:
+            yield f.name, m.stand_in(value, node)
 
 
 def _pair_positional_arguments(
@@ -139,18 +185,18 @@ def _explain_invalid_super(node: ast.Call, scope: Scope) -> str | None:
 
 
 def _translate_method_call(
-    m: MethodContext, func: ast.Attribute, node: ast.Call, scope: Scope
+    m: MethodContext, func: ast.Attribute, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate a call of an attribute: ``self.helper(...)``, ``Term.first()``,
     ``module.Record(...)`` or ``self.f.of(...)``."""
     of, name = func.value, func.attr
     if is_super(m, of, scope):
         target = resolve_super_method(m, name, m.span(node))
-        return translate_value_call(m, target, node, scope, m.reads_after)
+        return translate_value_call(m, Callee(target), node, scope, m.reads_after)
     if m.is_self(of, scope) or m.is_next_state(of, scope):
         target = resolve_method(m, name, func)
         return translate_value_call(
-            m, target, node, scope, m.is_next_state(of, scope) or m.reads_after
+            m, Callee(target), node, scope, m.is_next_state(of, scope) or m.reads_after
         )
     cls = m.resolve_class(of, scope)
     if cls is not None and issubclass(cls, Sort) and name == "first":
@@ -162,11 +208,18 @@ def _translate_method_call(
     named = m.resolve_class(func, scope)
     if is_record_class(named):
         return _translate_record_constructor(m, named, node, scope)
+    if cls is dict and name == "fromkeys":
+        return translate_from_keys(m, node, scope, expect)
+    function = m.resolve_object(func, scope)
+    if function is dataclasses.replace or is_user_function(function):
+        return _translate_global_call(m, ast.unparse(func), node, scope, expect)
     if cls is not None or named is not None:
         raise m.make_error(Diagnostic.FOREIGN_CALL, node, name=ast.unparse(func))
     network = resolve_network_field(m, of, scope)
     if network is None:
-        return _translate_collection_query(m, translate_expression(m, of, scope), name, node, scope)
+        return _translate_query(
+            m, unwrap_optional(translate_expression(m, of, scope)), func, node, scope
+        )
     shown = m.show_network_type(network[0])
     if name != "of":
         raise m.unknown_operation_error(shown, name, node)
@@ -174,17 +227,41 @@ def _translate_method_call(
     return _translate_class_filter(m, messages, shown, node, scope)
 
 
-def _translate_collection_query(
-    m: MethodContext, of: n.Expr, name: str, node: ast.Call, scope: Scope
+def _translate_query(
+    m: MethodContext, of: n.Expr, func: ast.Attribute, node: ast.Call, scope: Scope
 ) -> n.Expr:
-    """Translate a call of a read-only method of a collection."""
+    """Translate a call of a method that changes nothing, of a record or a collection."""
+    name = func.attr
     match of.sort, name:
+        case _ if inspect.isfunction(method := resolve_record_member(m, of.sort, name)):
+            callee = Callee(method, False, of.sort)
+            return translate_value_call(m, callee, node, scope, False, func.value)
+        case NamedTupleSort(), "_replace" if not node.args:
+            return replace_fields(m, of, node, scope)
         case _ if ir.records_of(of.sort):
             raise m.unknown_operation_error(m.show_type(of), name, node).advised(
-                "the methods of a record cannot be called; write a helper of the protocol, "
-                f"`def {name}(self, x: {m.show_type(of)})`, and call `self.{name}(...)`"
+                f"define `{name}` as an ordinary method of the record; of a union, test the class "
+                "first with `isinstance` or `match`"
             )
-        case ((ir.SetSort() | ir.BagSort()), "of") if m.mutable_field_kind(of) is not None:
+        case DictSort(is_map=False), "get":
+            return translate_get(m, of, node, scope)
+        case DictSort(is_map=False) | MutableSetSort(), "copy" if not (node.args or node.keywords):
+            return copy_entries(of)
+        case ListSort(), "copy" if not (node.args or node.keywords):
+            return n.Slice(of, None, None, of.sort, span=m.span(node))
+        case ir.SeqSort(), "count" | "index":
+            return translate_sequence_search(m, of, name, node, scope)
+        case DictSort() | ir.MapSort(), "keys" | "values" | "items":
+            advice = f"iterate over it, or write `list({ast.unparse(node)})`"
+            raise m.unsupported_error(node, f"`.{name}()` as a value", advice)
+        case ListSort() | MutableSetSort() | DictSort(is_map=False), _ if name in MUTATING and not (
+            name == "pop" and isinstance(of.sort, MutableSetSort)
+        ):
+            example = f"x = {ast.unparse(node)}` first, as a statement, and then use `x"
+            raise m.make_error(Diagnostic.METHOD_ON_NON_FIELD, node, method=name, example=example)
+        case ((ir.SetSort() | ir.BagSort()), "of") if m.mutable_field_kind(of) or isinstance(
+            of.sort, NestedSetSort
+        ):
             return _translate_class_filter(m, of, m.show_type(of), node, scope)
         case ir.BagSort(of=element), "count":
             (argument,) = m.expect_arguments(node, 1, "count")
@@ -228,7 +305,7 @@ def _translate_field_constructor(
             _check_fill_keys(m, keys, expect, scope)
             return n.Fill(translate_expression(m, value, scope, expect.value), expect, span=span)
         case "Map", [ast.DictComp() as comprehension], ir.MapSort():
-            return _translate_map_comprehension(m, comprehension, expect, scope, node)
+            return translate_map_comprehension(m, comprehension, expect, scope, node)
         case "Map", [ast.Dict() as written], _:
             raise m.make_error(Diagnostic.DICT_DISPLAY, written)
         case ("Set", [], ir.SetSort() as sort) | ("Bag", [], ir.BagSort() as sort):
@@ -263,7 +340,7 @@ def _check_fill_keys(m: MethodContext, keys: ast.expr, sort: ir.MapSort, scope: 
         raise m.key_type_error(keys, sort.key, shown)
 
 
-def _translate_map_comprehension(
+def translate_map_comprehension(
     m: MethodContext, comp: ast.DictComp, sort: ir.MapSort, scope: Scope, node: ast.AST
 ) -> n.Expr:
     result, inner = translate_generators(m, comp.generators, scope)

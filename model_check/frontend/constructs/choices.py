@@ -18,11 +18,12 @@ from ...ir import walk
 from ..coercion import unwrap_optional
 from ..context import MethodContext
 from ..dispatch import translate_expression
+from ..python_sorts import NamedTupleSort
 from ..scope import Scope
 from .builtins import translate_as_set
 from .collections import require_element_sort
 
-__all__ = ["READERS"]
+__all__ = ["READERS", "replace_fields"]
 
 
 def _translate_set_argument(
@@ -149,10 +150,16 @@ def translate_replace(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
         if len(node.args) == 1
         else None
     )
-    if old is None or not isinstance(old.sort, ir.RecordSort):
+    if old is None or not isinstance(old.sort, ir.RecordSort) or type(old.sort) is NamedTupleSort:
         advice = "give it one record whose class is known, as in `replace(vote, ballot=b)`"
         raise m.unsupported_error(node, "this call of replace()", advice)
+    return replace_fields(m, old, node, scope)
+
+
+def replace_fields(m: MethodContext, old: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
+    """Build a copy of a record, with the fields that the keywords of a call give."""
     sort, at = old.sort, m.span(node)
+    assert isinstance(sort, ir.RecordSort)
     name = n.Var(scope.names.fresh("old"), sort, span=at)
     parts: dict[str, n.Expr] = {f: n.Attr(name, f, of, span=at) for f, of in sort.fields}
     for given in node.keywords:

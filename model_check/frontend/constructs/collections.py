@@ -7,20 +7,26 @@ from collections.abc import Iterator
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
+from ....spec.lang.instrumentation import negative_literal
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
+from ..builders import fresh_variable, make_tuple, number, over, tuple_items
 from ..coercion import (
-    COLLECTIONS,
     element_sort_of,
     has_unknown_element_sort,
+    is_ordered_domain,
     join_sorts,
     show_sort,
     try_coerce,
     unwrap_optional,
 )
-from ..context import MethodContext, is_sort_or_enum
+from ..context import MethodContext, Missing, is_sort_or_enum
+from ..dict_encoding import look_up, map_to_pairs, viewed_map
 from ..dispatch import (
+    ITERATORS,
+    Iteration,
+    Keep,
     builtin_name,
     expression,
     translate_condition,
@@ -28,19 +34,30 @@ from ..dispatch import (
     translate_immutable_value,
 )
 from ..narrowing import narrow_if_true
+from ..places import make_reference, pin_value
+from ..python_sorts import DictSort, ListSort, UnorderedListSort, retag
 from ..scope import LocalBinding, Scope
 from .names import all_elements
 from .networks import deliverable_messages, resolve_network_field
 
 __all__ = [
     "bind_loop_target",
+    "bind_pattern",
+    "collect_elements",
+    "comprehension_scope",
     "fold_elements",
+    "iterate_elements",
     "require_element_sort",
     "translate_comprehension",
+    "translate_elements",
+    "translate_filters",
     "translate_generators",
+    "translate_index",
     "translate_iterable",
+    "translate_iteration",
     "translate_map_key",
     "translate_set_elements",
+    "translate_slice_bounds",
 ]
 
 
@@ -74,6 +91,8 @@ def _translate_starred_tuple(
             part = translate_expression(m, x.value, scope)
             if not isinstance(part.sort, ir.SeqSort):
                 raise m.make_error(Diagnostic.TUPLE_FROM_SET, x, type=part.sort)
+            if isinstance(part.sort, ListSort):
+                part = n.Slice(part, None, None, ir.SeqSort(part.sort.of), span=part.span)
         else:
             item = translate_immutable_value(m, x, scope, inner)
             part = n.Seq((item,), ir.SeqSort(item.sort), span=m.span(x))
@@ -92,7 +111,9 @@ def _translate_starred_tuple(
 def translate_set_literal(
     m: MethodContext, node: ast.Set, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    return translate_set_elements(m, node, node.elts, scope, expect)
+    result = translate_set_elements(m, node, node.elts, scope, expect)
+    m.require_hashable(element_sort_of(result), node)
+    return result
 
 
 def translate_set_elements(
@@ -123,31 +144,18 @@ def translate_subscript(
     span = m.span(node)
     of = unwrap_optional(translate_expression(m, node.value, scope))
     match of.sort, node.slice:
-        case ir.SeqSort(), ast.Slice(lower=lower, upper=upper, step=step):
-            if step is not None:
-                raise m.make_error(Diagnostic.SLICE, node)
-            return n.Slice(
-                of,
-                _translate_slice_bound(m, lower, scope),
-                _translate_slice_bound(m, upper, scope),
-                of.sort,
-                span=span,
-            )
+        case ir.SeqSort(), ast.Slice():
+            return n.Slice(of, *translate_slice_bounds(m, of, node, scope), of.sort, span=span)
         case sort, ast.Slice():
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=sort)
-        case ((ir.MapSort() as sort), key):
-            return n.Get(of, translate_map_key(m, key, sort, scope), sort.value, span=span)
+        case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
+            return look_up(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
-            return n.At(
-                of,
-                _refuse_negative_index(m, translate_expression(m, index, scope, ir.INT), index),
-                sort,
-                span=span,
-            )
-        case ir.TupleSort(items=items), ast.Constant(value=int(i)) if (
-            0 <= i < len(items) and type(i) is int
-        ):
-            return n.Item(of, i, items[i], span=span)
+            return n.At(of, translate_index(m, of, index, scope), sort, span=span)
+        case _, index if (i := _literal_position(index, len(tuple_items(of) or ()))) is not None:
+            if isinstance(of.sort, ir.TupleSort):
+                return n.Item(of, i, of.sort.items[i], span=span)
+            return (tuple_items(of) or ())[i]
         case ir.TupleSort(items=items), part:
             text, last = ast.unparse(part), len(items) - 1
             raise m.make_error(Diagnostic.TUPLE_INDEX, part, type=of.sort, index=text, last=last)
@@ -155,7 +163,9 @@ def translate_subscript(
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=m.show_type(of))
 
 
-def translate_map_key(m: MethodContext, node: ast.expr, sort: ir.MapSort, scope: Scope) -> n.Expr:
+def translate_map_key(
+    m: MethodContext, node: ast.expr, sort: ir.MapSort | DictSort, scope: Scope
+) -> n.Expr:
     """Translate the key of a map lookup."""
     key = translate_expression(m, node, scope)
     result = try_coerce(key, sort.key)
@@ -164,9 +174,46 @@ def translate_map_key(m: MethodContext, node: ast.expr, sort: ir.MapSort, scope:
     return result
 
 
-def _translate_slice_bound(m: MethodContext, node: ast.expr | None, scope: Scope) -> n.Expr | None:
+def _literal_position(index: ast.expr, length: int) -> int | None:
+    """Return the position that a number selects among so many items, or None."""
+    if (back := negative_literal(index)) is not None:
+        return length - back if back <= length else None
+    is_number = isinstance(index, ast.Constant) and type(index.value) is int
+    i: int = getattr(index, "value", 0) if is_number else length
+    return i if i < length else None
+
+
+def translate_index(m: MethodContext, of: n.Expr, node: ast.expr, scope: Scope) -> n.Expr:
+    """Translate an index into a sequence. Only a negative number counts from the end."""
+    if (back := negative_literal(node)) is not None:
+        at = m.span(node)
+        return n.Sub(n.Size(of, span=at), number(back, at), span=at)
+    return _refuse_negative_index(m, translate_expression(m, node, scope, ir.INT), node)
+
+
+def translate_slice_bounds(
+    m: MethodContext, of: n.Expr, node: ast.Subscript, scope: Scope
+) -> tuple[n.Expr | None, n.Expr | None]:
+    """Translate the bounds of a slice of a sequence."""
+    cut = node.slice
+    assert isinstance(cut, ast.Slice)
+    if cut.step is not None:
+        reverses = cut.lower is cut.upper is None and negative_literal(cut.step) == 1
+        advice = f"write `tuple(reversed({ast.unparse(node.value)}))`" if reverses else None
+        raise m.make_error(Diagnostic.SLICE, node).advised(advice)
+    return _translate_slice_bound(m, of, cut.lower, scope), _translate_slice_bound(
+        m, of, cut.upper, scope
+    )
+
+
+def _translate_slice_bound(
+    m: MethodContext, of: n.Expr, node: ast.expr | None, scope: Scope
+) -> n.Expr | None:
     if node is None:
         return None
+    if negative_literal(node):
+        at = m.span(node)
+        return n.Max(translate_index(m, of, node, scope), number(0, at), ir.INT, span=at)
     e = translate_expression(m, node, scope)
     if isinstance(e.sort, ir.OptionSort):  # Python would take None as no bound at all
         raise m.make_error(Diagnostic.EXPECTED, node, expected=ir.INT, found=e.sort)
@@ -181,30 +228,126 @@ def _refuse_negative_index(m: MethodContext, e: n.Expr, node: ast.AST) -> n.Expr
 
 # ----------------------------------------------------------------------------- comprehensions
 def translate_iterable(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
-    """Translate the iterable of a generator, a ``for`` loop or an ``in`` test to a collection."""
+    """Translate an iterable to a collection of its elements; a set, if it has no order."""
+    return collect_elements(translate_iteration(m, node, scope), scope)
+
+
+def collect_elements(found: Iteration, scope: Scope) -> n.Expr:
+    """Build the sequence of the elements of an iteration, or their set if it has no order."""
+    domain, at = found.domain, found.domain.span
+    if found.element(x := n.Var("x", found.sort)) is x:
+        is_list = isinstance(domain.sort, UnorderedListSort)
+        return retag(domain, ir.SetSort(found.sort)) if is_list else domain
+    x = fresh_variable(scope, "x", found.sort, at)
+    value, each = found.element(x), (over(x, domain),)
+    if is_ordered_domain(domain):
+        return n.Fold(n.Op.SEQ, value, each, ir.SeqSort(value.sort), span=at)
+    return n.Fold(n.Op.SET, value, each, ir.SetSort(value.sort), span=at)
+
+
+def translate_iteration(
+    m: MethodContext, node: ast.expr, scope: Scope, keep: Keep = lambda e: e
+) -> Iteration:
+    """Translate the iterable of a generator, a ``for`` loop or an ``in`` test."""
     span = m.span(node)
     match node:
         case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range(m, func, scope):
             bounds = [translate_expression(m, a, scope, ir.INT) for a in node.args]
             low = bounds[0] if len(bounds) == 2 else n.Literal(0, ir.INT, span=span)
-            return n.Range(low, bounds[-1], ir.SeqSort(ir.INT), span=span)
+            return Iteration(n.Range(low, bounds[-1], ir.SeqSort(ir.INT), span=span), ir.INT)
+        case ast.Call(func=func) if translate := ITERATORS.get(id(m.resolve_object(func, scope))):
+            return translate(m, node, scope, keep)
+        case ast.Call(ast.Attribute(of, "keys" | "values" | "items" as part), [], []) if (
+            not m.is_self(of, scope)
+            and not m.is_next_state(of, scope)
+            and m.resolve_object(node.func, scope) is Missing
+        ):
+            entries = unwrap_optional(translate_expression(m, of, scope))
+            if isinstance(entries.sort, DictSort | ir.MapSort):
+                return _iterate_over_entries(m, entries, part, node, scope)
         case ast.Tuple(elts=[_, _, *_]) if not any(isinstance(x, ast.Starred) for x in node.elts):
             items = translate_set_elements(m, node, node.elts, scope)
-            return n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span)
+            return _each_of(n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span))
         case _:
             pass
     network = resolve_network_field(m, node, scope)
     if network is not None:
-        return deliverable_messages(m, network[0], node, after=network[1])
+        return _each_of(deliverable_messages(m, network[0], node, after=network[1]))
     cls = m.resolve_class(node, scope)
     if is_sort_or_enum(cls):
-        return all_elements(m, cls, span)
+        return _each_of(all_elements(m, cls, span))
     e = unwrap_optional(translate_expression(m, node, scope))
-    if isinstance(e.sort, ir.SubsetSort):
-        return n.Members(e, ir.SetSort(e.sort.of), span=span)
-    if isinstance(e.sort, COLLECTIONS):
-        return e
-    raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=m.show_type(e))
+    match e.sort:
+        case ir.SubsetSort(of=element):
+            return _each_of(n.Members(e, ir.SetSort(element), span=span))
+        case ir.SetSort() | ir.BagSort() | ir.SeqSort():
+            return _each_of(e)
+        case ir.TupleSort(items=[first, *rest]) if all(x == first for x in rest):
+            return _each_of(m.coerce(e, ir.SeqSort(first), node))
+        case DictSort(is_map=False):
+            return _iterate_over_entries(m, e, "keys", node, scope)
+        case UnorderedListSort(of=element, row=row) if row != element:
+            return Iteration(e, row, lambda x: (tuple_items(x) or ())[-1])
+        case UnorderedListSort(row=row):
+            return Iteration(e, row)
+        case _:
+            raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=m.show_type(e))
+
+
+def _each_of(collection: n.Expr) -> Iteration:
+    return Iteration(collection, element_sort_of(collection))
+
+
+def _iterate_over_entries(
+    m: MethodContext, entries: n.Expr, part: str, node: ast.expr, scope: Scope
+) -> Iteration:
+    """Iterate over the keys, values or items of a dict or map. A state does not keep the order in
+    which the keys were inserted, so they have none."""
+    sort, at, total = entries.sort, m.span(node), viewed_map(m.declared, entries)
+    assert isinstance(sort, DictSort | ir.MapSort)
+    if has_unknown_element_sort(sort):
+        raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=sort)
+    is_dict = isinstance(sort, DictSort) and not sort.is_map
+    keys_of = entries if is_dict and part == "keys" else None
+
+    def select(key: n.Expr, value: n.Expr) -> n.Expr:
+        return key if part == "keys" else value if part == "values" else make_tuple(key, value)
+
+    if total is not None and not isinstance(sort.key, ir.TupleSort):
+        keys = n.All(sort.key, ir.SetSort(sort.key), as_set=True, span=at)
+        return Iteration(
+            keys, sort.key, lambda k: select(k, n.Get(total, k, sort.value, span=at)), keys_of
+        )
+    pairs = DictSort(sort.key, sort.value)
+    if isinstance(sort, ir.MapSort):
+        entries = map_to_pairs(m, entries, pairs, scope)
+    return Iteration(entries, pairs.pair, lambda x: select(*tuple_items(x) or ()), keys_of)
+
+
+def iterate_elements(
+    m: MethodContext, node: ast.expr, scope: Scope
+) -> tuple[tuple[n.Generator, ...], n.Expr]:
+    """Translate an iterable to a generator, and its element."""
+    found = translate_iteration(m, node, scope)
+    x = fresh_variable(scope, "x", _require_known_sort(m, found, node), m.span(node))
+    return (over(x, found.domain),), found.element(x)
+
+
+def translate_elements(
+    m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None = None
+) -> tuple[tuple[n.Generator, ...], n.Expr]:
+    """Translate a comprehension or an iterable to generators, and the element of sort ``inner``."""
+    if isinstance(node, ast.GeneratorExp | ast.ListComp):
+        generators, scope = translate_generators(m, node.generators, scope)
+        return generators, translate_immutable_value(m, node.elt, scope, inner)
+    generators, value = iterate_elements(m, node, scope)
+    return generators, value if inner is None else m.coerce(value, inner, node)
+
+
+def _require_known_sort(m: MethodContext, found: Iteration, node: ast.AST) -> ir.Sort:
+    if has_unknown_element_sort(found.sort):
+        raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=found.domain.sort)
+    return found.sort
 
 
 def _is_range(m: MethodContext, func: ast.expr, scope: Scope) -> bool:
@@ -258,7 +401,7 @@ def translate_comprehension(
     e = translate_immutable_value(m, body, scope, inner)
     sort = e.sort
     if op is n.Op.SET:
-        sort = ir.SetSort(inner or e.sort)
+        sort = ir.SetSort(m.require_hashable(inner or e.sort, body))
     elif op is n.Op.SEQ:
         sort = ir.SeqSort(e.sort)
     return n.Fold(op, e, result, sort, span=span)
@@ -272,17 +415,12 @@ def translate_generators(
     for i, g in enumerate(written):
         if g.is_async:
             raise m.make_error(Diagnostic.COMPREHENSION_TARGET, g.target)
-        domain = translate_iterable(m, g.iter, scope)
+        found = translate_iteration(m, g.iter, scope)
         if i == 0:  # from here on the comprehension's variables shadow outer names, even if unbound
-            scope = _comprehension_scope(
-                scope, [x for h in written for x in _target_names(h.target)]
-            )
-        element = require_element_sort(m, domain, g.iter)
-        name, scope = bind_loop_target(m, g.target, element, scope, Diagnostic.COMPREHENSION_TARGET)
-        where = []
-        for test in g.ifs:
-            where.append(translate_condition(m, test, scope))
-            scope = scope.with_narrowed(narrow_if_true(m, test, scope))
+            scope = comprehension_scope(scope, written)
+        domain, element = found.domain, _require_known_sort(m, found, g.iter)
+        name, scope = bind_loop_target(m, g.target, found, scope, Diagnostic.COMPREHENSION_TARGET)
+        where, scope = translate_filters(m, g.ifs, scope)
         condition = where[0] if len(where) == 1 else None
         if len(where) > 1:
             condition = n.And(tuple(where), span=m.span(g.ifs[0]))
@@ -290,9 +428,20 @@ def translate_generators(
     return tuple(result), scope
 
 
-def _comprehension_scope(outer: Scope, names: list[str]) -> Scope:
+def translate_filters(
+    m: MethodContext, tests: list[ast.expr], scope: Scope
+) -> tuple[list[n.Expr], Scope]:
+    """Translate the ``if`` clauses of a generator, and return them with the scope after them."""
+    result = []
+    for test in tests:
+        result.append(translate_condition(m, test, scope))
+        scope = scope.with_narrowed(narrow_if_true(m, test, scope))
+    return result, scope
+
+
+def comprehension_scope(outer: Scope, written: list[ast.comprehension]) -> Scope:
     """Return a comprehension's scope, in which its still unbound variables shadow globals."""
-    scope = outer.fork()
+    scope, names = outer.fork(), [x for g in written for x in _target_names(g.target)]
     scope.comprehension = True
     for name in names:
         scope.rebind(name, LocalBinding(n.Literal(False, ir.BOOL)))
@@ -301,22 +450,40 @@ def _comprehension_scope(outer: Scope, names: list[str]) -> Scope:
 
 
 def bind_loop_target(
-    m: MethodContext, node: ast.expr, sort: ir.Sort, scope: Scope, diagnostic: Diagnostic
+    m: MethodContext,
+    node: ast.expr,
+    found: Iteration,
+    scope: Scope,
+    diagnostic: Diagnostic,
+    statements: list[n.Stmt] | None = None,
 ) -> tuple[str, Scope]:
-    """Bind a loop variable, or the names into which a tuple is unpacked."""
+    """Bind a loop variable to each element. Return the name of the IR variable, and the scope."""
+    name = scope.names.fresh("_".join(_target_names(node)) or "x")
+    element = found.element(n.Var(name, _require_known_sort(m, found, node), span=m.span(node)))
+    return name, bind_pattern(m, node, element, scope, diagnostic, statements)
+
+
+def bind_pattern(
+    m: MethodContext,
+    node: ast.expr,
+    e: n.Expr,
+    scope: Scope,
+    diagnostic: Diagnostic,
+    statements: list[n.Stmt] | None = None,
+) -> Scope:
+    """Bind a name, or a tuple of them, to a value. A loop passes the ``statements`` with which each
+    iteration begins, because its body may change what the value is read from."""
     if isinstance(node, ast.Name):
-        name = scope.names.fresh(node.id)
-        return name, scope.bind(node.id, n.Var(name, sort, span=m.span(node)))
-    names = [x for x in getattr(node, "elts", ()) if isinstance(x, ast.Name)]
-    if not isinstance(sort, ir.TupleSort) or not isinstance(node, ast.Tuple):
+        if statements is not None:
+            reference = make_reference(m, node.id, e, scope, statements)
+            e = reference or pin_value(m, e, scope, statements)
+        return scope.bind(node.id, e)
+    items = tuple_items(e)
+    if not isinstance(node, ast.Tuple) or items is None or len(items) != len(node.elts):
         raise m.make_error(diagnostic, node)
-    if not len(names) == len(node.elts) == len(sort.items):
-        raise m.make_error(diagnostic, node)
-    name = scope.names.fresh("_".join(x.id for x in names))
-    whole = n.Var(name, sort, span=m.span(node))
-    for i, x in enumerate(names):
-        scope = scope.bind(x.id, n.Item(whole, i, sort.items[i], span=m.span(x)))
-    return name, scope
+    for target, item in zip(node.elts, items, strict=True):
+        scope = bind_pattern(m, target, item, scope, diagnostic, statements)
+    return scope
 
 
 def _target_names(target: ast.expr) -> Iterator[str]:

@@ -1,21 +1,25 @@
-"""Translate control flow (``if``, ``for``, ``return``) and merge the scopes of branches."""
+"""Translate control flow (``if``, loops, jumps) and merge the scopes of branches."""
 
 from __future__ import annotations
 
 import ast
 import linecache
 from collections.abc import Iterable
+from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector
+from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..aliasing import record_set_locals
+from ..builders import assertion, number
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
 from ..dispatch import (
-    describe_node,
+    Iteration,
     keyword_node,
     statement,
     translate_block,
@@ -23,10 +27,12 @@ from ..dispatch import (
     translate_expression,
     translate_operand,
 )
+from ..jumps import Break, Continue, loop_to_search, loop_with_flags, replace_jumps
 from ..loop_dependence import find_order_dependence
 from ..narrowing import narrow_by_test
+from ..places import pin_value
 from ..scope import Scope
-from .collections import bind_loop_target, require_element_sort, translate_iterable
+from .collections import bind_loop_target, translate_iteration
 
 __all__ = ["merge_branch_scopes"]
 
@@ -36,14 +42,9 @@ def translate_pass(m: MethodContext, node: ast.Pass, scope: Scope) -> list[n.Stm
     return []
 
 
-@statement(ast.While)
-def refuse_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.Stmt]:
-    raise m.make_error(Diagnostic.WHILE, keyword_node(node, "while"))
-
-
 @statement(ast.Break, ast.Continue)
-def refuse_break_or_continue(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
-    raise m.make_error(Diagnostic.LOOP_JUMP, node, word=describe_node(node))
+def translate_jump(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
+    return [(Break if isinstance(node, ast.Break) else Continue)(None, span=m.span(node))]
 
 
 @statement(ast.If)
@@ -109,25 +110,80 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
         if isinstance(x, ast.Name) and x.id in (m.self_name, m.after_name):
             if isinstance(x.ctx, ast.Store):
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
-    for inner in ast.walk(node):
-        if isinstance(inner, ast.Return):
-            raise m.make_error(Diagnostic.RETURN_IN_LOOP, inner)
-    domain = translate_iterable(m, node.iter, scope)
-    element = require_element_sort(m, domain, node.iter)
-    outer = [x.expr for x in scope.locals.values() if x.variable]
-    kept = {e.name for e in outer if isinstance(e, n.Var)}
-    changed = {*_assigned_names(node.body), *_assigned_fields(m, node.body, scope)}
+    before: list[n.Stmt] = []
+    found = translate_iteration(m, node.iter, scope, lambda e: pin_value(m, e, scope, before))
     gaps = m.skipped_statements
-    record_set_locals(node, scope)
-    scope.maybe_unassigned |= _names_captured_under_guard(node.body) & scope.locals.keys()
-    name, body, inner_scope = _translate_loop_body(m, node, element, changed, scope)
-    if not is_ordered_domain(domain) and m.skipped_statements == gaps:
-        reason = find_order_dependence(name, body, kept, m.declared.functions.__getitem__)
+    kept = _defined_locals(m, scope)
+    loop = _translate_loop(m, node, node.target, node.body, found, scope)
+    jumps = [x for x in statements_in(loop.body) if isinstance(x, n.Return)]
+    exits = [x for x in jumps if not isinstance(x, Continue)]
+    if m.skipped_statements > gaps:
+        return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: ()))]
+    if exits:
+        changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
+        fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
+        if (search := loop_to_search(loop, fixed, scope)) is not None:
+            return [*before, search]
+        if not is_ordered_domain(found.domain):
+            shown = ast.unparse(node.iter)
+            if isinstance(exits[0], Break):
+                raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
+            raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
+        return [*before, *loop_with_flags(loop, m.result, scope)[0]]
+    loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
+    if not is_ordered_domain(found.domain):
+        reason = find_order_dependence(loop.name, loop.body, kept, m.declared.functions.__getitem__)
         if reason is not None:
             shown = ast.unparse(node.iter)
             raise m.make_error(
                 Diagnostic.LOOP_ORDER, keyword_node(node, "for"), reason=reason, domain=shown
             )
+    return [*before, loop]
+
+
+def _defined_locals(m: MethodContext, scope: Scope) -> set[str]:
+    variables = (x.expr for x in scope.locals.values() if x.variable)
+    return {e.name for e in variables if isinstance(e, n.Var)} | m.borrowed
+
+
+@statement(ast.While)
+def translate_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.Stmt]:
+    """Translate ``while`` to a bounded loop. It is a run-time error if that is not long enough."""
+    if node.orelse:
+        raise m.make_error(Diagnostic.WHILE, _locate_loop_else(m, node))
+    at = m.span(node.test)
+    rounds = n.Range(number(0, at), number(MAX_ITERATIONS, at), ir.SeqSort(ir.INT), span=at)
+    endless = isinstance(node.test, ast.Constant) and node.test.value is True
+    leave = ast.copy_location(ast.Break(), node.test)
+    body = (
+        node.body if endless else [ast.copy_location(ast.If(node.test, node.body, [leave]), node)]
+    )
+    counter = ast.copy_location(ast.Name("the iteration", ast.Store()), node.test)
+    loop = _translate_loop(m, node, counter, [*body], Iteration(rounds, ir.INT), scope)
+    statements, running = loop_with_flags(loop, m.result, scope)
+    result = [*statements, assertion(scope, n.Not(running, span=at), at)]
+    if m.result is not None and not any(isinstance(x, Break) for x in statements_in(loop.body)):
+        nothing = n.Seq((), ir.SeqSort(m.result), span=at)  # the assertion has failed before
+        result.append(n.Return(n.At(nothing, number(0, at), m.result, span=at), span=at))
+    return result
+
+
+def _translate_loop(
+    m: MethodContext,
+    node: ast.For | ast.While,
+    target: ast.expr,
+    body: list[ast.stmt],
+    found: Iteration,
+    scope: Scope,
+) -> n.Loop:
+    """Translate a loop whose body may still have jumps, and update the scope for what follows."""
+    changed = {*_assigned_names(body), *_assigned_fields(m, body, scope)}
+    record_set_locals(node, scope)
+    scope.maybe_unassigned |= _names_captured_under_guard(body) & scope.locals.keys()
+    jumps = any(isinstance(x, ast.Break | ast.Continue) for s in body for x in ast.walk(s))
+    for path in changed if jumps else ():  # an iteration may end anywhere
+        scope.forget_narrowing(path)
+    name, statements, inner_scope = _translate_loop_body(m, target, body, found, changed, scope)
     for known, local in inner_scope.locals.items():
         if known not in scope.locals and local.variable:
             scope.locals[known] = local
@@ -135,11 +191,17 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     for path in changed:
         if scope.narrowings_under(path) != inner_scope.narrowings_under(path):
             scope.forget_narrowing(path)
-    return [n.Loop(name, element, domain, body, span=m.span(node.iter))]
+    at = m.span(node.iter if isinstance(node, ast.For) else node.test)
+    return n.Loop(name, found.sort, found.domain, statements, span=at)
 
 
 def _translate_loop_body(
-    m: MethodContext, node: ast.For, element: ir.Sort, changed: set[str], scope: Scope
+    m: MethodContext,
+    target: ast.expr,
+    body: list[ast.stmt],
+    found: Iteration,
+    changed: set[str],
+    scope: Scope,
 ) -> tuple[str, tuple[n.Stmt, ...], Scope]:
     """Translate a loop body. Return the loop variable's name, the body and its final scope.
 
@@ -148,10 +210,11 @@ def _translate_loop_body(
     """
 
     def translate_body(known: bool) -> tuple[str, tuple[n.Stmt, ...], Scope]:
-        name, inner = bind_loop_target(m, node.target, element, scope, Diagnostic.LOOP_TARGET)
+        first: list[n.Stmt] = []
+        name, inner = bind_loop_target(m, target, found, scope, Diagnostic.LOOP_TARGET, first)
         for path in () if known else changed:
             inner.forget_narrowing(path)
-        return name, translate_block(m, node.body, inner), inner
+        return name, (*first, *translate_block(m, body, inner)), inner
 
     about = {x: sort for path in changed for x, sort in scope.narrowings_under(path).items()}
     if not about:
@@ -191,16 +254,16 @@ def _assigned_fields(m: MethodContext, body: list[ast.stmt], scope: Scope) -> se
         match node:
             case ast.Attribute(value=of, attr=name, ctx=ast.Store()) if m.is_self(of, scope):
                 found.add(f"{m.self_name}.{name}")
-            case ast.Expr(value=ast.Call(func=ast.Attribute(value=of))) if m.is_self(
-                of, scope
-            ) or isinstance(of, ast.Call):
+            case ast.Call(func=ast.Attribute(value=of)) if m.is_self(of, scope) or isinstance(
+                of, ast.Call
+            ):
                 found |= {f"{m.self_name}.{f}" for f in m.declared.fields}
             case _:
                 pass
     return found
 
 
-def _locate_loop_else(m: MethodContext, node: ast.For) -> ast.AST:
+def _locate_loop_else(m: MethodContext, node: ast.For | ast.While) -> ast.AST:
     """Return a node that locates the ``else`` keyword of a loop, which ``ast`` does not record."""
     for line in range(node.orelse[0].lineno, node.body[-1].lineno, -1):
         text = linecache.getline(m.file, line)

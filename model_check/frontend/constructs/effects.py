@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import ast
+import sys
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
+from ....spec.lang.guards import Interval, conjuncts, guarded_parameter
 from ....spec.lang.protocol import require
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import is_subsort
+from ..builders import assertion, number
 from ..coercion import element_sort_of, guarded_cast, join_sorts, try_coerce
 from ..context import MethodContext
 from ..dispatch import (
+    keyword_node,
     statement,
     translate_condition,
     translate_expression,
@@ -55,22 +59,56 @@ def translate_expression_statement(m: MethodContext, node: ast.Expr, scope: Scop
 
 
 def _translate_require(m: MethodContext, call: ast.Call, scope: Scope) -> list[n.Stmt]:
-    if m.pure is not None or m.result is not None:
+    if m.pure is not None or m.is_value_helper:
         raise m.make_error(Diagnostic.REQUIRE_IN_PROPERTY, call)
     (condition,) = m.expect_arguments(call, 1, "require")
-    match condition:
-        case ast.Compare(left=ast.Name(id=name), ops=[ast.In()], comparators=[right]) if (
-            local := scope.locals.get(name)
-        ) is not None and local.needs_domain:
-            return [
-                _choose_parameter(
-                    m, name, local, translate_iterable(m, right, scope), scope, right, m.span(call)
-                )
-            ]
-        case _:
-            pass
-    result = n.Require(translate_condition(m, condition, scope), span=m.span(call))
-    scope.narrowed.update(narrow_if_true(m, condition, scope))
+    parts = conjuncts(condition)
+    if not any(_drawn_by(x, scope) for x in parts):
+        parts = [condition]
+    return [_translate_guard(m, x, scope, m.span(call if len(parts) == 1 else x)) for x in parts]
+
+
+def _drawn_by(condition: ast.expr, scope: Scope) -> tuple[str, ast.expr | Interval] | None:
+    """Return the parameter to which a condition gives its domain, and that domain; or None."""
+    found = guarded_parameter(condition)
+    local = found and scope.locals.get(found[0])
+    return found if local and local.needs_domain else None
+
+
+def _translate_guard(m: MethodContext, condition: ast.expr, scope: Scope, at: Span) -> n.Stmt:
+    if (found := _drawn_by(condition, scope)) is None:
+        result = n.Require(translate_condition(m, condition, scope), span=at)
+        scope.narrowed.update(narrow_if_true(m, condition, scope))
+        return result
+    name, written = found
+    if not isinstance(written, Interval):
+        domain = translate_iterable(m, written, scope)
+        return _choose_parameter(m, name, scope.locals[name], domain, scope, written, at)
+
+    def translate_bound(node: ast.expr, offset: int) -> n.Expr:
+        e = translate_expression(m, node, scope, ir.INT)
+        return n.Add(e, number(offset, at), span=at) if offset else e
+
+    low, high = translate_bound(*written[:2]), translate_bound(*written[2:])
+    domain = n.Range(low, high, ir.SeqSort(ir.INT), span=at)
+    return _choose_parameter(m, name, scope.locals[name], domain, scope, condition, at)
+
+
+@statement(ast.Assert)
+def translate_assert(m: MethodContext, node: ast.Assert, scope: Scope) -> list[n.Stmt]:
+    """Translate ``assert``, whose failure is a run-time error."""
+    if sys.flags.optimize:
+        error = m.make_error(Diagnostic.STATEMENT, node, statement="assert")
+        raise error.advised("run Python without -O, which skips assertions")
+    if m.pure is not None and node is m.node.body[-1] and m.caller is None:
+        error = m.make_error(Diagnostic.STATEMENT, keyword_node(node, "assert"), statement="assert")
+        raise error.advised(
+            f"write `return {ast.unparse(node.test)}`: a property returns True or False"
+        )
+    if node.msg is not None and not isinstance(node.msg, ast.Constant | ast.JoinedStr):
+        raise m.unsupported_error(node.msg, "this message", "write a string")
+    result = assertion(scope, translate_condition(m, node.test, scope), m.span(node))
+    scope.narrowed.update(narrow_if_true(m, node.test, scope))
     return [result]
 
 

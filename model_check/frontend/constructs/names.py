@@ -8,6 +8,7 @@ from collections.abc import Callable
 from enum import Enum
 from typing import Any
 
+from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ....spec.lang.protocol import Protocol
@@ -16,22 +17,26 @@ from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..advice import suggest_initial_value
 from ..coercion import join_sorts, unwrap_optional
-from ..context import MethodContext, Missing, getattr_static, is_record_class, is_sort_or_enum
+from ..constants import is_literal, make_literal, make_string, translate_python_constant
+from ..context import (
+    Callee,
+    MethodContext,
+    Missing,
+    getattr_static,
+    is_record_class,
+    is_sort_or_enum,
+)
+from ..dict_encoding import map_to_pairs
 from ..dispatch import expression, translate_expression
+from ..functions import translate_value_call
 from ..scope import Scope
 
-__all__ = ["access_record_field", "all_elements", "make_literal", "resolve_method"]
+__all__ = ["access_record_field", "all_elements", "resolve_method", "resolve_record_member"]
 
 REFUSED = {
     ast.Lambda: Diagnostic.LAMBDA,
-    ast.List: Diagnostic.LIST_DISPLAY,
-    ast.ListComp: Diagnostic.LIST_DISPLAY,
-    ast.Dict: Diagnostic.DICT_DISPLAY,
-    ast.DictComp: Diagnostic.DICT_DISPLAY,
     ast.GeneratorExp: Diagnostic.GENERATOR_ALONE,
-    ast.NamedExpr: Diagnostic.WALRUS,
     ast.JoinedStr: Diagnostic.STRING,
 }
 
@@ -40,10 +45,7 @@ REFUSED = {
 def refuse_expression(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    error = m.make_error(REFUSED[type(node)], node)
-    if isinstance(node, ast.Dict) and isinstance(expect, ir.MapSort):
-        error.advised(f"write `{suggest_initial_value(expect, None)}`")
-    raise error
+    raise m.make_error(REFUSED[type(node)], node)
 
 
 @expression(ast.Constant)
@@ -56,7 +58,7 @@ def translate_constant(
         case None:
             return n.Literal(None, ir.OptionSort(NEVER), span=m.span(node))
         case str():
-            raise m.make_error(Diagnostic.STRING, node)
+            return make_string(m, node.value, m.span(node))
         case other:
             raise m.make_error(Diagnostic.FLOAT, node, value=repr(other))
 
@@ -80,19 +82,17 @@ def translate_name(
     value = m.lookup_global(node.id)
     if value is Missing:
         raise m.undefined_name_error(node)
-    if _is_literal(value):
-        return make_literal(m, value, span)
+    if (constant := _translate_object(m, value, span)) is not None:
+        return constant
     if is_sort_or_enum(value):
         raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=node.id)
     raise m.make_error(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_describe_object(value))
 
 
-def _is_literal(value: Any) -> bool:
-    """Return whether a Python value can be an IR literal. A subclass of int may override operators,
-    and a combination of flags is not a member, so neither can."""
-    if isinstance(value, Enum):
-        return any(value is member for member in type(value))
-    return type(value) in (bool, int)
+def _translate_object(m: MethodContext, value: Any, span: Span) -> n.Expr | None:
+    if is_literal(value):
+        return make_literal(m, value, span)
+    return None if value is None else translate_python_constant(m, value, span)
 
 
 def _describe_object(value: Any) -> str:
@@ -104,14 +104,6 @@ def _describe_object(value: Any) -> str:
     if callable(value):
         return "a function"
     return f"a Python object of type {type(value).__name__}"
-
-
-def make_literal(m: MethodContext, value: bool | int | Enum, span: Span) -> n.Expr:
-    """Build the IR literal for a constant from the source, the module or the class."""
-    if isinstance(value, Enum):
-        sort = m.declared.annotations.enum_sort(type(value))
-        return n.Literal(sort.members.index(value.name), sort, span=span)
-    return n.Literal(value, ir.BOOL if isinstance(value, bool) else ir.INT, span=span)
 
 
 def all_elements(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
@@ -129,7 +121,7 @@ def translate_attribute(
     cls = m.resolve_class(node.value, scope)
     if cls is not None and issubclass(cls, Enum):
         if node.attr in cls.__members__:
-            if not _is_literal(cls[node.attr]):
+            if not is_literal(cls[node.attr]):
                 what = f"`{ast.unparse(node)}`, which is not a single flag,"
                 raise m.unsupported_error(
                     node, what, f"use a `frozenset[{cls.__name__}]` of single flags"
@@ -144,9 +136,26 @@ def translate_attribute(
     if cls is not None:
         advice = "the only class attributes that are values are enumeration members and `first()`"
         raise m.unsupported_error(node, f"an attribute of the class {cls.__name__}", advice)
-    return access_record_field(
-        m, unwrap_optional(translate_expression(m, node.value, scope)), node.attr, node
-    )
+    if (constant := _translate_object(m, m.resolve_object(node, scope), m.span(node))) is not None:
+        return constant
+    of = unwrap_optional(translate_expression(m, node.value, scope))
+    member = resolve_record_member(m, of.sort, node.attr)
+    if type(member) is property and is_user_function(member.fget):
+        callee = Callee(member.fget, False, of.sort)
+        return translate_value_call(m, callee, _as_call(node), scope, False, node.value)
+    return access_record_field(m, of, node.attr, node)
+
+
+def _as_call(node: ast.Attribute) -> ast.Call:
+    return ast.copy_location(ast.Call(node, [], []), node)
+
+
+def resolve_record_member(m: MethodContext, sort: ir.Sort, name: str) -> Any:
+    """Return the method or property of this name that the user has given to a record, or None."""
+    if not isinstance(sort, ir.RecordSort) or sort.field(name) or name.startswith("__"):
+        return None
+    member = getattr_static(m.declared.annotations.class_of(sort) or object, name)
+    return member if type(member) is property or is_user_function(member) else None
 
 
 def access_record_field(m: MethodContext, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
@@ -174,13 +183,18 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
     if node.attr in m.declared.network_of:
         raise m.make_error(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:
-        return m.read_field(node.attr, node, after=m.is_next_state(node.value, scope))
+        field = m.read_field(node.attr, node, after=m.is_next_state(node.value, scope))
+        sort = m.declared.total_dicts.get(node.attr)
+        return field if sort is None else map_to_pairs(m, field, sort, scope)
     value = getattr_static(m.declared.protocol, node.attr)
     match value:
         case Const() if node.attr in m.declared.constants:
             return n.Constant(node.attr, m.declared.constants[node.attr], span=m.span(node))
-        case _ if _is_literal(value):
-            return make_literal(m, value, m.span(node))
+        case _ if (constant := _translate_object(m, value, m.span(node))) is not None:
+            return constant
+        case _ if type(value) is property and is_user_function(value.fget):
+            after = m.is_next_state(node.value, scope) or m.reads_after
+            return translate_value_call(m, Callee(value.fget), _as_call(node), scope, after)
         case _ if inspect.isfunction(value):
             raise m.make_error(Diagnostic.METHOD_NOT_CALLED, node, name=node.attr)
         case _:

@@ -14,6 +14,7 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered, is_subsort
+from ..builders import bind, fresh_variable, number, over
 from ..coercion import (
     element_sort_of,
     filter_by_sort,
@@ -37,10 +38,17 @@ from ..dispatch import (
     translate_operand,
 )
 from ..narrowing import narrow_by_test
+from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, retag
 from ..scope import Scope
 from ..strictness import force_evaluation, make_test_strict, may_fail
-from .collections import translate_iterable, translate_set_elements
+from .collections import (
+    collect_elements,
+    translate_iteration,
+    translate_set_elements,
+)
+from .dicts import translate_key_test
 from .networks import receivable_test, resolve_network_field
+from .ordering import compare_lexicographically
 
 __all__ = ["SIGNS", "equality_test", "none_test"]
 
@@ -58,6 +66,7 @@ BINARY_OPERATORS: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n
     (ast.FloorDiv, ir.IntSort): n.Div,
     (ast.Mod, ir.IntSort): n.Mod,
     (ast.Add, ir.SeqSort): n.Concat,
+    (ast.Add, ListSort): n.Concat,
     (ast.BitOr, ir.SetSort): n.UnionOf,
     (ast.BitAnd, ir.SetSort): n.Intersect,
     (ast.Sub, ir.SetSort): n.Minus,
@@ -116,7 +125,8 @@ def translate_conditional(
     for truth, value in ((True, node.body), (False, node.orelse)):
         facts = narrow_by_test(m, node.test, scope, truth)
         if facts is not None:
-            refuse_mutable_set(m, value, scope)
+            if expect is None:
+                refuse_mutable_set(m, value, scope)
             parts.append(
                 m.require_immutable(
                     translate_operand(m, value, scope.with_narrowed(facts), expect), value
@@ -158,32 +168,39 @@ def _translate_comparison(
     m: MethodContext, op: ast.cmpop, left: ast.expr, right: ast.expr, scope: Scope, node: ast.AST
 ) -> n.Expr:
     span = m.span(node)
-    if isinstance(op, ast.Is | ast.IsNot):
-        if not (isinstance(right, ast.Constant) and right.value is None):
-            raise m.make_error(Diagnostic.IS_NOT_NONE, node)
     a = translate_expression(m, left, scope)
     match op:
         case ast.In() | ast.NotIn():
             test = _translate_membership(m, m.require_immutable(a, left), right, scope, node)
             _refuse_membership_type_errors(m, (left, a), right, scope)
-        case ast.Is() | ast.IsNot():
+        case ast.Is() | ast.IsNot() if isinstance(right, ast.Constant) and right.value is None:
             test = none_test(a)
+        case ast.Is() | ast.IsNot():
+            b, sort = translate_expression(m, right, scope), strip_optional(a.sort)
+            is_unique = sort == ir.BOOL or (
+                isinstance(sort, ir.EnumSort) and sort.name != ir.STRINGS
+            )
+            if not is_unique:  # only of these is there one object for each value
+                raise m.make_error(Diagnostic.IS_NOT_NONE, node)
+            test = equality_test(m, a, b, node)
         case ast.Eq() | ast.NotEq():
             test = equality_test(m, a, translate_expression(m, right, scope), node)
         case _:
             return _translate_ordering(
-                m, op, (left, a), (right, translate_expression(m, right, scope)), node
+                m, op, (left, a), (right, translate_expression(m, right, scope)), scope, node
             )
     return n.Not(test, span=span) if isinstance(op, ast.NotIn | ast.IsNot | ast.NotEq) else test
 
 
 def _translate_ordering(
     m: MethodContext, op: ast.cmpop, left: tuple[ast.expr, n.Expr], right: tuple[ast.expr, n.Expr],
-    node: ast.AST,
+    scope: Scope, node: ast.AST,
 ) -> n.Expr:  # fmt: skip
-    """Translate ``<``, ``<=``, ``>`` or ``>=`` on ints, elements of a total order, or sets."""
+    """Translate ``<``, ``<=``, ``>`` or ``>=`` on ints, elements of a total order, tuples
+    or sets."""
     (left_node, a), (right_node, b) = left, right
-    if isinstance(a.sort, ir.SetSort) and isinstance(b.sort, ir.SetSort):
+    a, b = _as_frozenset(a), _as_frozenset(b)
+    if type(a.sort) is ir.SetSort and type(b.sort) is ir.SetSort:
         a, b = (
             m.require_immutable_operand(a, left_node, SIGNS[type(op)]),
             m.require_immutable_operand(b, right_node, SIGNS[type(op)]),
@@ -197,10 +214,20 @@ def _translate_ordering(
         )
     else:
         a, b = unwrap_optional(a), unwrap_optional(b)
+        if isinstance(a.sort, ir.TupleSort | ir.RecordSort):
+            low, high = (b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)
+            strict = isinstance(op, ast.Lt | ast.Gt)
+            if test := compare_lexicographically(m, low, high, scope, strict=strict):
+                return test
         if a.sort != b.sort or not is_ordered(a.sort):
             raise m.unordered_error(node, m.show_type(a), m.show_type(b))
         make = n.Lt if isinstance(op, ast.Lt | ast.Gt) else n.Le
     return make(*((b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)), span=m.span(node))
+
+
+def _as_frozenset(e: n.Expr) -> n.Expr:
+    """Treat a ``set`` as a frozenset, as comparisons and operators do."""
+    return retag(e, ir.SetSort(e.sort.of)) if isinstance(e.sort, MutableSetSort) else e
 
 
 def _proper_subset_test(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
@@ -228,6 +255,14 @@ def equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Ex
     for x, y in ((a, b), (b, a)):
         if isinstance(x, n.Literal) and x.value is None:
             return none_test(y)
+    if any(isinstance(strip_optional(x.sort), UnorderedListSort) for x in (a, b)):
+        raise m.unsupported_error(
+            node,
+            "comparing a list in no defined order",
+            "compare `len(...)`, `set(...)` or `sorted(...)` of it",
+        )
+    if not any(isinstance(x.sort, ir.OptionSort) for x in (a, b)):
+        a, b = _as_frozenset(a), _as_frozenset(b)
     sort = join_sorts(a.sort, b.sort)
     for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
@@ -247,7 +282,12 @@ def _refuse_membership_type_errors(
     if resolve_network_field(m, right, scope) is not None:
         refuse_mutable_set(m, node, scope)  # a set is unhashable
     elif is_mutable_set(node, scope) and not isinstance(right, ast.Tuple):
-        if isinstance(translate_iterable(m, right, scope).sort, ir.BagSort):
+        found = translate_iteration(m, right, scope)
+        if (
+            isinstance(found.domain.sort, ir.BagSort)
+            or found.keys_of
+            or isinstance(right, ast.Call)
+        ):
             refuse_mutable_set(m, node, scope)
     cls = m.resolve_class(right, scope)
     if cls is not None and issubclass(cls, Enum) and isinstance(e.sort, ir.OptionSort):
@@ -262,11 +302,13 @@ def _translate_membership(
     span = m.span(node)
     network = resolve_network_field(m, right, scope)
     written = isinstance(right, ast.Tuple) and right.elts
-    collection = (
-        translate_set_elements(m, right, written, scope)
-        if written
-        else translate_iterable(m, right, scope)
-    )
+    collection: n.Expr
+    if written:
+        collection = translate_set_elements(m, right, written, scope)
+    elif (iteration := translate_iteration(m, right, scope)).keys_of is not None:
+        return translate_key_test(m, iteration.keys_of, e, scope, node)[0]
+    else:
+        collection = collect_elements(iteration, scope)
     element = element_sort_of(collection)
     none = isinstance(e, n.Literal) and e.value is None
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
@@ -332,6 +374,35 @@ def translate_binary_operator(
         m.require_immutable_operand(translate_expression(m, node.left, scope), node.left, sign)
     )
     b = m.require_immutable_operand(translate_expression(m, node.right, scope), node.right, sign)
+    if type(a.sort) is ir.SeqSort and isinstance(node.right, ast.List | ast.ListComp):
+        raise m.make_error(Diagnostic.LIST_DISPLAY, node.right)
+    if isinstance(a, n.Seq) and isinstance(node.op, ast.Mult) and b.sort == ir.INT and a.items:
+        return _repeat_sequence(m, a, b, node, scope)
+    if isinstance(a.sort, MutableSetSort):  # the result is a new set
+        result = _apply_operator(m, node, _as_frozenset(a), b, None)
+        return retag(result, MutableSetSort(element_sort_of(result)))
+    return _apply_operator(m, node, a, b, expect)
+
+
+def _repeat_sequence(
+    m: MethodContext, items: n.Seq, count: n.Expr, node: ast.BinOp, scope: Scope
+) -> n.Expr:
+    """Translate ``[x] * count``."""
+    at = m.span(node)
+    if len(items.items) > 1 or has_unknown_element_sort(items.sort):
+        raise m.unsupported_error(node, "this repetition", "write `[x for _ in range(n)]`")
+    m.refuse_repeated_object(items.items[0], node.left, "`[... for _ in range(n)]`")
+    times = over(
+        fresh_variable(scope, "i", ir.INT, at),
+        n.Range(number(0, at), count, ir.SeqSort(ir.INT), span=at),
+    )
+    return bind(scope, items.items[0], lambda x: n.Fold(n.Op.SEQ, x, (times,), items.sort, span=at))
+
+
+def _apply_operator(
+    m: MethodContext, node: ast.BinOp, a: n.Expr, b: n.Expr, expect: ir.Sort | None
+) -> n.Expr:
+    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_optional(b))
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
         b = _coerce_right_operand(a, node.op, unwrap_optional(b), expect)
     b = unwrap_optional(b)

@@ -21,8 +21,8 @@ from ..dispatch import (
     translate_expression,
     translate_without_narrowing,
 )
-from ..narrowing import narrow_by_test
-from ..scope import LocalBinding, NameAllocator, Scope, dotted_path
+from ..narrowing import narrow_by_test, narrowable_path
+from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import declare_local
 from .control_flow import merge_branch_scopes
 from .names import access_record_field
@@ -40,8 +40,8 @@ Captured = list[tuple[ast.pattern, str, n.Expr]]
 def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     """Translate ``match`` to a chain of branches. If it is exhaustive, the last needs no test."""
     result: list[n.Stmt] = []
-    text = dotted_path(node.subject)
     subject = translate_expression(m, node.subject, scope)
+    text = narrowable_path(m, node.subject)
     _check_subject_aliasing(m, node, subject, scope)
     declared = ir.records_of(
         strip_optional(translate_without_narrowing(m, node.subject, scope).sort)

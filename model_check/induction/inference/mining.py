@@ -234,6 +234,8 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
     """Print one node, given the text of its children."""
     listed = ", ".join(parts)
     match e:
+        case n.Literal(int(index), s.EnumSort(s.STRINGS, members)):
+            return repr(s.string_of_member(members[index]))
         case n.Literal(int(index), s.EnumSort(name, members)):
             return f"{name}.{members[index]}"
         case n.Literal():

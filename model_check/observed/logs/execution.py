@@ -13,6 +13,7 @@ from typing import Any, get_args
 
 from ....spec.lang.execute import DomainSource, Execution, Snapshot, enumerate_type, has_type
 from ....spec.lang.model import Model
+from ....spec.lang.mutable_values import has_mutable_fields
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import Disabled, Protocol
 from ....spec.lang.source import hints_of, method_ast
@@ -198,6 +199,8 @@ class IncrementalExecution(Execution):
         }
         self._rows = {name for name, (kind, _) in self.fields.items() if _is_sequence_type(kind)}
         helpers = inspect.getmembers_static(self.protocol, inspect.isfunction)
+        if has_mutable_fields(self.protocol):  # their sequences are copied for each call
+            self._rows.clear()
         folds = {
             name: fold for name, x in helpers if self._rows and (fold := make_incremental_fold(x))
         }

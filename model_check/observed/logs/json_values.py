@@ -78,7 +78,7 @@ def decode_if_unambiguous(said: Any, annotation: Any) -> tuple[Any, ...]:
             kinds = [parts[0]] * len(said) if parts[-1] is Ellipsis else parts
             found = [decode_if_unambiguous(x, kind) for x, kind in zip(said, kinds, strict=False)]
             return (tuple(x for (x,) in found),) if all(found) and len(kinds) == len(said) else ()
-        case None if annotation in (bool, int):
+        case None if annotation in (bool, int, str):
             return (said,) if type(said) is annotation else ()
         case None if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
             known = elements_by_name(annotation)
@@ -104,6 +104,8 @@ def encode_value(value: Any) -> Any:
             return value
         case Enum():
             return value.name
+        case str():
+            return value
         case Sort():
             return render(value)
         case Map():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, get_args
 
 from ....spec.lang.errors import UsageError
@@ -105,9 +106,9 @@ class TraceValidator:
                 method = execution.actions[name]
                 said = {} if line is None else self.argument_patterns(method, line.arguments)
                 if said is not None:
-                    yield from execution.matching_arguments(
-                        method, lambda: execution.thaw(state), said
-                    )
+                    thaw = partial(execution.thaw, state)
+                    for arguments in execution.matching_arguments(method, thaw, said):
+                        yield from execution.break_ties(method, arguments, thaw)
             else:
                 for step in list(execution.steps_of(name, state)):
                     yield step.arguments

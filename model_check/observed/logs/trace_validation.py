@@ -298,7 +298,7 @@ def _explain_step_failure(
         return len(wrong), [f"after {call}", *wrong]
     with execution.universe:
         try:
-            execution.actions[name](execution.thaw(state), *arguments)
+            execution.call(execution.actions[name], execution.thaw(state), *arguments)
         except Disabled as disabled:
             span = innermost_span(disabled)
             shown = [] if span is None else [f"at {span}", *span.excerpt().splitlines()]

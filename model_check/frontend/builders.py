@@ -1,0 +1,105 @@
+"""Build the small IR expressions into which several Python constructs are lowered."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ...spec.lang.errors import Span
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from .python_sorts import NamedTupleSort
+from .scope import Scope
+
+__all__ = [
+    "assertion", "bind", "boolean", "box", "fold_left", "fresh_variable", "make_tuple", "number",
+    "over", "tuple_items", "unbox", "widen",
+]  # fmt: skip
+
+
+def number(value: int, span: Span) -> n.Literal:
+    return n.Literal(value, ir.INT, span=span)
+
+
+def boolean(value: bool, span: Span) -> n.Literal:
+    return n.Literal(value, ir.BOOL, span=span)
+
+
+def fresh_variable(scope: Scope, name: str, sort: ir.Sort, span: Span) -> n.Var:
+    return n.Var(scope.names.fresh(name), sort, span=span)
+
+
+def over(x: n.Var, domain: n.Expr, where: n.Expr | None = None) -> n.Generator:
+    """Build the generator ``for x in domain if where``."""
+    return n.Generator(x.name, x.sort, domain, where, span=x.span)
+
+
+def make_tuple(*items: n.Expr) -> n.Tuple:
+    return n.Tuple(items, ir.TupleSort(tuple(x.sort for x in items)), span=items[0].span)
+
+
+def tuple_items(e: n.Expr) -> tuple[n.Expr, ...] | None:
+    """Return the items of a tuple of fixed length or a named tuple, or None for another value."""
+    if isinstance(e, n.Tuple):
+        return e.items
+    if isinstance(e.sort, ir.TupleSort):
+        return tuple(n.Item(e, i, x, span=e.span) for i, x in enumerate(e.sort.items))
+    if isinstance(e.sort, NamedTupleSort):
+        return tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
+    return None
+
+
+def bind(scope: Scope, value: n.Expr, use: Callable[[n.Expr], n.Expr]) -> n.Expr:
+    """Evaluate ``value`` exactly once, and then the expression that ``use`` builds from it."""
+    if isinstance(value, n.Var | n.Literal | n.Field):
+        return use(value)
+    x = fresh_variable(scope, "value", value.sort, value.span)
+    body = use(x)
+    return n.Bind(x.name, value, body, body.sort, span=body.span)
+
+
+def widen(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
+    """Give an expression exactly this supersort, as the first value of a local needs it."""
+    if e.sort == sort:
+        return e
+    x = fresh_variable(scope, "value", sort, e.span)
+    return n.Bind(x.name, e, x, sort, span=e.span)
+
+
+def box(e: n.Expr) -> n.Expr:
+    """Wrap a value in an option. Options do not nest, so an optional value goes into a pair."""
+    inner = make_tuple(e, boolean(True, e.span)) if isinstance(e.sort, ir.OptionSort) else e
+    return n.Some(inner, ir.OptionSort(inner.sort), span=e.span)
+
+
+def unbox(e: n.Expr, sort: ir.Sort) -> n.Expr:
+    """Return the value of this sort that :func:`box` has wrapped; None is a run-time error."""
+    assert isinstance(e.sort, ir.OptionSort)
+    inner = n.Unwrap(e, e.sort.of, span=e.span)
+    return n.Item(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
+
+
+def fold_left(
+    scope: Scope, first: n.Expr, rounds: n.Generator, step: Callable[[n.Expr], n.Expr]
+) -> n.Expr:
+    """Build a loop whose value starts as ``first`` and is replaced by ``step`` in each round."""
+    at, start = first.span, make_tuple(first)
+    carried = fresh_variable(scope, "before", start.sort, at)
+    before = n.Item(carried, 0, first.sort, span=at)
+    after = step(before)
+    if rounds.where is not None:
+        after = n.If(rounds.where, after, before, first.sort, span=at)
+    generators = (
+        over(carried, n.Seq((start,), ir.SeqSort(start.sort), span=at)),
+        n.Generator(rounds.name, rounds.sort, rounds.domain, None, span=rounds.span),
+    )
+    loop = n.Fold(
+        n.Op.LOOP, n.Tuple((after,), start.sort, span=at), generators, start.sort, span=at
+    )
+    return n.Item(loop, 0, first.sort, span=at)
+
+
+def assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
+    """Build a statement that is a run-time error unless the test is true."""
+    index = n.If(test, number(0, span), number(1, span), ir.INT, span=span)
+    only = n.Seq((boolean(True, span),), ir.SeqSort(ir.BOOL), span=span)
+    return n.Let(scope.names.fresh("asserted"), n.At(only, index, ir.BOOL, span=span), span=span)

@@ -1,0 +1,159 @@
+"""Translate dict displays and comprehensions, and the operations that read a dict."""
+
+from __future__ import annotations
+
+import ast
+
+from ....spec.lang.diagnostics import Diagnostic
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ..advice import suggest_initial_value
+from ..builders import bind, fresh_variable, over, tuple_items
+from ..coercion import guarded_cast, has_unknown_element_sort, join_sorts, strip_optional
+from ..context import MethodContext
+from ..dict_encoding import has_key, look_up, with_entry
+from ..dispatch import builtin, expression, translate_expression, translate_immutable_value
+from ..python_sorts import DictSort
+from ..scope import Scope
+from ..strictness import force_evaluation
+from .collections import translate_generators, translate_iteration
+
+__all__ = ["copy_entries", "translate_from_keys", "translate_get", "translate_key_test"]
+
+
+def _expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> DictSort | None:
+    sort = expect and strip_optional(expect)
+    if isinstance(sort, ir.MapSort) or (isinstance(sort, DictSort) and sort.is_map):
+        error = m.make_error(Diagnostic.DICT_DISPLAY, node)
+        if isinstance(node, ast.Dict) and isinstance(sort, ir.MapSort):
+            error.advised(f"write `{suggest_initial_value(sort, None)}`")
+        raise error
+    return sort if isinstance(sort, DictSort) else None
+
+
+def _infer_dict(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Expr) -> DictSort:
+    sort = DictSort(m.require_hashable(key.sort, node), value.sort)
+    if has_unknown_element_sort(sort):
+        example = f"name: dict[..., ...] = {ast.unparse(node)}"
+        raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, node, example=example)
+    return m.declared.annotations.use(sort)
+
+
+@expression(ast.Dict)
+def translate_dict_display(
+    m: MethodContext, node: ast.Dict, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    sort, at = _expected_dict(m, node, expect), m.span(node)
+    result: n.Expr = n.SetOf(
+        (), sort or m.declared.annotations.use(DictSort(ir.NEVER, ir.NEVER)), span=at
+    )
+    for i, (key_node, value_node) in enumerate(zip(node.keys, node.values, strict=True)):
+        if key_node is None:
+            raise m.unsupported_error(
+                value_node, "`**` in a dict", "copy it, and assign the entries"
+            )
+        key = translate_immutable_value(m, key_node, scope, sort and sort.key)
+        value = translate_immutable_value(m, value_node, scope, sort and sort.value)
+        sort = sort or _infer_dict(m, node, key, value)
+        if i == 0:
+            result = n.SetOf((n.Tuple((key, value), sort.pair, span=at),), sort, span=at)
+        else:
+            result = with_entry(result, key, value, scope, at)
+    return result
+
+
+@expression(ast.DictComp)
+def translate_dict_comprehension(
+    m: MethodContext, node: ast.DictComp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate a dict comprehension whose key determines its variables, so that no two iterations
+    give different values to one key."""
+    sort, at = _expected_dict(m, node, expect), m.span(node)
+    generators, inner = translate_generators(m, node.generators, scope)
+    key = translate_immutable_value(m, node.key, inner, sort and sort.key)
+    value = translate_immutable_value(m, node.value, inner, sort and sort.value)
+    sort = sort or _infer_dict(m, node, key, value)
+    parts = key.items if isinstance(key, n.Tuple) else (key,)
+    for g in generators:
+        x = n.Var(g.name, g.sort)
+        items = (tuple_items(x) or (x,))[: 1 if isinstance(g.domain.sort, DictSort) else None]
+        if x not in parts and key != x and not all(item in parts for item in items):
+            advice = "use the variables of the comprehension as its key, or fill the dict in a loop"
+            raise m.unsupported_error(node.key, "a key that may occur twice", advice)
+    return n.Fold(n.Op.SET, n.Tuple((key, value), sort.pair, span=at), generators, sort, span=at)
+
+
+@builtin("dict")
+def translate_dict_call(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    if not node.args and not node.keywords:
+        return translate_dict_display(m, ast.copy_location(ast.Dict([], []), node), scope, expect)
+    (argument,) = m.expect_arguments(node, 1, "dict")
+    e = translate_expression(m, argument, scope)
+    if not isinstance(e.sort, DictSort) or e.sort.is_map:
+        raise m.unsupported_error(node, "this call of dict()", "write `{k: v for k, v in ...}`")
+    return copy_entries(e)
+
+
+def copy_entries(e: n.Expr) -> n.Expr:
+    """Build a new dict or set that is equal to this one."""
+    return n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
+
+
+def translate_from_keys(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``dict.fromkeys(keys, value)``, also as the value of a field with every key."""
+    keys_node, value_node = m.expect_arguments(node, 2, "fromkeys")
+    wanted = expect if isinstance(expect, ir.MapSort | DictSort) else None
+    keys, at = translate_iteration(m, keys_node, scope), m.span(node)
+    value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
+    m.refuse_repeated_object(value, value_node, "`{k: ... for k in ...}`")
+    if isinstance(wanted, ir.MapSort) and keys.domain == n.All(wanted.key, ir.SetSort(wanted.key)):
+        return n.Fill(value, wanted, span=at)
+    x = fresh_variable(scope, "key", keys.sort, at)
+    sort, each = _infer_dict(m, node, keys.element(x), value), (over(x, keys.domain),)
+    if isinstance(wanted, DictSort) and wanted.key == sort.key:
+        sort = DictSort(wanted.key, wanted.value)
+    return bind(
+        scope,
+        value,
+        lambda v: n.Fold(
+            n.Op.SET, n.Tuple((keys.element(x), v), sort.pair, span=at), each, sort, span=at
+        ),
+    )
+
+
+def translate_key_test(
+    m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, node: ast.AST
+) -> tuple[n.Expr, n.Expr]:
+    """Translate ``key in entries``. Return that test, and the key as it is where the test holds."""
+    sort = entries.sort
+    assert isinstance(sort, DictSort)
+    taken = None if has_unknown_element_sort(sort) else guarded_cast(key, sort.key)
+    if taken is None or join_sorts(key.sort, sort.key) is None or sort.is_map:
+        raise m.make_error(
+            Diagnostic.NEVER_MEMBER, node, element=key.sort, collection=sort
+        ).advised("remove the test: a Map has every key" if sort.is_map else None)
+    fits, inside = taken
+    test = has_key(m, entries, inside, scope, m.span(node))
+    if fits is not None:
+        test = force_evaluation(key, force_evaluation(entries, n.And((fits, test), span=test.span)))
+    return test, inside
+
+
+def translate_get(m: MethodContext, entries: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
+    """Translate ``entries.get(key)`` or ``entries.get(key, default)``."""
+    assert isinstance(entries.sort, DictSort)
+    at, value = m.span(node), entries.sort.value
+    given = m.expect_arguments(node, 2 if len(node.args) > 1 else 1, "get")
+    key = translate_immutable_value(m, given[0], scope)
+    test, key = translate_key_test(m, entries, key, scope, node)
+    other = given[1] if given[1:] else ast.copy_location(ast.Constant(None), node)
+    default = translate_immutable_value(m, other, scope)
+    sort = join_sorts(value, default.sort) or value
+    found = m.coerce(look_up(m, entries, key, scope, at), sort, node)
+    return bind(
+        scope, m.coerce(default, sort, other), lambda x: n.If(test, found, x, sort, span=at)
+    )

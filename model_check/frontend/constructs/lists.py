@@ -1,0 +1,313 @@
+"""Translate lists, and the built-in functions that build or iterate over sequences."""
+
+from __future__ import annotations
+
+import ast
+import itertools
+from collections.abc import Callable
+from dataclasses import replace
+
+from ....spec.lang.diagnostics import Diagnostic
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ..builders import bind, box, fold_left, fresh_variable, make_tuple, number, over, unbox
+from ..coercion import has_unknown_element_sort, is_ordered_domain, join_sorts, strip_optional
+from ..context import MethodContext
+from ..dispatch import (
+    Iteration,
+    Keep,
+    builtin,
+    expression,
+    iterator,
+    translate_expression,
+    translate_immutable_value,
+)
+from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, retag
+from ..scope import Scope
+from .builtins import translate_as_set
+from .collections import translate_elements, translate_iteration
+
+__all__ = ["reverse_sequence", "translate_sequence", "translate_sequence_search"]
+
+
+def _expected_element(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> ir.Sort | None:
+    sort = expect and strip_optional(expect)
+    if type(sort) is ir.SeqSort:
+        raise m.make_error(Diagnostic.LIST_DISPLAY, node)
+    return sort.of if isinstance(sort, ListSort) else None
+
+
+@expression(ast.List)
+def translate_list_display(
+    m: MethodContext, node: ast.List, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    inner, at = _expected_element(m, node, expect), m.span(node)
+    parts = [
+        translate_sequence(m, x.value, scope)
+        if isinstance(x, ast.Starred)
+        else n.Seq((e := translate_immutable_value(m, x, scope, inner),), ListSort(e.sort), span=at)
+        for x in node.elts
+    ]
+    sort: ir.Sort = m.declared.annotations.use(ListSort(inner or ir.NEVER))
+    for x, part in zip(node.elts, parts, strict=True):
+        if (common := join_sorts(sort, part.sort)) is None:
+            raise m.make_error(Diagnostic.EXPECTED, x, expected=sort, found=part.sort)
+        sort = common
+    result: n.Expr = n.Seq((), sort, span=at)
+    for x, part in zip(node.elts, parts, strict=True):
+        fitted = m.coerce(part, sort, x)
+        if isinstance(result, n.Seq) and isinstance(fitted, n.Seq):
+            result = n.Seq(result.items + fitted.items, sort, span=at)
+        else:
+            result = n.Concat(result, fitted, sort, span=at)
+    return result
+
+
+@expression(ast.ListComp)
+def translate_list_comprehension(
+    m: MethodContext, node: ast.ListComp, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    return _make_list(m, node, scope, _expected_element(m, node, expect))
+
+
+def _make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None) -> n.Expr:
+    """Build a new list of the elements of a comprehension or iterable, ordered or not."""
+    generators, value = translate_elements(m, node, scope, inner)
+    at, use = m.span(node), m.declared.annotations.use
+    variables = [n.Var(g.name, g.sort, span=at) for g in generators]
+    if all(is_ordered_domain(g.domain) for g in generators):
+        sort = use(ListSort(inner or value.sort))
+        if [value] == variables and generators[0].where is None:
+            if type(whole := generators[0].domain) is not n.Range and whole.sort in (
+                sort,
+                ir.SeqSort(sort.of),
+            ):
+                return n.Slice(whole, None, None, sort, span=at)
+        return n.Fold(n.Op.SEQ, value, generators, sort, span=at)
+    repeats = any(
+        isinstance(g.domain.sort, ir.SeqSort) and not isinstance(g.domain, n.Range)
+        for g in generators
+    )
+    if inner is not None or repeats or has_unknown_element_sort(value.sort):
+        unordered = next(g.domain for g in generators if not is_ordered_domain(g.domain))
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+    row = value if [value] == variables else make_tuple(*variables, value)
+    return n.Fold(n.Op.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at)
+
+
+def translate_sequence(
+    m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None = None
+) -> n.Expr:
+    """Translate an iterable that must be ordered to a new list of its elements."""
+    if isinstance(node, ast.List | ast.Tuple):
+        display = ast.copy_location(ast.List(node.elts, ast.Load()), node)
+        return translate_list_display(m, display, scope, inner and ListSort(inner))
+    result = _make_list(m, node, scope, inner)
+    if isinstance(result, n.Fold) and result.op is n.Op.SET:
+        unordered = next(g.domain for g in result.generators if not is_ordered_domain(g.domain))
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+    return result
+
+
+@builtin("list")
+def translate_list_call(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    if not node.args and not node.keywords:
+        return translate_list_display(
+            m, ast.copy_location(ast.List([], ast.Load()), node), scope, expect
+        )
+    (argument,) = m.expect_arguments(node, 1, "list")
+    return _make_list(m, argument, scope, _expected_element(m, node, expect))
+
+
+@builtin("set")
+def translate_set_call(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    wanted = expect and strip_optional(expect)
+    sort = ir.SetSort(wanted.of if isinstance(wanted, MutableSetSort) else ir.NEVER)
+    e: n.Expr = n.SetOf((), sort, span=m.span(node))
+    if node.args or node.keywords:
+        (argument,) = m.expect_arguments(node, 1, "set")
+        e = translate_as_set(m, argument, scope, None if sort.of == ir.NEVER else sort)
+        e = e if sort.of == ir.NEVER else m.coerce(e, sort, argument)
+    assert isinstance(e.sort, ir.SetSort)
+    if not isinstance(e, n.SetOf | n.Fold):  # a copy, and not the same object
+        e = n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
+    assert isinstance(e.sort, ir.SetSort)
+    return retag(e, m.declared.annotations.use(MutableSetSort(e.sort.of)))
+
+
+# ---------------------------------------------------------------------------------- iterators
+def _indexed(
+    m: MethodContext, node: ast.expr, scope: Scope, keep: Keep
+) -> tuple[n.Expr, Callable[[n.Expr], n.Expr]]:
+    """Return the length of an ordered iterable, and a function that gives its element at an
+    index."""
+    found = translate_iteration(m, node, scope, keep)
+    items, at = found.domain, m.span(node)
+    if not is_ordered_domain(items):
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(items))
+    if isinstance(items, n.All):
+        x = fresh_variable(scope, "x", found.sort, at)
+        items = n.Fold(n.Op.SEQ, x, (over(x, items),), ir.SeqSort(x.sort), span=at)
+    kept = keep(items)
+    return n.Size(kept, span=at), lambda i: found.element(n.At(kept, i, found.sort, span=at))
+
+
+def _count_up(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> Iteration:
+    indices = n.Range(number(0, length.span), length, ir.SeqSort(ir.INT), span=length.span)
+    return Iteration(indices, ir.INT, element)
+
+
+@iterator(enumerate)
+def translate_enumerate(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+    given = [*node.args, *(k.value for k in node.keywords if k.arg == "start")]
+    if not node.args or len(given) > 2 or len(given) != len(node.args) + len(node.keywords):
+        raise m.argument_count_error(node, "enumerate", 2)
+    length, element = _indexed(m, given[0], scope, keep)
+    if len(given) == 1:
+        return _count_up(length, lambda i: make_tuple(i, element(i)))
+    start = keep(translate_expression(m, given[1], scope, ir.INT))
+    length = bind(scope, start, lambda _: length)
+    return _count_up(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
+
+
+@iterator(zip)
+def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+    match node.keywords:
+        case [] | [ast.keyword("strict", ast.Constant(False))] if len(node.args) > 1:
+            parts = [_indexed(m, x, scope, keep) for x in node.args]
+        case _:
+            advice = "give it two or more sequences, and compare their lengths separately"
+            raise m.unsupported_error(node, "this call of zip()", advice)
+    length = parts[0][0]
+    for other, _ in parts[1:]:
+        length = n.Min(length, other, ir.INT, span=m.span(node))
+    return _count_up(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
+
+
+@iterator(reversed)
+def translate_reversed(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+    (argument,) = m.expect_arguments(node, 1, "reversed")
+    called = m.resolve_object(argument.func, scope) if isinstance(argument, ast.Call) else None
+    is_iterator = any(called is x for x in (enumerate, zip, reversed, itertools.combinations))
+    if is_iterator or m.resolve_class(argument, scope) is not None:
+        advice = f"write `reversed(list({ast.unparse(argument)}))`"
+        raise m.unsupported_error(argument, "reversing what is not a sequence", advice)
+    length, element = _indexed(m, argument, scope, keep)
+    last = n.Sub(length, number(1, length.span), span=length.span)
+    return _count_up(length, lambda i: element(n.Sub(last, i, span=i.span)))
+
+
+@iterator(range)
+def translate_stepped_range(
+    m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
+) -> Iteration:
+    """Translate ``range(start, stop, step)``, whose step is a number other than 0."""
+    given, at = m.expect_arguments(node, 3, "range"), m.span(node)
+    start, stop, step = (translate_expression(m, x, scope, ir.INT) for x in given)
+    if not isinstance(step, n.Literal) or not step.value:
+        raise m.unsupported_error(given[2], "this step", "write a number other than 0")
+    start, size = keep(start), abs(step.value)
+    length: n.Expr = n.Sub(stop, start, span=at) if step.value > 0 else n.Sub(start, stop, span=at)
+    if size > 1:
+        length = n.Div(n.Add(length, number(size - 1, at), span=at), number(size, at), span=at)
+    return _count_up(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
+
+
+@iterator(itertools.combinations)
+def translate_combinations(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+    """Translate the pairs of a sequence. For those of a set, see :mod:`.pair_quantifiers`."""
+    source, size = m.expect_arguments(node, 2, "combinations")
+    if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
+        raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
+    (length, element), at = _indexed(m, source, scope, lambda e: e), m.span(node)
+    i, j = (fresh_variable(scope, x, ir.INT, at) for x in "ij")
+    first = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
+    both = over(i, first), over(j, replace(first, low=n.Add(i, number(1, at), span=at)))
+    pair = make_tuple(element(i), element(j))
+    return Iteration(n.Fold(n.Op.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort)
+
+
+def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
+    """Build a sequence in reverse order."""
+    assert isinstance(items.sort, ir.SeqSort)
+    at, length = items.span, n.Size(items, span=items.span)
+    i = fresh_variable(scope, "i", ir.INT, at)
+    x = n.At(
+        items, n.Sub(n.Sub(length, number(1, at), span=at), i, span=at), items.sort.of, span=at
+    )
+    indices = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
+    return n.Fold(n.Op.SEQ, x, (over(i, indices),), items.sort, span=at)
+
+
+# ----------------------------------------------------------------------------------- searches
+@builtin("next")
+def translate_next(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``next(... for ... if ...)``, which evaluates nothing after the first element."""
+    source, *other = m.expect_arguments(node, 2 if len(node.args) > 1 else 1, "next")
+    if not isinstance(source, ast.GeneratorExp) or len(source.generators) > 1:
+        advice = "write `next(x for x in ... if ...)` with one `for`, or choose with a parameter"
+        raise m.unsupported_error(source, "this argument of next()", advice)
+    (g,), value = translate_elements(m, source, scope)
+    if not is_ordered_domain(g.domain):
+        advice = "write `the(...)` if there is exactly one, or choose one with an action parameter"
+        values = ast.unparse(source.generators[0].iter)
+        raise m.make_error(
+            Diagnostic.ORDER_DEPENDENT, node, name="next", values=values, advice=advice
+        )
+    at, sort = m.span(node), value.sort
+    default = translate_immutable_value(m, other[0], scope) if other else None
+    if default is not None:
+        sort = join_sorts(sort, default.sort) or sort
+    if has_unknown_element_sort(sort):
+        raise m.make_error(Diagnostic.NOT_ITERABLE, source, type=sort)
+    boxed = box(value)
+
+    def keep_first(found: n.Expr) -> n.Expr:
+        wanted = n.And((n.IsNone(found, span=at), *([g.where] if g.where else [])), span=at)
+        return n.If(wanted, boxed, found, boxed.sort, span=at)
+
+    first = fold_left(
+        scope, n.Literal(None, boxed.sort, span=at), replace(g, where=None), keep_first
+    )
+    if default is None:
+        return unbox(first, value.sort)
+
+    def or_else(x: n.Expr, found: n.Expr) -> n.Expr:
+        there = m.coerce(unbox(found, value.sort), sort, node)
+        return n.If(n.IsNone(found, span=at), x, there, sort, span=at)
+
+    fitted = m.coerce(default, sort, other[0])
+    return bind(scope, fitted, lambda x: bind(scope, first, lambda found: or_else(x, found)))
+
+
+def translate_sequence_search(
+    m: MethodContext, items: n.Expr, name: str, node: ast.Call, scope: Scope
+) -> n.Expr:
+    """Translate ``items.count(x)`` or ``items.index(x)``."""
+    assert isinstance(items.sort, ir.SeqSort)
+    (argument,) = m.expect_arguments(node, 1, name)
+    given, at, of = translate_immutable_value(m, argument, scope), m.span(node), items.sort.of
+    if join_sorts(given.sort, of) != of or has_unknown_element_sort(of):
+        raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
+    i = fresh_variable(scope, "i", ir.INT, at)
+    indices = n.Range(number(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
+    op, body = (n.Op.SUM, number(1, at)) if name == "count" else (n.Op.MIN, i)
+
+    def search(x: n.Expr) -> n.Expr:
+        found = over(i, indices, n.Eq(n.At(items, i, of, span=at), x, span=at))
+        return n.Fold(op, body, (found,), ir.INT, span=at)
+
+    return bind(scope, m.coerce(given, of, argument), search)
+
+
+@builtin("abs")
+def translate_abs(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
+    (argument,) = m.expect_arguments(node, 1, "abs")
+    e, at = translate_expression(m, argument, scope, ir.INT), m.span(node)
+    return bind(scope, e, lambda x: n.Max(x, n.Sub(number(0, at), x, span=at), ir.INT, span=at))

@@ -1,0 +1,96 @@
+"""Translate ``all`` and ``any`` over ``itertools.combinations(xs, 2)`` where ``xs`` has no order.
+
+Python gives each pair in one of its two orders, and which one is not defined. So the condition must
+be symmetric in the two, and then it can be evaluated for both orders.
+"""
+
+from __future__ import annotations
+
+import ast
+import dataclasses
+import itertools
+from collections.abc import Mapping
+from typing import Any
+
+from ....spec.lang.diagnostics import Diagnostic
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ..builders import fresh_variable, make_tuple, over
+from ..coercion import is_ordered_domain
+from ..context import MethodContext
+from ..dispatch import translate_condition
+from ..scope import Scope
+from .collections import (
+    bind_pattern,
+    comprehension_scope,
+    translate_comprehension,
+    translate_filters,
+    translate_iteration,
+)  # fmt: skip
+
+__all__ = ["translate_pair_quantifier"]
+
+COMMUTATIVE = (n.And, n.Or, n.Eq, n.Add, n.Mul, n.Min, n.Max, n.UnionOf, n.Intersect, n.SetOf)
+
+
+def translate_pair_quantifier(
+    m: MethodContext, op: n.Op, node: ast.GeneratorExp, scope: Scope
+) -> n.Expr | None:
+    """Translate a quantifier that begins with the pairs of a set; return None for any other."""
+    first, *rest = node.generators
+    match first.iter:
+        case ast.Call(func, [source, ast.Constant(int(2))], []) if (
+            m.resolve_object(func, scope) is itertools.combinations and not first.is_async
+        ):
+            found = translate_iteration(m, source, scope)
+        case _:
+            return None
+    if is_ordered_domain(domain := found.domain):
+        return None
+    if isinstance(domain, n.All | n.Members):
+        domain = dataclasses.replace(domain, as_set=True)
+    at = m.span(node)
+    a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
+    pair = make_tuple(found.element(a), found.element(b))
+    inner = comprehension_scope(scope, node.generators)
+    inner = bind_pattern(m, first.target, pair, inner, Diagnostic.COMPREHENSION_TARGET)
+    tests, inner = translate_filters(m, first.ifs, inner)
+    if rest:
+        others = ast.copy_location(ast.GeneratorExp(node.elt, rest), node)
+        body: n.Expr = translate_comprehension(m, op, others, inner, node)
+    else:
+        body = translate_condition(m, node.elt, inner)
+    where = n.And((n.Not(n.Eq(a, b, span=at), span=at), *tests), span=at)
+    one, other = ({x.name: 0, y.name: 1} for x, y in ((a, b), (b, a)))
+    if _normal_form((where, body), one) != _normal_form((where, body), other):
+        shown = ast.unparse(source)
+        advice = f"write `for a in {shown} for b in {shown} if a != b`"
+        raise m.make_error(
+            Diagnostic.ORDER_DEPENDENT, first.iter, name="combinations", values=shown, advice=advice
+        )
+    return n.Fold(op, body, (over(a, domain), over(b, domain, where)), ir.BOOL, span=at)
+
+
+def _normal_form(e: Any, names: Mapping[str, int]) -> str:
+    """Print an expression with numbered variables, and commutative operands in sorted order."""
+    match e:
+        case tuple():
+            return f"({', '.join(_normal_form(x, names) for x in e)})"
+        case n.Var():
+            return f"${names.get(e.name, e.name)}"
+        case n.Bind():
+            body = _normal_form(e.body, {**names, e.name: len(names)})
+            return f"let({_normal_form(e.value, names)}, {body})"
+        case n.Fold():
+            inner = {**names, **{g.name: len(names) + i for i, g in enumerate(e.generators)}}
+            generators = tuple((g.domain, g.where) for g in e.generators)
+            return f"{e.op}{_normal_form((generators, e.body, e.default), inner)}"
+        case n.Expr():
+            node: Any = e
+            values = [getattr(e, f.name) for f in dataclasses.fields(node) if f.compare]
+            if not isinstance(e, COMMUTATIVE):
+                return f"{type(e).__name__}{_normal_form(tuple(values), names)}"
+            operands = (x for value in values for x in (value if type(value) is tuple else [value]))
+            return f"{type(e).__name__}{sorted(_normal_form(x, names) for x in operands)}"
+        case _:
+            return str(e)

@@ -1,0 +1,199 @@
+"""Translate expressions with side effects: ``:=``, ``pop()``, and calls that change something.
+
+Expressions of the IR are pure. So such an expression must be what its statement evaluates first,
+and becomes statements before it. A call that changes its arguments, or that has both an effect and
+a value, is expanded in place with its mutable arguments passed by reference (:mod:`..places`).
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+
+from ....spec.lang.callees import is_user_function
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import SpecError
+from ....spec.lang.source import span_of
+from ...ir import nodes as n
+from ...ir.wellformed import always_returns
+from ..builders import fresh_variable, widen
+from ..coercion import unwrap_optional
+from ..context import Callee, MethodContext, getattr_static
+from ..dispatch import PRELUDES, expression, translate_block, translate_expression
+from ..functions import has_effects, match_arguments, read_signature, resolve_super_method
+from ..jumps import replace_jumps
+from ..places import make_reference
+from ..python_sorts import mutable_parts
+from ..scope import LocalBinding, NameAllocator, Scope
+from .assignments import assign_local
+from .calls import is_super
+from .mutation import MUTATING, Effect, translate_mutating_call
+from .names import resolve_record_member
+from .ordering import translate_tie_choice
+
+
+@expression(ast.NamedExpr)
+def translate_walrus(m: MethodContext, node: ast.NamedExpr, scope: Scope, expect: object) -> n.Expr:
+    if node not in m.assigned_early:
+        raise m.make_error(Diagnostic.WALRUS, node)
+    return translate_expression(m, node.target, scope)
+
+
+def translate_leading_effects(
+    m: MethodContext, node: ast.stmt, scope: Scope
+) -> tuple[list[n.Stmt], bool]:
+    """Translate the side effects with which a statement begins. Return their statements, and
+    whether nothing else is left of it."""
+    result: list[n.Stmt] = []
+    whole = node.value if isinstance(node, ast.Expr) else None
+    for part, only_methods in reversed(_evaluated_first(m, node, scope)):
+        if isinstance(part, ast.NamedExpr) and not only_methods:
+            result += assign_local(m, part.target, part.value, scope, None)
+            m.assigned_early.add(part)
+        elif isinstance(part, ast.Call):
+            m.evaluated.pop(part, None)
+            if found := _translate_call(
+                m, part, scope, only_methods=only_methods, unused=part is whole
+            ):
+                result += found[0]
+                if part is whole:
+                    return result, True
+                if found[1] is None:
+                    raise m.make_error(Diagnostic.NO_VALUE, part, name=ast.unparse(part.func))
+                m.evaluated[part] = found[1]
+    return result, False
+
+
+PRELUDES.append(translate_leading_effects)
+
+
+def _evaluated_first(m: MethodContext, node: ast.stmt, scope: Scope) -> list[tuple[ast.expr, bool]]:
+    """Return the chain of subexpressions, outermost first, before which a statement evaluates
+    nothing else. The flag marks those that follow the lookup of an object, which a helper could
+    replace and a method of a collection cannot."""
+    chain: list[tuple[ast.expr, bool]] = []
+    e: ast.AST | None = node
+    after_object = False
+    while e is not None:
+        if isinstance(e, ast.expr):
+            chain.append((e, after_object))
+        match e:
+            case (
+                ast.Expr(value=first) | ast.Assign(value=first) | ast.AnnAssign(value=first)
+                | ast.Return(value=first) | ast.If(test=first) | ast.Assert(test=first)
+                | ast.Match(subject=first) | ast.For(iter=first) | ast.NamedExpr(value=first)
+                | ast.Compare(left=first) | ast.BoolOp(values=[first, *_]) | ast.BinOp(left=first)
+                | ast.UnaryOp(operand=first) | ast.IfExp(test=first) | ast.Attribute(value=first)
+                | ast.Subscript(value=first) | ast.Tuple(elts=[first, *_])
+                | ast.List(elts=[first, *_]) | ast.Call(func=ast.Name(), args=[first, *_])
+            ):  # fmt: skip
+                e = first
+            case ast.Call(
+                ast.Attribute(ast.Name() | ast.Attribute(ast.Name()) as of), [first, *_]
+            ) if m.is_self(getattr(of, "value", of), scope) or isinstance(of, ast.Name):
+                is_field = isinstance(of, ast.Attribute) and of.attr in m.declared.fields
+                after_object |= not m.is_self(of, scope)
+                e = first if is_field or isinstance(of, ast.Name) else None
+            case ast.Call(func=first):
+                e = first
+            case _:
+                e = None
+    return chain
+
+
+def _translate_call(
+    m: MethodContext, node: ast.Call, scope: Scope, *, only_methods: bool, unused: bool
+) -> Effect | None:
+    """Translate a call that has a side effect; return None for any other."""
+    func = node.func
+    if node.keywords and (choice := translate_tie_choice(m, node, scope)) is not None:
+        return choice
+    callee, receiver = None, None
+    if is_user_function(function := m.resolve_object(func, scope)):
+        callee = Callee(function, is_method=False)
+    elif isinstance(func, ast.Attribute) and m.is_self(func.value, scope):
+        function = getattr_static(m.declared.protocol, func.attr)
+        callee = Callee(function) if inspect.isfunction(function) else None
+    elif isinstance(func, ast.Attribute) and is_super(m, func.value, scope):
+        callee = Callee(resolve_super_method(m, func.attr, m.span(node)))
+    elif (
+        isinstance(func, ast.Attribute) and (of := _translate_receiver(m, func, scope)) is not None
+    ):
+        if (found := translate_mutating_call(m, of, func, node, scope)) is not None:
+            return found
+        function, receiver = resolve_record_member(m, of.sort, func.attr), func.value
+        callee = Callee(function, False, of.sort) if inspect.isfunction(function) else None
+    if callee is None or only_methods or not _needs_expansion(m, callee, node, unused=unused):
+        return None
+    return _expand_call(m, callee, receiver, node, scope)
+
+
+def _translate_receiver(m: MethodContext, func: ast.Attribute, scope: Scope) -> n.Expr | None:
+    if func.attr not in MUTATING and not any(
+        hasattr(x, func.attr) for x in m.declared.annotations.records
+    ):
+        return None
+    try:
+        return unwrap_optional(translate_expression(m, func.value, scope))
+    except SpecError:  # it is not a value, or the statement itself reports the error
+        return None
+
+
+def _needs_expansion(m: MethodContext, callee: Callee, node: ast.Call, *, unused: bool) -> bool:
+    function = callee.function
+    if hasattr(function, "__kind__") or function.__name__ == "init":
+        return False
+    try:
+        parameters, result = read_signature(MethodContext(m.declared, function, callee=callee))
+    except SpecError:  # the call itself reports it
+        return False
+    if result is not None:
+        return has_effects(m.declared, callee, m.span(node))
+    return unused and (not callee.is_method or any(mutable_parts(x.sort) for x in parameters))
+
+
+def _expand_call(
+    m: MethodContext, callee: Callee, receiver: ast.expr | None, node: ast.Call, scope: Scope
+) -> Effect:
+    d, at = m.declared, m.span(node)
+    inner = MethodContext(d, callee.function, pure=m.pure, after=m.reads_after, callee=callee)
+    parameters, result = read_signature(inner)
+    inner.result, inner.caller = result, m
+    inner.borrowed = m.assignable_locals(scope)
+    if (key := f"{id(callee.function)} expanded") in d.open:
+        raise Diagnostic.RECURSIVE_HELPER.error(at, name=inner.name)
+    statements: list[n.Stmt] = []
+    bindings: dict[str, LocalBinding] = {}
+    given = match_arguments(m, callee, [p.name for p in parameters], node, receiver)
+    for p in parameters:
+        value = translate_expression(m, given[p.name], scope, p.sort)
+        reference = make_reference(inner, p.name, value, scope, statements)
+        if reference is None or reference.sort != p.sort:
+            reference = fresh_variable(scope, p.name, p.sort, at)
+            statements.append(n.Let(reference.name, widen(scope, value, p.sort), span=m.span(node)))
+            inner.borrowed.add(reference.name)
+        bindings[p.name] = LocalBinding(reference)
+    own = Scope(bindings, NameAllocator(set(scope.names.used)), nested=True)
+    d.open.append(key)
+    try:
+        body = translate_block(inner, inner.node.body, own)
+    finally:
+        d.open.pop()
+    if result is not None and not inner.skipped_statements and not always_returns(body):
+        inner.errors.add(Diagnostic.MISSING_RETURN.error(span_of(callee.function), name=inner.name))
+    if inner.returns_truth_only:
+        inner.errors.add(m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, node))
+    scope.names.used |= own.names.used
+    m.reads.update(inner.reads)
+    m.writes.update(inner.writes)
+    m.forget_narrowing(inner.writes, scope)
+    inner.errors.merge_into(m.errors)
+    m.skipped_statements += inner.skipped_statements
+    returned = None if result is None else fresh_variable(scope, "result", result, at)
+
+    def store_result(s: n.Return) -> tuple[n.Stmt, ...]:
+        if returned is None or s.value is None:
+            return ()
+        return (n.Let(returned.name, widen(scope, s.value, returned.sort), span=s.span),)
+
+    return [*statements, *replace_jumps(body, store_result)], returned

@@ -1,0 +1,196 @@
+"""Lower changes in place to assignments of whole fields and locals.
+
+A *place* is an expression that selects a part of a field or local, such as ``self.log[n]``. To
+change the object there, its root is assigned a copy with that part replaced. A *reference* is a
+name for a place, as in ``node = self.nodes[n]``: each use of the name reads the place again.
+:mod:`.sharing` checks that Python could not tell either from the change of one object.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import Span
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from .builders import boolean, fresh_variable, number
+from .context import HelperHasEffects, InPlaceChange, MethodContext, ProtocolContext, Reference
+from .dict_encoding import looked_up, viewed_map, with_entry
+from .python_sorts import DictSort, is_mutable
+from .scope import Scope
+from .strictness import may_fail
+
+__all__ = [
+    "ELEMENT",
+    "change_in_place",
+    "make_reference",
+    "pin_value",
+    "with_element",
+    "with_field",
+]
+
+ELEMENT = "[]"
+"""The step of a path that selects any element or entry. Other steps are names of fields."""
+
+
+def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | None:
+    """Return what ``e`` selects a part of, and the step; None if it selects nothing."""
+    match e:
+        case n.Get() | n.At() | n.Item():
+            return e.of, ELEMENT
+        case n.Attr() if isinstance(e.of.sort, ir.RecordSort):
+            return e.of, e.name
+        case n.Unwrap() | n.As():
+            return e.of, None
+        case n.Call() if given := looked_up(d, e):
+            return given[0], ELEMENT
+        case n.Fold() if total := viewed_map(d, e):
+            return total, None
+        case _:
+            return None
+
+
+def _root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
+    path: tuple[str, ...] = ()
+    while (found := _split_place(d, e)) is not None:
+        e, path = found[0], path if found[1] is None else (found[1], *path)
+    return e, path
+
+
+def _is_assignable(m: MethodContext, root: n.Expr, scope: Scope) -> bool:
+    return isinstance(root, n.Var) and root.name in m.assignable_locals(scope)
+
+
+# ------------------------------------------------------------------------------------ changes
+def change_in_place(
+    m: MethodContext,
+    place: n.Expr,
+    new: n.Expr,
+    scope: Scope,
+    node: ast.expr,
+    *,
+    stored: tuple[n.Expr, ...] = (),
+    replaces: str | None = None,
+) -> n.Stmt:
+    """Make the object at ``place``, which ``node`` denotes, equal to ``new``.
+
+    The change puts the values ``stored`` into the object, and may replace its parts at the step
+    ``replaces``.
+    """
+    d, at = m.declared, m.span(node)
+    root, path = _root_and_path(d, place)
+    sort = place.sort
+    changed = DictSort(sort.key, sort.value) if isinstance(sort, DictSort | ir.MapSort) else sort
+    if (total := viewed_map(d, place)) is not None and not isinstance(new.sort, ir.MapSort):
+        advice = f"write it as `self.{m.field_name(total)}` here, so that it may lose keys"
+        raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
+    while (found := _split_place(d, place)) is not None:
+        new, place = _replace_part(d, place, new, scope, at), found[0]
+    d.changes[id(at)] = InPlaceChange(at, changed, str(sort), path, replaces, stored)
+    if isinstance(root, n.Field):
+        m.check_may_write(node)
+        return m.write_field(root.name, new, at)
+    if isinstance(root, n.Var) and _is_assignable(m, root, scope):
+        return n.Let(root.name, new, span=at)
+    if isinstance(root, n.Var) and root.name in m.parameters and m.is_value_helper:
+        raise HelperHasEffects
+    advice = "change it through its field, as in `self.log[i]`, or copy it to a local first"
+    raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
+
+
+def _replace_part(d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, at: Span) -> n.Expr:
+    """Build the value of which ``part`` selects a part, with ``new`` in its stead."""
+    match part:
+        case n.Get():
+            return with_entry(part.of, part.key, new, scope, at)
+        case n.Call():
+            return with_entry(part.args[0], part.args[1], new, scope, at)
+        case n.At():
+            return with_element(part.of, part.index, new, at)
+        case n.Attr():
+            return with_field(part.of, part.name, new, at)
+        case n.Item(of=of) if isinstance(of.sort, ir.TupleSort):
+            old = (n.Item(of, i, x, span=at) for i, x in enumerate(of.sort.items))
+            return n.Tuple(
+                tuple(new if x.index == part.index else x for x in old), of.sort, span=at
+            )
+        case n.Unwrap():
+            return n.Some(new, part.of.sort, span=at)
+        case _:
+            return new
+
+
+def with_element(items: n.Expr, index: n.Expr, new: n.Expr, at: Span) -> n.Expr:
+    """Build a sequence with one element replaced. The caller checks the index."""
+    sort = items.sort
+    before = n.Slice(items, None, index, sort, span=at)
+    after = n.Slice(items, n.Add(index, number(1, at), span=at), None, sort, span=at)
+    return n.Concat(
+        n.Concat(before, n.Seq((new,), sort, span=at), sort, span=at), after, sort, span=at
+    )
+
+
+def with_field(record: n.Expr, name: str, new: n.Expr, at: Span) -> n.Expr:
+    """Build a record with one field replaced."""
+    sort = record.sort
+    assert isinstance(sort, ir.RecordSort)
+    parts = (new if f == name else n.Attr(record, f, x, span=at) for f, x in sort.fields)
+    return n.Record(sort, tuple(parts), span=at)
+
+
+# --------------------------------------------------------------------------------- references
+def pin_value(m: MethodContext, e: n.Expr, scope: Scope, statements: list[n.Stmt]) -> n.Expr:
+    """Return an expression that keeps the present value of ``e``; add the statement it needs."""
+
+    def is_constant(x: n.Expr) -> bool:
+        if isinstance(x, n.Item | n.Attr | n.Tuple):
+            return all(map(is_constant, x.items if isinstance(x, n.Tuple) else [x.of]))
+        return isinstance(x, n.Literal | n.Var) and not _is_assignable(m, x, scope)
+
+    if is_constant(e):
+        return e
+    kept = fresh_variable(scope, "kept", e.sort, e.span)
+    statements.append(n.Let(kept.name, e, span=e.span))
+    return kept
+
+
+def make_reference(
+    m: MethodContext, name: str, place: n.Expr, scope: Scope, statements: list[n.Stmt]
+) -> n.Expr | None:
+    """Return the expression that a name for a mutable object stands for, and add the statements
+    that fix its keys. Return None if ``place`` is not a part of a field or of a caller's local."""
+    d, at = m.declared, replace(place.span)
+    root, path = _root_and_path(d, place)
+    is_borrowed = isinstance(root, n.Var) and root.name in m.borrowed
+    if not is_mutable(place.sort) or not (isinstance(root, n.Field) or is_borrowed):
+        return None
+    assert isinstance(root, n.Field | n.Var)
+
+    def pin(e: n.Expr) -> n.Expr:
+        return pin_value(m, e, scope, statements)
+
+    pinned = _rebuild_place(place, replace(root, span=at), pin)
+    marker = scope.names.fresh(name)
+    d.references[id(at)] = Reference(at, name, marker, root, path)
+    evaluated = pinned if may_fail(pinned) else boolean(True, at)
+    statements.append(n.Let(marker, evaluated, span=at))
+    return pinned
+
+
+def _rebuild_place(e: n.Expr, root: n.Expr, pin: Callable[[n.Expr], n.Expr]) -> n.Expr:
+    match e:
+        case n.Get():
+            return replace(e, of=_rebuild_place(e.of, root, pin), key=pin(e.key))
+        case n.At():
+            return replace(e, of=_rebuild_place(e.of, root, pin), index=pin(e.index))
+        case n.Item() | n.Attr() | n.Unwrap() | n.As():
+            return replace(e, of=_rebuild_place(e.of, root, pin))
+        case n.Call():
+            return replace(e, args=(_rebuild_place(e.args[0], root, pin), pin(e.args[1])))
+        case n.Fold(body=n.Tuple(items=[key, n.Get() as entry]) as pair):  # a view
+            return replace(e, body=replace(pair, items=(key, replace(entry, of=root))))
+        case _:
+            return root

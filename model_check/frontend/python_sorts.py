@@ -1,0 +1,168 @@
+"""The sorts of Python's mutable and tuple-like values, which exist only inside the front end.
+
+The IR has one kind of sequence and one kind of set, but ``[1] != (1,)`` in Python, and only a list
+has ``append``. These sorts keep such values apart while a method is checked; :func:`erase_sorts`
+then replaces each by the sort that represents it.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, get_args
+
+from ...spec.lang.classes import dataclass
+from ..ir import nodes as n
+from ..ir import sorts as ir
+
+__all__ = [
+    "CONTAINERS", "DictSort", "ListSort", "MutableRecordSort", "MutableSetSort", "NamedTupleSort",
+    "NestedSetSort", "UnorderedListSort", "erase_sorts", "is_hashable", "is_mutable",
+    "mutable_parts", "retag",
+]  # fmt: skip
+
+# No operation applies to a dict or an unordered list unless it is written for one, so they extend
+# no sort of the IR. Type checkers must still take them for sorts.
+if TYPE_CHECKING:
+    _OtherSort = ir.BoolSort
+else:
+    _OtherSort = object
+
+
+@dataclass(frozen=True, slots=True)
+class ListSort(ir.SeqSort):
+    def __str__(self) -> str:
+        return f"list[{self.of}]"
+
+
+@dataclass(frozen=True, slots=True)
+class MutableSetSort(ir.SetSort):
+    def __str__(self) -> str:
+        return f"set[{self.of}]"
+
+
+@dataclass(frozen=True, slots=True)
+class NestedSetSort(ir.SetSort):
+    """A ``Set`` that is not a whole field."""
+
+    def __str__(self) -> str:
+        return f"Set[{self.of}]"
+
+
+@dataclass(frozen=True, slots=True)
+class MutableRecordSort(ir.RecordSort):
+    """A dataclass that is not frozen."""
+
+
+@dataclass(frozen=True, slots=True)
+class NamedTupleSort(ir.RecordSort):
+    """A named tuple. Unlike a record, it can be equal to one of another class."""
+
+
+@dataclass(frozen=True, slots=True)
+class DictSort(_OtherSort):
+    """A ``dict``, or with ``is_map`` a ``Map`` inside another value: a set of pairs."""
+
+    key: ir.Sort
+    value: ir.Sort
+    is_map: bool = False
+
+    @property
+    def pair(self) -> ir.TupleSort:
+        return ir.TupleSort((self.key, self.value))
+
+    def __str__(self) -> str:
+        return f"{'Map' if self.is_map else 'dict'}[{self.key}, {self.value}]"
+
+
+@dataclass(frozen=True, slots=True)
+class UnorderedListSort(_OtherSort):
+    """A list that was made from a set, so that its order is not defined: a set of rows.
+
+    A row is the element itself, or a tuple that ends with it and tells its copies apart.
+    """
+
+    of: ir.Sort
+    row: ir.Sort
+
+    def __str__(self) -> str:
+        return f"a list of {self.of} in no defined order"
+
+
+CONTAINERS = (ListSort, MutableSetSort, NestedSetSort, DictSort)
+_SORTS = get_args(ir.Sort)
+
+
+def is_mutable(sort: ir.Sort) -> bool:
+    """Return whether a value of this sort can itself be changed in place."""
+    return isinstance(sort, (*CONTAINERS, MutableRecordSort))
+
+
+def is_hashable(sort: ir.Sort) -> bool:
+    """Return whether a value can be an element of a set. A frozen dataclass always can."""
+    if is_mutable(sort) or isinstance(sort, UnorderedListSort):
+        return False
+    return type(sort) is ir.RecordSort or all(map(is_hashable, _inner_sorts(sort)))
+
+
+@lru_cache(maxsize=1024)
+def mutable_parts(sort: ir.Sort) -> frozenset[ir.Sort]:
+    """Return the sorts of the mutable objects in a value, the value itself included."""
+    if isinstance(sort, ir.MapSort | DictSort):
+        return (
+            mutable_parts(sort.value) | mutable_parts(sort.key) | {DictSort(sort.key, sort.value)}
+        )
+    own = frozenset({sort} if is_mutable(sort) else ())
+    return own.union(*map(mutable_parts, _inner_sorts(sort)))
+
+
+def _inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:
+    match sort:
+        case ir.OptionSort() | ir.SeqSort() | ir.SetSort() | ir.BagSort() | UnorderedListSort():
+            return (sort.of,)
+        case ir.TupleSort():
+            return sort.items
+        case ir.UnionSort():
+            return sort.records
+        case ir.RecordSort():
+            return tuple(x for _, x in sort.fields)
+        case _:
+            return ()
+
+
+def retag(e: n.Expr, sort: ir.Sort) -> n.Expr:
+    """Give an expression another sort that has the same representation."""
+    node: Any = e
+    if isinstance(e, n.If):
+        node = dataclasses.replace(e, then=retag(e.then, sort), orelse=retag(e.orelse, sort))
+    result: n.Expr = dataclasses.replace(node, sort=sort)
+    return result
+
+
+def erase_sorts(spec: n.Spec) -> n.Spec:
+    """Replace every sort of this module by the sort of the IR that represents it."""
+    done: dict[int, Any] = {}
+
+    def erase(x: Any) -> Any:
+        if type(x) is tuple:
+            return tuple(map(erase, x))
+        if not isinstance(x, (n.Node, DictSort, UnorderedListSort, *_SORTS)):
+            return x
+        if id(x) not in done:
+            old: Any = x
+            done[id(x)] = _represent(
+                x, {f.name: erase(getattr(x, f.name)) for f in dataclasses.fields(old)}
+            )
+        return done[id(x)]
+
+    result: n.Spec = erase(spec)
+    return result
+
+
+def _represent(old: Any, parts: dict[str, Any]) -> Any:
+    if isinstance(old, DictSort):
+        pair = ir.TupleSort((parts["key"], parts["value"]))
+        return ir.SetSort(ir.NEVER if old.key == ir.NEVER else pair)
+    if isinstance(old, UnorderedListSort):
+        return ir.SetSort(parts["row"])
+    return next((x for x in _SORTS if isinstance(old, x)), type(old))(**parts)

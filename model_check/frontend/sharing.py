@@ -1,0 +1,274 @@
+"""Check that no change in place could be seen under a second name during a step.
+
+The IR has values only, so a change reaches just the field or local through which it is made. This
+flow-sensitive points-to analysis tracks the mutable objects that each of them may hold, by origin
+and sort, through all helpers. It refuses the change of an object that another field holds, the use
+of a local after an object of it was changed by another name, and the use of a reference
+(:mod:`.places`) after its place was given another object.
+
+**Source** D. R. Chase, M. Wegman and F. K. Zadeck, "Analysis of Pointers and Structures" (PLDI
+1990): one abstract object for each allocation site.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Mapping
+from dataclasses import field
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.source import text_of
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from ..ir.walk import children, expressions_of, subexpressions
+from .context import InPlaceChange, ProtocolContext
+from .dict_encoding import looked_up, viewed_map
+from .python_sorts import DictSort, mutable_parts
+
+__all__ = ["check_sharing"]
+
+Frame = tuple[int, ...]
+"""The calls that lead to a statement, by identity."""
+Holder = tuple[Frame | None, str]
+"""A local of a frame, or with None a field."""
+Objects = frozenset[tuple[Hashable, ir.Sort]]
+"""Abstract objects: where each comes from, and its sort."""
+
+TWICE = "twice"
+"""The origin which says that one value may contain an object of that sort in two places."""
+ITERATED = "the loop"
+COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.Minus, n.With, n.Without)
+
+
+@dataclass
+class _Heap:
+    """What is known at one statement. ``stale`` has the error for each local that must not be read,
+    and ``moved`` the references that must not be."""
+
+    held: dict[Holder, Objects]
+    stale: dict[Holder, SpecError] = field(default_factory=dict)
+    moved: frozenset[int] = frozenset()
+
+    def copy(self) -> _Heap:
+        return _Heap(dict(self.held), dict(self.stale), self.moved)
+
+    def include(self, other: _Heap) -> None:
+        for holder, objects in other.held.items():
+            self.held[holder] = self.held.get(holder, objects) | objects
+        self.stale = other.stale | self.stale
+        self.moved |= other.moved
+
+
+def check_sharing(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...]]) -> None:
+    """Record BP227 and BP228 for these actions and properties."""
+    for body in bodies:
+        held: dict[Holder, Objects] = {(None, x): _new(x, sort) for x, sort in d.fields.items()}
+        _Analysis(d, (), None).run_block(body, _Heap(held))
+
+
+def _new(origin: Hashable, sort: ir.Sort) -> Objects:
+    return frozenset((origin, x) for x in mutable_parts(sort))
+
+
+def _within(objects: Objects, sort: ir.Sort) -> Objects:
+    return frozenset(x for x in objects if x[1] in mutable_parts(sort))
+
+
+def _twice(objects: Objects) -> Objects:
+    return frozenset((TWICE, sort) for _, sort in objects)
+
+
+def _combine(parts: Iterable[Objects]) -> Objects:
+    """Return the objects of a value that contains all these parts."""
+    result: Objects = frozenset()
+    for part in parts:
+        result |= part | _twice(result & part)
+    return result
+
+
+class _Analysis:
+    """Analyses the statements of one frame. In a helper with a value, ``boundary`` is the frame
+    outside of which nothing may change."""
+
+    def __init__(self, d: ProtocolContext, frame: Frame, boundary: Frame | None) -> None:
+        self.d, self.frame, self.boundary = d, frame, boundary
+        self.exits: list[_Heap] = []
+        self.result: Objects = frozenset()
+
+    # -------------------------------------------------------------------------- statements
+    def run_block(self, body: tuple[n.Stmt, ...], heap: _Heap) -> _Heap:
+        for s in body:
+            reference = self.d.references.get(id(s.span))
+            if reference is not None and isinstance(s, n.Let) and s.name == reference.marker:
+                heap.moved -= {id(s.span)}
+            self.check_reads(s, heap)
+            values = [self.objects_in(e, heap, {}) for e in expressions_of(s)]
+            match s:
+                case n.Let() | n.Assign():
+                    holder = (self.frame, s.name) if isinstance(s, n.Let) else (None, s.field)
+                    if (change := self.d.changes.get(id(s.span))) is not None:
+                        self.change(holder, change, heap)
+                    else:
+                        self.assign(holder, values[0], s.value.sort, id(s), heap)
+                        self.move_references(holder, (), heap)
+                case n.Choose():
+                    self.assign((self.frame, s.name), values[0], s.sort, id(s), heap)
+                case n.Branch():
+                    other = self.run_block(s.orelse, heap.copy())
+                    heap = self.run_block(s.then, heap)
+                    heap.include(other)
+                case n.Loop():
+                    heap = self.run_loop(s, values[0], heap)
+                case n.Perform():
+                    heap, _ = self.run_call(s, values, heap, self.boundary)
+                case n.Return():
+                    self.result = self.result.union(*values)
+                    self.exits.append(heap)
+                    return _Heap({})
+                case _:
+                    pass
+        return heap
+
+    def run_loop(self, s: n.Loop, objects: Objects, heap: _Heap) -> _Heap:
+        iterated = (*self.frame, id(s)), ITERATED
+        self.assign(iterated, objects, s.domain.sort, id(s), heap)
+        while True:
+            before, inside = heap.copy(), heap.copy()
+            inside.held[self.frame, s.name] = _within(heap.held[iterated], s.sort)
+            heap.include(self.run_block(s.body, inside))
+            if (heap.held, heap.stale.keys(), heap.moved) == (
+                before.held, before.stale.keys(), before.moved,
+            ):  # fmt: skip
+                break
+        if iterated in heap.stale:
+            self.d.errors.add(heap.stale[iterated])
+        for ended in (iterated, (self.frame, s.name)):
+            heap.held.pop(ended, None)
+            heap.stale.pop(ended, None)
+        return heap
+
+    def run_call(
+        self, call: n.Call | n.Perform, values: list[Objects], heap: _Heap, boundary: Frame | None
+    ) -> tuple[_Heap, Objects]:
+        function = self.d.functions[call.function]
+        inner = _Analysis(self.d, (*self.frame, id(call)), boundary)
+        for (name, sort), objects in zip(function.parameters, values, strict=True):
+            inner.assign((inner.frame, name), objects, sort, name, heap)
+        heap = inner.run_block(function.body, heap)
+        for other in inner.exits:
+            heap.include(other)
+        heap.held = {k: x for k, x in heap.held.items() if k[0] != inner.frame}
+        heap.stale = {k: x for k, x in heap.stale.items() if k[0] != inner.frame}
+        return heap, inner.result
+
+    def assign(
+        self, holder: Holder, objects: Objects, sort: ir.Sort, site: Hashable, heap: _Heap
+    ) -> None:
+        """Let a holder have these objects, and the new ones that a statement may create."""
+        origin, earlier = (self.frame, site), (self.frame, site, "in an earlier iteration")
+        heap.held[holder] = _within(objects, sort)
+        if mutable_parts(sort):
+            for other, its in heap.held.items():
+                heap.held[other] = frozenset((earlier if x == origin else x, s) for x, s in its)
+            heap.held[holder] |= _new(origin, sort)
+        heap.stale.pop(holder, None)
+
+    def change(self, holder: Holder, change: InPlaceChange, heap: _Heap) -> None:
+        own = heap.held.get(holder, frozenset())
+        changed = frozenset(x for x in own if x[1] == change.sort)
+        if (TWICE, change.sort) in own:
+            self.d.errors.add(_shared_error(change, f"another part of {_show(holder)}"))
+        for other, objects in heap.held.items():
+            if other != holder and changed & objects:
+                error, frame, limit = _shared_error(change, _show(other)), other[0], self.boundary
+                if frame is None or (limit is not None and frame[: len(limit)] != limit):
+                    self.d.errors.add(error)
+                heap.stale.setdefault(other, error)
+        added = (self.objects_in(e, heap, {}) for e in change.stored)
+        parts = mutable_parts(change.sort) - {change.sort}
+        inner = [frozenset(x for x in objects if x[1] in parts) for objects in added]
+        heap.held[holder] = _combine([own, *inner]) | {(id(change), x) for x in parts}
+        if change.replaces is not None:
+            self.move_references(holder, (*change.path, change.replaces), heap)
+
+    def move_references(self, holder: Holder, path: tuple[str, ...], heap: _Heap) -> None:
+        """Invalidate the references to the part of a holder at this path, and to its parts."""
+        heap.moved |= {
+            key
+            for key, x in self.d.references.items()
+            if self.holder_of(x.root) == holder and x.path[: len(path)] == path
+        }
+
+    # ------------------------------------------------------------------------- expressions
+    def holder_of(self, e: n.Var | n.Field | n.After) -> Holder:
+        return (self.frame if isinstance(e, n.Var) else None), e.name
+
+    def check_reads(self, s: n.Stmt, heap: _Heap) -> None:
+        for e in (x for root in expressions_of(s) for x in subexpressions(root)):
+            if isinstance(e, n.Var) and (error := heap.stale.get(self.holder_of(e))):
+                self.d.errors.add(error)
+            if id(e.span) in heap.moved:
+                self.d.errors.add(self.stale_reference_error(id(e.span), s.span))
+
+    def stale_reference_error(self, key: int, at: Span) -> SpecError:
+        x = self.d.references[key]
+        root = _show(self.holder_of(x.root))
+        return Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=text_of(x.span))
+
+    def objects_in(self, e: n.Expr, heap: _Heap, bound: Mapping[str, Objects]) -> Objects:
+        """Return the objects in the value of an expression that may have existed before."""
+        match e:
+            case n.Var() if e.name in bound:
+                found = bound[e.name]
+            case n.Var() | n.Field() | n.After():
+                found = heap.held.get(self.holder_of(e), frozenset())
+            case n.Bind():
+                value = self.objects_in(e.value, heap, bound) | _new(id(e), e.value.sort)
+                found = self.objects_in(e.body, heap, {**bound, e.name: value})
+            case n.Fold() if (total := viewed_map(self.d, e)) is not None:
+                found = self.objects_in(total, heap, bound)
+            case n.Fold():
+                found = self.objects_in_fold(e, heap, bound)
+            case n.Fill() | n.MapOf():
+                found = self.objects_in(e.value, heap, bound)
+                found |= _twice(_new(TWICE, e.value.sort) if isinstance(e, n.Fill) else found)
+            case _:
+                parts = [self.objects_in(x, heap, bound) for x in children(e)]
+                found = self.objects_in_operation(e, parts, heap)
+        return _within(found, e.sort) if found else found
+
+    def objects_in_operation(self, e: n.Expr, parts: list[Objects], heap: _Heap) -> Objects:
+        if isinstance(e, n.Call) and not looked_up(self.d, e):
+            outside = heap.copy()
+            outside.held[None, "an argument"] = frozenset().union(*parts)
+            return self.run_call(e, parts, outside, (*self.frame, id(e)))[1]
+        if isinstance(e, n.If):
+            return parts[1] | parts[2]
+        if isinstance(e, COPYING):
+            own = DictSort(e.sort.key, e.sort.value) if isinstance(e.sort, DictSort) else e.sort
+            return frozenset(x for x in _combine(parts) if x[1] != own)
+        return _combine(parts)
+
+    def objects_in_fold(self, e: n.Fold, heap: _Heap, bound: Mapping[str, Objects]) -> Objects:
+        for g in e.generators:
+            elements = self.objects_in(g.domain, heap, bound) | _new(id(g), g.sort)
+            bound = {**bound, g.name: _within(elements, g.sort)}
+            if g.where is not None:
+                self.objects_in(g.where, heap, bound)  # for the helpers that it calls
+        if e.default is not None:
+            self.objects_in(e.default, heap, bound)
+        found = self.objects_in(e.body, heap, bound)
+        return found | _twice(found)
+
+
+def _show(holder: Holder) -> str:
+    return f"self.{holder[1]}" if holder[0] is None and holder[1].isidentifier() else holder[1]
+
+
+def _shared_error(change: InPlaceChange, other: str) -> SpecError:
+    kind = change.shown.partition("[")[0]
+    copy = f"{kind}(x)" if kind in ("list", "set", "dict", "Set") else "replace(x)"
+    if kind == "Map":
+        copy = "Map({k: x[k] for k in ...})"
+    return Diagnostic.SHARED_OBJECT.error(change.span, type=change.shown, other=other, copy=copy)

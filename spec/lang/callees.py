@@ -1,0 +1,75 @@
+"""Find the code that a protocol can run: its methods, and the functions and records they name."""
+
+from __future__ import annotations
+
+import inspect
+import sys
+from collections.abc import Iterator
+from types import CodeType, FunctionType
+from typing import Any
+
+from .resolution import closure_of
+from .source import methods_in_class_body, valid_hints_and_errors
+from .stored_types import adopt_record_class, nested_types
+
+__all__ = ["is_user_function", "named_objects", "reachable_functions"]
+
+_CHECKER = (f"{__package__}.", "ballotproof.model_check.")
+
+
+def is_user_function(value: object) -> bool:
+    """Return whether this is a Python function from outside the checker and the standard
+    library."""
+    if not inspect.isfunction(value):
+        return False
+    module, file = value.__module__ or "", value.__code__.co_filename
+    is_standard = module.partition(".")[0] in sys.stdlib_module_names and (
+        file.startswith((sys.base_prefix, "<frozen"))
+    )
+    return not (is_standard or module.startswith(_CHECKER) or file == "<string>")
+
+
+def reachable_functions(protocol: type[Any]) -> list[FunctionType]:
+    """Return the methods and properties of a protocol and its bases, and then the module functions
+    and methods of records that they may call."""
+    found = dict.fromkeys(_functions_of_class(protocol))
+    work: list[Any] = [protocol, *found]
+    seen = set(work)
+    for item in work:  # the list grows during iteration
+        types = (x for hint in valid_hints_and_errors(item)[0].values() for x in nested_types(hint))
+        named = [*types, *(() if isinstance(item, type) else named_objects(item))]
+        if isinstance(item, type):
+            named += _functions_of_class(item)
+        for x in named:
+            if (is_user_function(x) or adopt_record_class(x)) and x not in seen:
+                seen.add(x)
+                work.append(x)
+    return [x for x in work if inspect.isfunction(x)]
+
+
+def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
+    for base in reversed(cls.__mro__):
+        getters = (x.fget for x in vars(base).values() if type(x) is property)
+        members: list[Any] = [*methods_in_class_body(base).values(), *getters]
+        yield from filter(is_user_function, members)
+
+
+def named_objects(function: FunctionType) -> Iterator[Any]:
+    """Yield the globals and closure variables that a function names, also as ``module.name``."""
+    names = list(_names_in(function.__code__))
+    work = [function.__globals__[x] for x in names if x in function.__globals__]
+    work += closure_of(function).values()
+    modules: set[int] = set()
+    for value in work:  # the list grows during iteration
+        if not inspect.ismodule(value):
+            yield value
+        elif id(value) not in modules:
+            modules.add(id(value))
+            work += [vars(value)[x] for x in names if x in vars(value)]
+
+
+def _names_in(code: CodeType) -> Iterator[str]:
+    yield from code.co_names
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _names_in(constant)

@@ -1,0 +1,158 @@
+"""Run a specification's code on real lists, sets, dicts and dataclass instances.
+
+A state is a value: it is stored in immutable form (:mod:`.stored_types`), and each call gets a
+mutable copy. So two fields that share a list at the end of a step have separate lists in the next.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import fields
+from types import UnionType
+from typing import Any, Union, get_args, get_origin
+from weakref import WeakKeyDictionary
+
+from .network import Network
+from .protocol import Protocol, fields_of, persistence
+from .source import written_hints_of
+from .values import Bag, Map, Set
+
+__all__ = ["call_with_mutable_values", "freeze_value", "has_mutable_fields", "to_stored"]
+
+Copy = Callable[[Any], Any]
+
+_copiers: WeakKeyDictionary[Any, dict[str, tuple[Copy, Copy]]] = WeakKeyDictionary()
+"""For a protocol or method, the functions that thaw and freeze each mutable field or parameter."""
+
+
+def call_with_mutable_values(
+    function: Callable[..., Any],
+    method: Callable[..., Any],
+    state: Protocol,
+    arguments: Mapping[str, Any],
+) -> Any:
+    """Call ``function``, which is ``method`` or a part of it, on a state and arguments in stored
+    form. Afterwards the state is in stored form again, and so is a state that it returns."""
+    values = list(arguments.values())
+    if copiers := _copiers_of(method):
+        values = [copiers[k][0](x) if k in copiers else x for k, x in arguments.items()]
+    states = [state, *(x for x in values if isinstance(x, Protocol) and x is not state)]
+    for each in states:
+        _convert_fields(each, 0)
+    try:
+        result = function(state, *values)
+    finally:
+        for each in states:
+            _convert_fields(each, 1)
+    if isinstance(result, Protocol):
+        _convert_fields(result, 1)
+    return result
+
+
+def has_mutable_fields(protocol: type[Protocol]) -> bool:
+    """Return whether some field has a different type while the protocol's code runs."""
+    return bool(_copiers_of(protocol))
+
+
+def to_stored(method: Callable[..., Any], parameter: str, value: Any) -> Any:
+    """Convert a value of a method's parameter to its stored form."""
+    copiers = _copiers_of(method).get(parameter)
+    return value if copiers is None else copiers[1](value)
+
+
+def freeze_value(value: Any, annotation: Any) -> Any:
+    """Convert a value of this type to its stored form."""
+    return (_make_copier(annotation, thaw=False) or _unchanged)(value)
+
+
+def _convert_fields(state: Protocol, direction: int) -> None:
+    for name, copiers in _copiers_of(type(state)).items():
+        if hasattr(state, name):  # not yet, in init()
+            vars(state)[name] = copiers[direction](getattr(state, name))
+
+
+def _copiers_of(annotated: Any) -> dict[str, tuple[Copy, Copy]]:
+    if (found := _copiers.get(annotated)) is None:
+        found = {}
+        stored = fields_of(annotated) if isinstance(annotated, type) else {}
+        for name, hint in written_hints_of(annotated).items():
+            written = persistence(hint)[0]
+            whole = get_origin(persistence(stored.get(name))[0])
+            thaw, freeze = (_make_copier(written, thaw=x, whole=whole) for x in (True, False))
+            if thaw and freeze and (name in stored or not isinstance(annotated, type)):
+                found[name] = thaw, freeze
+        _copiers[annotated] = found
+    return found
+
+
+def _unchanged(value: Any) -> Any:
+    return value
+
+
+def _make_copier(annotation: Any, *, thaw: bool, whole: Any = None) -> Copy | None:
+    """Return a function that copies a value, in either form, to its mutable or its stored form; or
+    None if the two are the same. ``whole`` is the stored container of a whole field."""
+    origin, arguments = get_origin(annotation), get_args(annotation)
+    if origin is None:
+        is_record = getattr(annotation, "__record__", False)
+        return _make_record_copier(annotation, thaw=thaw) if is_record else None
+    copiers = [_make_copier(x, thaw=thaw) for x in arguments]
+    is_mutable = origin in (list, set, dict) or (origin in (Map, Set) and whole is None)
+    if not is_mutable and not any(copiers):
+        return None
+    parts = [x or _unchanged for x in copiers]
+    if origin in (Union, UnionType):  # records of other classes, and None, pass unchanged
+        return lambda value: _apply_all(parts, value)
+    copy = _make_container_copier(annotation, parts, thaw=thaw, whole=whole)
+    return lambda value: None if value is None else copy(value)
+
+
+def _apply_all(copiers: list[Copy], value: Any) -> Any:
+    for copy in copiers:
+        value = copy(value)
+    return value
+
+
+def _make_container_copier(annotation: Any, parts: list[Copy], *, thaw: bool, whole: Any) -> Copy:
+    origin, each = get_origin(annotation), parts[0]
+    if origin in (dict, Map):
+
+        def copy_entries(value: Any) -> Any:
+            pairs = value.items() if isinstance(value, dict | Map) else value
+            entries = {each(key): parts[-1](x) for key, x in pairs}
+            return origin(entries) if thaw else whole(entries) if whole is Map else _pairs(entries)
+
+        return copy_entries
+    if origin is tuple and get_args(annotation)[-1] is not Ellipsis:
+        return lambda value: tuple(copy(x) for copy, x in zip(parts, value, strict=True))
+    if origin is Bag:
+        return lambda value: Bag(each(x) for x in value for _ in range(value.count(x)))
+    if origin is Network:
+        return lambda value: _copy_network(value, each)
+    make = origin if thaw else whole or (tuple if origin in (list, tuple) else frozenset)
+    return lambda value: make(map(each, value))
+
+
+def _pairs(entries: dict[Any, Any]) -> frozenset[Any]:
+    return frozenset(entries.items())
+
+
+def _copy_network(old: Network[Any], each: Copy) -> Network[Any]:
+    new: Network[Any] = Network()
+    new._bag = {each(message): copies for message, copies in old._bag.items()}
+    new._queues = {ends: tuple(map(each, queue)) for ends, queue in old._queues.items()}
+    return new
+
+
+def _make_record_copier(cls: Any, *, thaw: bool) -> Copy | None:
+    hints = written_hints_of(cls)
+    copiers = {f.name: _make_copier(hints[f.name], thaw=thaw) for f in fields(cls)}
+    if (issubclass(cls, tuple) or cls.__dataclass_params__.frozen) and not any(copiers.values()):
+        return None
+
+    def copy_record(value: Any) -> Any:
+        if type(value) is not cls:
+            return value
+        return cls(**{k: (copy or _unchanged)(getattr(value, k)) for k, copy in copiers.items()})
+
+    return copy_record

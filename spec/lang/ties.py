@@ -1,0 +1,130 @@
+"""Ties of ``max(..., key=...)`` and ``min`` over a set, as a nondeterministic choice.
+
+Python returns the first of several best elements, and a set has no defined order. So the result
+becomes a further parameter of the action, and every best element is tried. Plain Python runs the
+user's own call with the chosen element moved to the front.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable, Mapping
+from contextvars import ContextVar
+from functools import lru_cache
+from typing import Any, NamedTuple, get_args, get_origin
+
+from .protocol import Disabled, Protocol, persistence
+from .resolution import local_names, resolve_expression
+from .source import hints_of, method_ast, written_hints_of
+from .values import Bag, Set, Sort, SubsetOf, TotalOrder
+
+__all__ = ["CHOSEN", "TieChoice", "best_elements", "chosen_first", "is_keyed_call", "tie_choices"]
+
+Position = tuple[int, int]
+
+CHOSEN: ContextVar[Mapping[Position, Callable[[Any], bool]] | None] = ContextVar(
+    "chosen", default=None
+)
+"""For the position of each call in the running action, a test for its chosen element."""
+
+
+class TieChoice(NamedTuple):
+    """A call whose result is chosen, in statement number ``statement`` of an action."""
+
+    name: str
+    annotation: Any
+    statement: int
+    call: ast.Call
+
+    @property
+    def position(self) -> Position:
+        return self.call.lineno, self.call.col_offset
+
+
+def is_keyed_call(node: ast.AST) -> bool:
+    """Return whether a node is spelt ``max(values, key=...)`` or ``min(values, key=...)``."""
+    match node:
+        case ast.Call(ast.Name("max" | "min"), [values], [ast.keyword("key")]):
+            return not isinstance(values, ast.Starred)
+        case _:
+            return False
+
+
+def chosen_first(values: Iterable[Any], position: Position) -> Iterable[Any]:
+    """Reorder the argument of the call at ``position`` so that its chosen element comes first."""
+    is_chosen = (CHOSEN.get() or {}).get(position)
+    if is_chosen is None:
+        return values
+    ordered = sorted(values, key=lambda x: not is_chosen(x))
+    if not ordered or not is_chosen(ordered[0]):
+        raise Disabled
+    return ordered
+
+
+def best_elements(extremum: Callable[..., Any], values: Iterable[Any], key: Any) -> list[Any]:
+    """Return what ``extremum``, which is ``max`` or ``min``, gives for some order of the values."""
+    listed = list(values)
+    extremum(listed, key=key)  # an error if there is none
+    return [x for x in listed if extremum([x, *listed], key=key) is x]
+
+
+@lru_cache(maxsize=1024)
+def tie_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:
+    """Find the statements ``x = max(values, key=...)`` at the top level of an action whose values
+    are the elements of a set field, a sort or a quorum, or some of them."""
+    if getattr(action, "__kind__", None) != "action":
+        return ()
+    found: list[TieChoice] = []
+    tree = method_ast(action)
+    for i, statement in enumerate(tree.body):
+        match statement:
+            case ast.Assign([target], ast.Attribute(ast.Call() as call) | (ast.Call() as call)) if (
+                is_keyed_call(call) and resolve_expression(action, call.func) in (max, min)
+            ):
+                annotation = _element_type(protocol, action, call.args[0], tree.body[:i])
+                name = target.id if isinstance(target, ast.Name) else "chosen"
+                taken = {*hints_of(action), *(x.name for x in found)}
+                while name in taken or (call is not statement.value and name in local_names(tree)):
+                    name += "_"
+                if annotation is not None and not any(map(_has_return, tree.body[:i])):
+                    found.append(TieChoice(name, annotation, i, call))
+            case _:
+                pass
+    return tuple(found)
+
+
+def _has_return(statement: ast.stmt) -> bool:
+    return any(isinstance(x, ast.Return) for x in ast.walk(statement))
+
+
+def _element_type(
+    protocol: type[Protocol], action: Callable[..., Any], values: ast.expr, before: list[ast.stmt]
+) -> Any:
+    """Return the type of the elements of an unordered collection, or None if it is not evident."""
+    match values:
+        case (
+            ast.ListComp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
+            | ast.SetComp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
+            | ast.GeneratorExp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
+        ) if name == target:
+            return _element_type(protocol, action, source, before)
+        case ast.Call(ast.Attribute(attr="of"), [cls]):
+            found = resolve_expression(action, cls)
+            return found if hasattr(found, "__record__") else None
+        case ast.Attribute(ast.Name("self"), name):
+            field = persistence(written_hints_of(protocol).get(name))[0]
+            return get_args(field)[0] if get_origin(field) in (set, frozenset, Set, Bag) else None
+        case ast.Name(name):
+            for i, statement in reversed(list(enumerate(before))):
+                match statement:
+                    case ast.Assign([ast.Name(local)], value) if local == name:
+                        return _element_type(protocol, action, value, before[:i])
+                    case _:
+                        pass
+            cls, parameter = resolve_expression(action, values), hints_of(action).get(name)
+            if isinstance(cls, type) and issubclass(cls, Sort):
+                return None if issubclass(cls, TotalOrder) else cls
+            is_subset = isinstance(parameter, type) and issubclass(parameter, SubsetOf)
+            return parameter.base() if parameter and is_subset else None
+        case _:
+            return None
