@@ -27,8 +27,9 @@ from typing import Any, assert_never, get_args, get_origin
 
 from ...spec.lang.callees import named_objects, reachable_functions
 from ...spec.lang.errors import InternalError
-from ...spec.lang.execute import Snapshot
+from ...spec.lang.execute import Snapshot, freeze
 from ...spec.lang.model import Model, constants_of
+from ...spec.lang.mutable_values import freeze_field, has_mutable_fields
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
 from ...spec.lang.source import hints_of
@@ -285,6 +286,16 @@ class Codec:
         with self.universe:
             fields_ = zip(self.spec.fields, state, strict=True)
             return {f.name: self._decode_field_object(f, v) for f, v in fields_}
+
+    def without_repeated_keys(self, state: State) -> State:
+        """Return a state that Python can hold. A dict is a set of pairs here, so a state that is
+        not reachable may have two values for one key."""
+        if not has_mutable_fields(self.protocol):
+            return state
+        shown = self.show_state(state)
+        with self.universe:
+            stored = (freeze(freeze_field(self.protocol, name, x)) for name, x in shown.items())
+            return self.encode_state(tuple(stored))
 
     def _decode_field_object(self, f: n.FieldDecl, v: Value) -> Any:
         if f.network is not None:

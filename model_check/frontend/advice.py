@@ -7,7 +7,6 @@ functions here give more specific advice for common Python idioms, or return Non
 from __future__ import annotations
 
 import ast
-import dataclasses
 import re
 import typing
 from collections.abc import Callable
@@ -22,6 +21,7 @@ from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import annotated_names, show_type, suggest_import, text_of
 from ...spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ..ir import sorts as ir
+from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort
 
 __all__ = [
     "advise_on_decorator",
@@ -71,23 +71,22 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
 
 
 # --------------------------------------------------------------------------------------- types
-def advise_on_type(annotation: Any, *, whole: bool) -> str | None:
-    """Suggest a replacement for an unsupported type. ``whole`` is set for a state field's type."""
+def advise_on_type(annotation: Any) -> str | None:
+    """Suggest a replacement for an unsupported type."""
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
     if origin in (typing.Union, UnionType):
         return "a union can contain only records: wrap each alternative in a class marked @record"
     if origin is typing.Literal:
-        return "declare these names, `class Kind(Enum)`, and write `Kind`"
+        return "write the type of these values, such as `int`"
     if origin is Const:
         return f"a constant is assigned, not annotated: write `name = {show_type(annotation)}()`"
     if origin is not None:
-        return _advise_on_collection_type(annotation, whole=whole)
+        return _advise_on_collection_type(annotation)
     if not isinstance(annotation, type):
         return None
-    if annotation in NAMED:
-        named, declared = NAMED[annotation]
-        return f"declare what it stands for, {declared}, and write `{named}`"
+    if annotation is bytes:
+        return "write `str`"
     if annotation in (float, complex):
         return "write `int`, and count in smaller units"
     if annotation in BARE:
@@ -99,61 +98,27 @@ def advise_on_type(annotation: Any, *, whole: bool) -> str | None:
     if issubclass(annotation, Protocol):
         return f"a protocol is not a value: inherit its fields with `class ...({name}):`"
     if annotated_names(annotation):
-        return f"write `@record` above `class {name}:`, and remove its other decorators and bases"
+        return f"write `@dataclass(frozen=True)` above `class {name}:`"
     return f"write `class {name}(Sort):`, or with fields `@record` above `class {name}:`"
 
 
-NAMED = {
-    str: ("Name", "`class Name(Enum)`"),
-    bytes: ("Name", "`class Name(Enum)`"),
-    int: ("Slot", "`class Slot(TotalOrder)`"),  # as a key
-}
 BARE = {
-    dict: "Map[Node, int]", Map: "Map[Node, int]", Set: "Set[Node]", Bag: "Bag[Promise]",
-    Network: "Network[Promise]", list: "tuple[int, ...]", tuple: "tuple[int, ...]",
-    set: "frozenset[int]", frozenset: "frozenset[int]",
+    dict: "dict[Node, int]", Map: "Map[Node, int]", Set: "Set[Node]", Bag: "Bag[Promise]",
+    Network: "Network[Promise]", list: "list[int]", tuple: "tuple[int, ...]", set: "set[int]",
+    frozenset: "frozenset[int]",
 }  # fmt: skip
 
 
-def _advise_on_collection_type(annotation: Any, *, whole: bool) -> str | None:
-    declared: dict[str, None] = {}
-    written = _rewrite_collection_type(annotation, declared, whole=whole)
-    if written == show_type(annotation):
-        return None
-    if written.startswith("Map[") and not whole:
-        return "make it a separate field with a tuple key: `Map[tuple[K, L], V]`"
-    return f"write `{written}`" + "".join(f", with {text}" for text in declared)
-
-
-def _rewrite_collection_type(annotation: Any, declared: dict[str, None], *, whole: bool) -> str:
-    """Rewrite a Python collection type in the specification language. The classes that the user
-    must declare for it are added to ``declared``."""
-    origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
-
-    def suggest_class_name(part: Any) -> str:
-        name, text = NAMED[part]
-        declared[text] = None
-        return name
-
-    def rewrite_argument(part: Any) -> str:
-        return (
-            suggest_class_name(part)
-            if part in (str, bytes)
-            else _rewrite_collection_type(part, declared, whole=False)
-        )
-
-    if origin in (typing.Union, UnionType) or not arguments:
-        return show_type(annotation)
-    match getattr(origin, "__name__", ""):
-        case "list" | "Sequence" | "deque" | "Iterable" | "Collection":
-            return f"tuple[{rewrite_argument(arguments[0])}, ...]"
-        case "set":
-            return f"{'Set' if whole else 'frozenset'}[{rewrite_argument(arguments[0])}]"
-        case "dict" | "defaultdict" | "Mapping" | "Counter":
-            key = suggest_class_name(int) if arguments[0] is int else rewrite_argument(arguments[0])
-            return f"Map[{key}, {rewrite_argument(arguments[1]) if arguments[1:] else 'int'}]"
+def _advise_on_collection_type(annotation: Any) -> str | None:
+    """Suggest the built-in collection that can replace one of the standard library."""
+    parts = list(map(show_type, typing.get_args(annotation)))
+    match getattr(typing.get_origin(annotation), "__name__", ""), parts:
+        case "Sequence" | "deque" | "Iterable" | "Collection", [element]:
+            return f"write `list[{element}]`"
+        case "defaultdict" | "OrderedDict" | "Mapping" | "Counter", [key, *value]:
+            return f"write `dict[{key}, {value[0] if value else 'int'}]`"
         case _:
-            return show_type(annotation)
+            return None
 
 
 def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
@@ -172,6 +137,14 @@ def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
             return "False"
         case ir.OptionSort():
             return "None"
+        case ListSort():
+            return "[]"
+        case MutableSetSort():
+            return "set()"
+        case DictSort(is_map=False):
+            return "{}"
+        case ir.EnumSort(name=ir.STRINGS):
+            return '""'
         case ir.SeqSort():
             return "()"
         case ir.SetSort():
@@ -188,27 +161,19 @@ def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
 CALLS = {
     "print": "remove it: `ballotproof simulate --sample` shows a run, and a counterexample shows "
     "what each step changes",
-    "list": "write `tuple(... for ...)`; a set or sort is unordered, so choose one of its elements "
-    "with an action parameter",
-    "dict": "write `Map({k: ... for k in Node})` for the value of a whole map",
-    "set": "write `Set()` for an empty field, and `frozenset(...)` for a value",
-    "next": "choose the element with an action parameter: every value is tried",
     "iter": "choose the element with an action parameter: every value is tried",
-    "enumerate": "write `for i in range(len(s))`, and `s[i]` for the element",
-    "zip": "write `for i in range(len(s))`, and `s[i]` for the elements",
+    "enumerate": "iterate over it, or write `list(enumerate(...))`",
+    "zip": "iterate over it, or write `list(zip(...))`",
+    "reversed": "iterate over it, or write `list(reversed(...))`",
+    "combinations": "iterate over it, as in `all(... for a, b in combinations(s, 2))`",
     "map": "write a comprehension, `(f(x) for x in s)`",
     "filter": "write a comprehension, `(x for x in s if ...)`",
-    "reversed": "write `s[len(s) - 1 - i]`, with `for i in range(len(s))`",
-    "sorted": "use `min(s)` or `max(s)`, or keep the sequence in order as it grows",
-    "abs": "write `max(x, -x)`",
-    "int": "remove it: all numbers are int",
     "round": "remove it: all numbers are int",
-    "bool": "remove it, and write a comparison",
-    "str": "remove it: there are no strings; use members of an `enum.Enum` for names",
+    "str": "write a string literal: strings only serve as names",
     "float": "remove it, and count in smaller units: all numbers are int",
     "replace": "import it: `from dataclasses import replace`",
-    "copy": "remove it: values are immutable",
-    "deepcopy": "remove it: values are immutable",
+    "copy": "write `list(x)`, `set(x)`, `dict(x)` or `dataclasses.replace(x)`",
+    "deepcopy": "copy each level, as in `[list(x) for x in rows]`",
     "input": "model external input with an action parameter",
     "open": "model external input with an action parameter",
     "id": "compare the values themselves, with ==",
@@ -233,8 +198,8 @@ def _advise_on_call(node: ast.AST, values: Values, ask: Ask) -> str | None:
             )
         if issubclass(value, Enum):
             return f"write `{name}.{next(iter(value.__members__), 'NAME')}`"
-        if dataclasses.is_dataclass(value):
-            return f"write `@record` above `class {name}:`, instead of @dataclass"
+        if annotated_names(value):
+            return f"write `@dataclass(frozen=True)` above `class {name}:`"
     return CALLS.get(name)
 
 
@@ -257,12 +222,10 @@ def _advise_on_python_object(node: ast.AST, values: Values, ask: Ask) -> str | N
 
 # ---------------------------------------------------------------------------------- statements
 STATEMENTS = {
-    "assert": "write `require(...)` for a guard of an action, or an @invariant for what must "
-    "always hold",
     "raise": "write `require(...)` instead, which disables a step that must not happen",
     "try": "test the condition first, with `if` or `require(...)`: there is nothing to catch",
     "with": "remove it: a step is atomic and needs no lock",
-    "del": "assign another value, such as None: a map always has an entry for every key",
+    "del": "assign another value, such as None: only a list or dict can lose an element",
     "import": "move it to the top of the file",
     "from": "move it to the top of the file",
     "global": "keep it in a field, `self.x`",
@@ -309,29 +272,22 @@ def _advise_on_collection_method(node: ast.AST, values: Values, ask: Ask) -> str
             collection, given = ast.unparse(of), ", ".join(map(ast.unparse, args))
         case _:
             return None
-    kind, key = values["type"].partition("[")[0], _parse_map_key_type(values["type"])
-    match kind, name:
+    match values["type"].partition("[")[0], name:
         case "tuple", "append":
             return f"write `{collection} = {collection} + ({given},)`"
         case "tuple", "extend":
             return f"write `{collection} = {collection} + {given}`"
         case "tuple", "pop" | "clear" | "insert" | "remove" | "sort" | "reverse":
             return f"build a new tuple, as in `{collection} = {collection}[1:]`"
-        case "tuple", "count":
-            return f"write `sum(1 for x in {collection} if x == {given})`"
-        case "tuple", "index":
-            return f"write `min(i for i in range(len({collection})) if {collection}[i] == {given})`"
         case "Map", "get" if args:
             return f"write `{collection}[{ast.unparse(args[0])}]`: a map has an entry for every key"
-        case "Map", "keys" | "values" | "items" if key:
-            return f"write `for k in {key}`, and `{collection}[k]` for the entry"
         case "Set", "remove":
             return f"write `{collection}.discard({given})`"
         case "Set", "clear":
             return f"write `{collection} = Set()`"
         case "Set", "update":
             return f"write `for x in ...: {collection}.add(x)`"
-        case "Set" | "Bag", "pop":
+        case "Set" | "set" | "Bag", "pop":
             return f"choose the element with a parameter, and write `require(x in {collection})`"
         case _:
             return None
@@ -346,17 +302,6 @@ def _parse_map_key_type(type_: str) -> str | None:
 def _advise_on_iteration(node: ast.AST, values: Values, ask: Ask) -> str | None:
     key = _parse_map_key_type(str(values["type"]))
     return f"iterate over its keys: `for k in {key}`" if key is not None else None
-
-
-def _advise_on_missing_comprehension(node: ast.AST, values: Values, ask: Ask) -> str | None:
-    name = values["name"]
-    match node:
-        case ast.ListComp(elt=elt, generators=generators):
-            return f"remove the brackets: `{name}{ast.unparse(ast.GeneratorExp(elt, generators))}`"
-        case ast.Call(func=ast.Attribute(value=of, attr="values")):
-            return f"write `{name}({ast.unparse(of)}[k] for k in ...)`, with the sort of its keys"
-        case _:
-            return f"write `{name}(x for x in {ast.unparse(node)})`"
 
 
 def _advise_on_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
@@ -384,8 +329,6 @@ def _advise_on_dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
 # ---------------------------------------------------------------------------------------- values
 def _advise_on_condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
     text, type_ = ast.unparse(node), values["type"]
-    if type_ == "int":
-        return f"write `{text} != 0`, or another comparison"
     if isinstance(cls := ask(type_), type) and issubclass(cls, Sort):
         return f"compare it, as in `{text} == other`: every element counts as true in Python"
     return f"write `{text} is not None`" if type_.endswith("| None") else None
@@ -394,6 +337,14 @@ def _advise_on_condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
 def _advise_on_type_mismatch(node: ast.AST, values: Values, ask: Ask) -> str | None:
     expected, found = values["expected"], values["found"]
     match expected, found:
+        case ir.SeqSort(), UnorderedListSort():
+            return "write `sorted(...)` around it, which defines an order"
+        case ListSort(of=of), _ if found == of:
+            return f"write `[{ast.unparse(node)}]`"
+        case (ir.SeqSort(), ir.SeqSort() | ir.TupleSort()) | (ir.SetSort(), ir.SetSort()) if (
+            kind := str(expected).partition("[")[0]
+        ) != str(found).partition("[")[0]:
+            return f"write `{kind}({ast.unparse(node)})`"
         case ir.SeqSort(of=of), _ if found == of:
             return f"write `({ast.unparse(node)},)`: a sequence of one element has a comma"
         case ir.IntSort(), ir.BoolSort():
@@ -468,8 +419,8 @@ def _advise_on_missing_field(node: ast.AST, values: Values, ask: Ask) -> str | N
 
 
 DECORATORS = {
-    "property": "remove it, and call the method: `self.{name}()`",
-    "cached_property": "remove it, and call the method: `self.{name}()`",
+    "property": "use it as the only decorator, without a setter",
+    "cached_property": "write `@property`",
     "staticmethod": "remove it, and write `def {name}(self, ...)`",
     "classmethod": "remove it, and write `def {name}(self, ...)`",
     "cache": "remove it: a specification needs no caching",
@@ -498,7 +449,6 @@ ADVICE: dict[Diagnostic, Callable[[ast.AST, Values, Ask], str | None]] = {
     Diagnostic.IS_NOT_NONE: _advise_on_is_operator,
     Diagnostic.LIST_DISPLAY: _advise_on_list,
     Diagnostic.NOT_ITERABLE: _advise_on_iteration,
-    Diagnostic.NO_COMPREHENSION: _advise_on_missing_comprehension,
     Diagnostic.NO_FIELD: _advise_on_missing_field,
     Diagnostic.NO_ORDER: _advise_on_unordered_sort,
     Diagnostic.SET_METHOD: _advise_on_collection_method,

@@ -97,9 +97,8 @@ class AnnotationTranslator:
             return DictSort(key, self.value_sort(arguments[1], fail), origin is Map)
         return None
 
-    def value_sort(self, annotation: Any, fail: Fail, *, whole: bool = False) -> ir.Sort:
-        """Translate the type of a value: a local, parameter, record field or collection element, or
-        with ``whole`` a state field.
+    def value_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+        """Translate the type of a value: a local, parameter, field or collection element.
 
         ``fail(diagnostic, **values)`` builds an error located at the annotation.
         """
@@ -132,7 +131,7 @@ class AnnotationTranslator:
             if adopt_record_class(annotation):
                 return self.record_sort(annotation, fail)
         raise fail(Diagnostic.FIELD_TYPE, type=show_type(annotation)).advised(
-            advise_on_type(annotation, whole=whole)
+            advise_on_type(annotation)
         )
 
     def _union_sort(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
@@ -141,7 +140,7 @@ class AnnotationTranslator:
         records = [self.value_sort(p, fail) for p in parts]
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
-            raise error.advised(advise_on_type(annotation, whole=False))
+            raise error.advised(advise_on_type(annotation))
         if any(join_sorts(a, b) is None for a in records for b in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
             raise error.advised(
@@ -162,7 +161,7 @@ class AnnotationTranslator:
             return ir.BagSort(self.hashable_sort(arguments[0], fail))
         if origin is Network:
             return self.hashable_sort(arguments[0], fail)
-        return self.value_sort(annotation, fail, whole=True)
+        return self.value_sort(annotation, fail)
 
     def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the key type of a map."""

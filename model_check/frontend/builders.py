@@ -74,7 +74,7 @@ def box(e: n.Expr) -> n.Expr:
 def unbox(e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Return the value of this sort that :func:`box` has wrapped; None is a run-time error."""
     assert isinstance(e.sort, ir.OptionSort)
-    inner = n.Unwrap(e, e.sort.of, span=e.span)
+    inner = n.Unwrap(e, e.sort.of, passed_on=True, span=e.span)
     return n.Item(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
 
 

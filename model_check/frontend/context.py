@@ -36,7 +36,7 @@ from ..ir.sorts import NEVER, is_subsort
 from .advice import advise_on_diagnostic
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
-from .python_sorts import DictSort, is_hashable, mutable_parts
+from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_parts
 from .scope import Scope
 
 __all__ = [
@@ -52,7 +52,7 @@ __all__ = [
     "is_sort_or_enum",
 ]
 
-SORTS = (*get_args(ir.Sort), type(NEVER), DictSort)
+SORTS = (*get_args(ir.Sort), type(NEVER), DictSort, UnorderedListSort)
 
 OPERATIONS = {
     "Set": "it supports add, discard, of, in, len and `for`",

@@ -170,7 +170,7 @@ def _unique_function_name(d: ProtocolContext, method: Function, after: bool = Fa
 
 def translate_helper(d: ProtocolContext, method: Function) -> n.Function:
     """Translate a helper that no action or property needs to call."""
-    return _get_or_translate_function(d, method, False, span_of(method))
+    return _get_or_translate_function(d, Callee(method), False, span_of(method))
 
 
 def _get_or_translate_function(

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, get_args
+from typing import TYPE_CHECKING, Any, TypeVar, get_args
 
 from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
@@ -89,6 +89,7 @@ class UnorderedListSort(_OtherSort):
         return f"a list of {self.of} in no defined order"
 
 
+T = TypeVar("T")
 CONTAINERS = (ListSort, MutableSetSort, NestedSetSort, DictSort)
 _SORTS = get_args(ir.Sort)
 
@@ -139,7 +140,7 @@ def retag(e: n.Expr, sort: ir.Sort) -> n.Expr:
     return result
 
 
-def erase_sorts(spec: n.Spec) -> n.Spec:
+def erase_sorts(nodes: T) -> T:
     """Replace every sort of this module by the sort of the IR that represents it."""
     done: dict[int, Any] = {}
 
@@ -155,7 +156,7 @@ def erase_sorts(spec: n.Spec) -> n.Spec:
             )
         return done[id(x)]
 
-    result: n.Spec = erase(spec)
+    result: T = erase(nodes)
     return result
 
 

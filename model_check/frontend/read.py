@@ -61,12 +61,18 @@ def read_helper(
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
     helpers that it calls. **Errors** SpecError."""
-    d = ProtocolContext(protocol, model)
+    annotations = _translate_with_strings(protocol, model)[1]
+    d = ProtocolContext(protocol, model, annotations)
     read_constants(d)
     read_fields(d)
     function = translate_helper(d, method)
+    if annotations.new_strings:
+        advice = "compare with a string that an action or property has too"
+        d.errors.add(Diagnostic.STRING.error(function.span).advised(advice))
+    if annotations.has_python_sorts and not d.errors:
+        check_sharing(d, [function.body])
     d.errors.raise_if_any()
-    return function, *(f for f in d.functions.values() if f is not function)
+    return erase_sorts((function, *(f for f in d.functions.values() if f is not function)))
 
 
 _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")
@@ -85,17 +91,21 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
     return _read[key][1]
 
 
-def _translate_and_erase(
+def _translate_and_erase(protocol: type[Protocol], model: Model) -> n.Spec:
+    spec, annotations = _translate_with_strings(protocol, model)
+    return erase_sorts(spec) if annotations.has_python_sorts else spec
+
+
+def _translate_with_strings(
     protocol: type[Protocol], model: Model, strings: tuple[str, ...] = ()
-) -> n.Spec:
-    """Translate a protocol to the sorts of the IR; twice, if the first time finds its strings."""
+) -> tuple[n.Spec, AnnotationTranslator]:
+    """Translate a protocol; twice, if the first time finds strings, which then form one sort."""
     annotations = AnnotationTranslator(strings=strings)
     spec = _translate_protocol(ProtocolContext(protocol, model, annotations))
     if annotations.new_strings:
-        return _translate_and_erase(
-            protocol, model, tuple(sorted({*strings, *annotations.new_strings}))
-        )
-    return erase_sorts(spec) if annotations.has_python_sorts else spec
+        known = tuple(sorted({*strings, *annotations.new_strings}))
+        return _translate_with_strings(protocol, model, known)
+    return spec, annotations
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:

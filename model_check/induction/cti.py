@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import InternalError, SpecError
+from ...spec.lang.errors import InternalError, SpecError, Unsupported
 from ...spec.lang.execute import Snapshot
 from ..answers.counterexample import Behaviour, Step, ViolatedProperty
 from ..answers.difference import differences, initial_lines
@@ -245,6 +245,12 @@ class _CtiReplayer:
         cell = found.cell
         if found.before is None:
             return self._replay_initiation(found)
+        if self.finite.codec.without_repeated_keys(found.before) != found.before:
+            raise Unsupported(
+                f"{cell.name} fails from a state in which a dict has two values for one key: "
+                "`prove` does not assume that keys are distinct\n    = make the field a dict or "
+                "Map with every key of a sort, as in `Map[Slot, Value | None]`, or use `bound`"
+            )
         state = self.finite.codec.decode_state(found.before)
         if self.system.execution.counts_restarts:
             state = (*state, 0)

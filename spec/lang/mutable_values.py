@@ -17,7 +17,13 @@ from .protocol import Protocol, fields_of, persistence
 from .source import written_hints_of
 from .values import Bag, Map, Set
 
-__all__ = ["call_with_mutable_values", "freeze_value", "has_mutable_fields", "to_stored"]
+__all__ = [
+    "call_with_mutable_values",
+    "freeze_field",
+    "freeze_value",
+    "has_mutable_fields",
+    "to_stored",
+]
 
 Copy = Callable[[Any], Any]
 
@@ -63,6 +69,12 @@ def to_stored(method: Callable[..., Any], parameter: str, value: Any) -> Any:
 def freeze_value(value: Any, annotation: Any) -> Any:
     """Convert a value of this type to its stored form."""
     return (_make_copier(annotation, thaw=False) or _unchanged)(value)
+
+
+def freeze_field(protocol: type[Protocol], name: str, value: Any) -> Any:
+    """Convert a field to its stored form. Of pairs that stand for one key of a dict, one stays."""
+    copiers = _copiers_of(protocol).get(name)
+    return value if copiers is None else copiers[1](value)
 
 
 def _convert_fields(state: Protocol, direction: int) -> None:

@@ -46,6 +46,8 @@ MUTATED, PROVABLE = 0.08, 0.24
 """The shares of mutated shipped specifications, and of those written to be proved."""
 FORMS = 10
 """One seed in every ``FORMS`` is a text of :mod:`.first_order_forms`."""
+IDIOMS = (2, 4)
+"""The last digits of the seeds whose texts also have mutable values, jumps and more built-ins."""
 STATES = 8
 """The number of states that are compared."""
 SEARCHED = 200
@@ -67,7 +69,7 @@ def text_of(seed: int) -> tuple[str, bool]:
     if share < MUTATED:
         return mutant(*chance.choice(_shipped()), chance, most=1), False
     provable = share < MUTATED + PROVABLE
-    return written(seed, provable=provable), provable
+    return written(seed, provable=provable, idioms=seed % 10 in IDIOMS), provable
 
 
 @cache

@@ -10,8 +10,9 @@ from dataclasses import dataclass, replace
 from functools import cache
 from random import Random
 from textwrap import indent
+from typing import Any
 
-from . import python_grammar as grammar
+from . import idiom_grammar, python_grammar
 
 __all__ = ["written"]
 
@@ -21,6 +22,7 @@ IMPORTS = {
     "builtins": "import builtins",
     "enum": "import enum",
     "functools": "import functools",
+    "combinations": "from itertools import combinations",
     "lang": "from ballotproof.spec import lang",
     "Disabled": "from ballotproof.spec.lang.protocol import Disabled",
     **{x: f"from typing import {x}" for x in ("ClassVar", "NamedTuple")},
@@ -46,7 +48,8 @@ def productions(table: str) -> list[Production]:
     made = []
     for line in filter(None, map(str.strip, re.split(r"[;\n]", table))):
         text = line.lstrip("?!~")
-        fields = frozenset(re.findall(r"self\.(\w+)", text)) & grammar.FIELDS.keys()
+        fields = frozenset(re.findall(r"self\.(\w+)", text)) & idiom_grammar.GRAMMAR.FIELDS.keys()
+        fields |= {"count"} if "self.advance" in text else set()
         needed = frozenset(re.findall(r"<v (\w)>", text))
         node = bool(re.search(r"<[NPAUV]>", text))
         made.append(Production(text, line.removesuffix(text), frozenset(fields), needed, node))
@@ -74,9 +77,10 @@ class Context:
         return [x for x in found if x in self.assignable] if assignable else found
 
 
-def written(seed: int, *, provable: bool = False) -> str:
-    """A module with one model. If ``provable``, it mostly stays within first-order logic."""
-    return _Writer(Random(f"python {seed}"), provable).module()
+def written(seed: int, *, provable: bool = False, idioms: bool = False) -> str:
+    """A module with one model. If ``provable``, it mostly stays within first-order logic. With
+    ``idioms``, it also has the productions of :mod:`.idiom_grammar`."""
+    return _Writer(Random(f"python {seed}"), provable, idioms).module()
 
 
 def _subject(statement: str) -> str:
@@ -85,15 +89,17 @@ def _subject(statement: str) -> str:
 
 
 class _Writer:
-    def __init__(self, chance: Random, provable: bool) -> None:
+    def __init__(self, chance: Random, provable: bool, idioms: bool) -> None:
+        self.grammar: Any = idiom_grammar.GRAMMAR if idioms else python_grammar
+        self.idioms = idioms
         self.chance = chance
         self.provable = provable
         # The probability of an unusual production, at each choice.
         self.unusual = chance.choice((0, 0, 0, 0.02) if provable else (0, 0.02, 0.05, 0.1))
         self.daring = chance.choice((1, 1, 1, 2))
         self.observed: set[str] = set()
-        fields = [x for x in grammar.FIELDS if x != "bag" or not provable]
-        self.fields = chance.sample(fields, chance.randint(2, 3))
+        fields = [x for x in self.grammar.FIELDS if x != "bag" or not provable]
+        self.fields = chance.sample(fields, chance.randint(2, 3) + 2 * idioms)
         self.remembers = provable and chance.random() < 0.6  # the invariant: "as it was at first"
         self.members: list[str] = []
         self.inherited: list[str] = []
@@ -135,7 +141,7 @@ class _Writer:
     def fresh(self) -> str:
         self.count += 1
         if self.chance.random() < self.unusual:
-            return self.chance.choice([*grammar.NAMES, f"v{self.count - 1}"])
+            return self.chance.choice([*self.grammar.NAMES, f"v{self.count - 1}"])
         return f"v{self.count}"
 
     def filled(self, text: str, c: Context, **given: str) -> str:
@@ -176,20 +182,20 @@ class _Writer:
             kind = self.chance.choice("BIOSLE")  # probably ill-typed
         names = c.having(kind)
         if c.depth > 0 and self.chance.random() < (0.15 if kind == "N" else 0.75):
-            if (text := self.pick(grammar.EXPRESSIONS[kind], c)) is not None:
+            if (text := self.pick(self.grammar.EXPRESSIONS[kind], c)) is not None:
                 return f"({self.filled(text, c)})"
         if names and (kind == "N" or self.chance.random() < 0.7):
             return self.chance.choice(names)
-        text = self.pick(grammar.LEAVES[kind], c)
+        text = self.pick(self.grammar.LEAVES[kind], c)
         return "None" if text is None else self.filled(text, replace(c, depth=0))
 
     def block(self, c: Context, count: int) -> str:
         lines = []
         for _ in range(count):
-            tables = [grammar.STATEMENTS] * (c.depth > 0)
+            tables = [self.grammar.STATEMENTS] * (c.depth > 0)
             if not c.result:
-                tables += [grammar.STATEMENTS] * (c.depth > 1) + [grammar.WRITES]
-                tables += [grammar.ACTION_STATEMENTS] * (c.depth > 0)
+                tables += [self.grammar.STATEMENTS] * (c.depth > 1) + [self.grammar.WRITES]
+                tables += [self.grammar.ACTION_STATEMENTS] * (c.depth > 0)
             text = self.pick(self.chance.choice(tables), c) if tables else None
             if text is None and c.result:
                 text = self.pick(
@@ -198,20 +204,20 @@ class _Writer:
             before = set(c.names)
             lines.append(self.filled(text or "pass", replace(c, depth=max(c.depth, 1))))
             for name in (x for x in c.names if x not in before and not c.result):
-                if c.names[name] in grammar.OBSERVERS and self.chance.random() < 0.8:
+                if c.names[name] in self.grammar.OBSERVERS and self.chance.random() < 0.8:
                     self.observed.add(c.names[name])
                     lines.append(f"self.seen_{c.names[name]} = {name}")
         return "\n".join(lines)
 
     def returning(self, c: Context) -> str:
-        if c.in_loop and not self.unusual:
+        if c.in_loop and not self.unusual and not self.idioms:
             return "pass"
         return f"return {self.expression(c.result, c)}" if c.result else "return"
 
     # ----------------------------------------------------------------------------- methods
     def body(self, c: Context) -> str:
         if not c.result:
-            write = self.pick(grammar.WRITES, c) or "pass"
+            write = self.pick(self.grammar.WRITES, c) or "pass"
             return self.block(c, self.chance.randint(0, 2)) + "\n" + self.filled(write, c)
         return self.block(c, self.chance.choice((0, 0, 1, 2))) + "\n" + self.returning(c)
 
@@ -219,11 +225,15 @@ class _Writer:
         """Define a helper, in one of the ways that Python has, and call it."""
         name, parameter = f"h{self.fresh()}", self.fresh()
         kinds = "N" if result in "NP" and result else "NNNIBSO" if c.having("N") else "IBS"
+        kinds += "XXWG" * (self.idioms and kinds != "N")
         kind = self.chance.choice(kinds)
         if kind == "N" and not c.having("N"):
             return "None"
         argument = self.expression(kind, c)
-        declared, returns = f"{parameter}: {grammar.TYPES[kind]}", grammar.TYPES.get(result, "None")
+        declared, returns = (
+            f"{parameter}: {self.grammar.TYPES[kind]}",
+            self.grammar.TYPES.get(result, "None"),
+        )
         own = Context({parameter: kind}, set(), max(c.depth, 0), result)
         head = f"def {name}(self, {declared}) -> {returns}:\n"
         match self.chance.randrange(8):
@@ -242,7 +252,7 @@ class _Writer:
                     above = f"all({above} for _ in Node)"
                 self.members.append(f"{head}    {'return ' * bool(result)}{above}")
             case _:
-                text = (self.pick(grammar.HELPERS, own) or "").replace("$", "\n")
+                text = (self.pick(self.grammar.HELPERS, own) or "").replace("$", "\n")
                 for hole, part in (("NAME", name), ("PARAMETER", declared), ("RESULT", returns)):
                     text = text.replace(hole, part)
                 self.members.append(text.replace("BODY", indent(self.body(own), "    ")))
@@ -250,11 +260,11 @@ class _Writer:
 
     def action(self, name: str, guard: str) -> None:
         c, parameters, lines = Context({}, set()), [], []
-        for kind in ("N", self.chance.choice(["", "", "", "N", *grammar.PARAMETERS])):
+        for kind in ("N", self.chance.choice(["", "", "", "N", *self.grammar.PARAMETERS])):
             if kind:
                 parameter = self.fresh()
-                parameters.append((parameter, grammar.TYPES[kind]))
-                if (source := self.pick(grammar.PARAMETERS[kind], c)) is not None:
+                parameters.append((parameter, self.grammar.TYPES[kind]))
+                if (source := self.pick(self.grammar.PARAMETERS[kind], c)) is not None:
                     lines.append(self.filled(source, replace(c, depth=1), x=parameter))
                 c.names[parameter] = kind
         head = f"(self, {', '.join(f'{x}: {t}' for x, t in parameters)}) -> None:\n"
@@ -277,7 +287,7 @@ class _Writer:
         lines = []
         for name in self.fields:
             own = c.inner(stateless=not self.dares(0.5))
-            value = self.pick(grammar.FIELDS[name][1], own) or ""
+            value = self.pick(self.grammar.FIELDS[name][1], own) or ""
             lines.append(f"self.{name} = {self.filled(value, own)}")
         if self.remembers:
             self.members.append("at_first: bool")
@@ -286,8 +296,8 @@ class _Writer:
             lines.append(f"if {self.expression('B', c)}:\n    return")
             lines.append(self.block(replace(c, stateless=False), 1))
         for kind in sorted(self.observed):
-            self.members.append(f"seen_{kind}: {grammar.TYPES[kind]}")
-            lines.insert(0, f"self.seen_{kind} = {grammar.OBSERVERS[kind]}")
+            self.members.append(f"seen_{kind}: {self.grammar.TYPES[kind]}")
+            lines.insert(0, f"self.seen_{kind} = {self.grammar.OBSERVERS[kind]}")
         self.members.append(head + indent("\n".join(lines), "    "))
 
     def properties(self) -> str:
@@ -319,10 +329,10 @@ class _Writer:
             self.action(name, guard)
         self.init()
         methods = "\n".join([*self.members, *self.inherited, *self.factories])
-        for name, table in grammar.CLASS_EXTRAS.items():
+        for name, table in self.grammar.CLASS_EXTRAS.items():
             if f"self.{name}" in methods if name else self.dares(1):
                 self.members.insert(0, (self.pick(table, nowhere) or "").replace("$", "\n"))
-        members = [*(f"{x}: {grammar.FIELDS[x][0]}" for x in self.fields), *self.members]
+        members = [*(f"{x}: {self.grammar.FIELDS[x][0]}" for x in self.fields), *self.members]
         parts, base = list(self.factories), "Protocol"
         if self.inherited:
             parts.append("class Base(Protocol):\n" + indent("\n".join(self.inherited), "    "))
@@ -330,13 +340,13 @@ class _Writer:
         parts.append(f"class Spec({base}):\n" + indent("\n".join(members), "    "))
         if self.dares(4):
             used = set(re.findall(r"\w+", "\n".join(parts)))
-            extras = [p.text for p in productions(grammar.MODULE_EXTRAS)]
+            extras = [p.text for p in productions(self.grammar.MODULE_EXTRAS)]
             parts.append(self.chance.choice([x for x in extras if _subject(x) in used]))
         text = "\n".join(parts).replace("$", "\n")
         words = set(re.findall(r"(?<![.\w])\w+", text))
         words |= {"Color"} if "FAVOURITE" in words else set()
         declared: dict[str, str] = {}
-        for name, table in grammar.DECLARATIONS.items():
+        for name, table in self.grammar.DECLARATIONS.items():
             if name in words:
                 declared[name] = (self.pick(table, nowhere) or "").replace("$", "\n")
                 words.update(re.findall(r"\w+", declared[name]))

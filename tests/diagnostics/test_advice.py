@@ -55,7 +55,7 @@ def protocol(folder: Path, statement: str = "self.x = Base(1)", more: str = "") 
     ("statement", "more", "advice"),
     [
         ("self.__e()", "    def __e(self) -> None: pass", "its calls to `_e`"),
-        ("require(self.x.double() > 0)", "", "write a helper of the protocol"),
+        ("require(self.x.triple() > 0)", "", "an ordinary method of the record"),
         ("require(Derived(1, 2).j > 0)", "", "repeat the fields, or nest"),
     ],
 )

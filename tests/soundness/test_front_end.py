@@ -44,7 +44,7 @@ EXPECTED = {
     "named_field": "BP402",
     "or_of_sets": "BP338",
     "other_text": "BP141",
-    "own_range": "BP304",
+    "own_range": "BP105",
     "own_setattr": "BP134",
     "parameter_hides_global": "BP218",
     "private_parameter": "BP301",

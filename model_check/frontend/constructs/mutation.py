@@ -216,7 +216,7 @@ def translate_in_place_operator(
 ) -> list[n.Stmt] | None:
     """Translate ``+=`` of a list, and ``|=``, ``&=`` and ``-=`` of a set, which keep the object.
     Return None for an immutable target."""
-    of = unwrap_optional(translate_expression(m, node.target, scope))
+    of = unwrap_optional(translate_expression(m, node.target, scope), passed_on=True)
     if not isinstance(of.sort, ListSort | MutableSetSort):
         return None
     if not isinstance(node.target, ast.Name) and not m.is_self(
@@ -252,7 +252,7 @@ def assign_to_part(
     m: MethodContext, target: ast.Attribute | ast.Subscript, value: ast.expr, scope: Scope
 ) -> list[n.Stmt] | None:
     """Translate an assignment to a part of a mutable object; return None for an immutable one."""
-    of = unwrap_optional(translate_expression(m, target.value, scope))
+    of = unwrap_optional(translate_expression(m, target.value, scope), passed_on=True)
     c, sort = _Change(m, of, target.value, scope), of.sort
     at = m.span(target)
     if isinstance(target, ast.Attribute):
@@ -266,6 +266,8 @@ def assign_to_part(
     if isinstance(sort, DictSort | ir.MapSort) and not isinstance(target.slice, ast.Slice):
         key, x = translate_map_key(m, target.slice, sort, scope), c.value(value, sort.value)
         new = with_entry(viewed_map(m.declared, of) or of, key, x, scope, at)
+        if isinstance(sort, DictSort) and sort.is_map:  # a Map gains no keys
+            new = bind(scope, look_up(m, of, key, scope, at), lambda _: new)
         return c.become(new, key, x, replaces=ELEMENT)
     if not isinstance(sort, ListSort):
         return None
@@ -293,7 +295,7 @@ def translate_del(m: MethodContext, node: ast.Delete, scope: Scope) -> list[n.St
     for target in node.targets:
         if not isinstance(target, ast.Subscript):
             raise m.make_error(Diagnostic.STATEMENT, target, statement="del")
-        of = unwrap_optional(translate_expression(m, target.value, scope))
+        of = unwrap_optional(translate_expression(m, target.value, scope), passed_on=True)
         c, is_slice = _Change(m, of, target.value, scope), isinstance(target.slice, ast.Slice)
         if isinstance(of.sort, ListSort) and is_slice:
             result += c.become(c.splice(*_slice_range(c, target)), replaces=ELEMENT)

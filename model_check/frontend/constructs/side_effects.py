@@ -134,7 +134,7 @@ def _translate_receiver(m: MethodContext, func: ast.Attribute, scope: Scope) -> 
     ):
         return None
     try:
-        return unwrap_optional(translate_expression(m, func.value, scope))
+        return unwrap_optional(translate_expression(m, func.value, scope), passed_on=True)
     except SpecError:  # it is not a value, or the statement itself reports the error
         return None
 

@@ -82,7 +82,7 @@ class RandomStateGenerator:
         free = [i for i, field in enumerate(fields) if field.network is not n.Network.FIFO]
         for i in self._random.sample(free, min(changes, len(free))):
             values[i] = self._mutate_value(fields[i].sort, values[i])
-        return tuple(values)
+        return self._codec.without_repeated_keys(tuple(values))
 
     def _mutate_value(self, sort: s.Sort, value: Value) -> Value:
         """Mutate a value. Half of the time most of a collection is kept, so guards on it stay

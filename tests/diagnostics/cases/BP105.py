@@ -1,4 +1,4 @@
-"""A list can change in place, and a state cannot hold what does."""
+"""Time in seconds has no end of values between any two."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ class Term(TotalOrder):
 
 
 class Logs(Protocol):
-    log: Map[Server, list[Term]]
+    log: Map[Server, float]
 
     def init(self) -> None:
-        self.log = fill(Server, [])
+        self.log = fill(Server, 0)
 
     @action
     def append(self, s: Server, t: Term) -> None:
-        self.log[s] = self.log[s] + [t]
+        self.log[s] = self.log[s] + 1
 
 
 MODEL = Model(name="2 servers", protocol=Logs, sizes={Server: 2, Term: 2})

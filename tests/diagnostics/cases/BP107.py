@@ -1,8 +1,8 @@
-"""A Set can change in place, so it cannot be the value of a map."""
+"""A Bag can only be a whole field."""
 
 from __future__ import annotations
 
-from ballotproof.spec.lang import Map, Model, Protocol, Set, Sort, action, fill
+from ballotproof.spec.lang import Bag, Map, Model, Protocol, Sort, action, fill
 
 
 class Server(Sort):
@@ -10,10 +10,10 @@ class Server(Sort):
 
 
 class Election(Protocol):
-    votes: Map[Server, Set[Server]]
+    votes: Map[Server, Bag[Server]]
 
     def init(self) -> None:
-        self.votes = fill(Server, Set())
+        self.votes = fill(Server, Bag())
 
     @action
     def vote(self, s: Server, candidate: Server) -> None:

@@ -1,6 +1,8 @@
-"""A property in Python's sense is read without a call; here it is a helper like any other."""
+"""A cached value would outlive the state from which it was computed."""
 
 from __future__ import annotations
+
+from functools import cached_property
 
 from ballotproof.spec.lang import Model, Protocol, Set, Sort, action, require
 
@@ -15,7 +17,7 @@ class Election(Protocol):
     def init(self) -> None:
         self.leads = Set()
 
-    @property
+    @cached_property
     def led(self) -> bool:
         return any(s in self.leads for s in Server)
 

@@ -1,4 +1,4 @@
-"""To ask for the next number must not take it: asking and taking are two things."""
+"""A change in the middle of an expression is easily overlooked."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Numbers(Protocol):
 
     @action
     def draw(self, s: Server) -> None:
-        self.number[s] = self.fresh()
+        self.number[s] = 1 + self.fresh()
 
     def fresh(self) -> int:
         self.next_number += 1

@@ -1,4 +1,4 @@
-"""A guard makes a step impossible; an assertion would stop the program instead."""
+"""A guard makes a step impossible; an exception would stop the program instead."""
 
 from __future__ import annotations
 
@@ -17,7 +17,8 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        assert self.leader is None
+        if self.leader is not None:
+            raise ValueError
         self.leader = s
 
 

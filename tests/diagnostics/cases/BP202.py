@@ -1,4 +1,4 @@
-"""The server waits in its step until it has enough votes; no other could take one meanwhile."""
+"""Few readers know when the `else` of a loop runs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ class Election(Protocol):
     def elect(self, s: Server) -> None:
         while len(self.votes[s]) < 2:
             self.votes[s] = self.votes[s] | {s}
-        self.leader = s
+        else:
+            self.leader = s
 
 
 MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})

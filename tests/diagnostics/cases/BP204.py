@@ -17,7 +17,7 @@ class Election(Protocol):
 
     @action
     def vote(self, s: Server, candidate: Server) -> None:
-        self.votes[candidate], voted = self.votes[candidate] | {s}, True
+        self.votes[candidate], *voted = self.votes[candidate] | {s}, True
 
 
 MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})

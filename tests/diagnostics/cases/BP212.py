@@ -19,14 +19,14 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(self.has_won(s))
+        require(self.lead_over(s) == 0)
         self.leader = s
 
-    def has_won(self, s: Server) -> bool:
+    def lead_over(self, s: Server) -> int:
         for r in Server:
             if self.votes[r] > self.votes[s]:
-                return False
-        return True
+                return self.votes[r] - self.votes[s]
+        return 0
 
 
 MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})

@@ -17,7 +17,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(s == sorted(Server)[0])
+        require(hash(s) == 0)
         self.leader = s
 
 

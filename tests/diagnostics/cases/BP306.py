@@ -1,4 +1,4 @@
-"""A list could be changed by whoever holds it."""
+"""A list cannot be added to a tuple."""
 
 from __future__ import annotations
 

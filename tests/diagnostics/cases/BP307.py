@@ -1,8 +1,8 @@
-"""A table that one step needs is written as a helper, or as a set of pairs."""
+"""A Map has every key from the start, which a dict need not have."""
 
 from __future__ import annotations
 
-from ballotproof.spec.lang import Model, Protocol, Sort, action, require
+from ballotproof.spec.lang import Map, Model, Protocol, Sort, action, require
 
 
 class Server(Sort):
@@ -17,7 +17,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        weight = {r: 1 for r in Server}
+        weight: Map[Server, int] = {r: 1 for r in Server}
         require(weight[s] > 0)
         self.leader = s
 

@@ -1,4 +1,4 @@
-"""That there is a leader is one question, who it is another."""
+"""Every server counts as true in Python, so this tests nothing."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(not self.leader)
+        require(not s)
         self.leader = s
 
 

@@ -1,8 +1,10 @@
-"""The last entry has an index, counted from the start."""
+"""Only a negative number, written as such, counts from the end."""
 
 from __future__ import annotations
 
 from ballotproof.spec.lang import Model, Protocol, Sort, TotalOrder, action, require
+
+LAST = -1
 
 
 class Server(Sort):
@@ -21,7 +23,7 @@ class Election(Protocol):
 
     @action
     def append(self, t: Term) -> None:
-        require(t > self.log[-1])
+        require(t > self.log[LAST])
         self.log = self.log + (t,)
 
 

@@ -1,4 +1,4 @@
-"""Two spellings of a text are two values; a member of an enumeration has one."""
+"""A string is only a name, and cannot be put together."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(self.status[s] == "candidate")
+        require(f"{s}" == "s1")
         self.leader = s
 
 

@@ -19,7 +19,7 @@ class Election(Protocol):
 
     @action
     def start(self) -> None:
-        require(all([self.ready[s] for s in Server]))
+        require(all(not self.started))
         self.started = True
 
 

@@ -13,7 +13,7 @@ HEAD = """
 from __future__ import annotations
 
 import random
-from dataclasses import dataclass
+from collections import Counter, deque
 from enum import Enum
 from ballotproof.spec.lang import *
 
@@ -34,7 +34,6 @@ class Vote:
     count: int
 
 
-@dataclass(frozen=True)
 class Put:
     node: Node
 
@@ -43,12 +42,12 @@ class Put:
 # Each with how the advice on it begins.
 FIELDS = {
     "most: Const[int]": "a constant is assigned, not annotated: write `name = Const[int]()`",
-    "a: dict[Node, int]": "write `Map[Node, int]`",
-    "b: Map[Node, list[int]]": "write `tuple[int, ...]`",
-    "c: set[Node]": "write `Set[Node]`",
-    "d: str": "declare what it stands for, `class Name(Enum)`, and write `Name`",
-    "e: Set[Put]": "write `@record` above `class Put:`",
-    "f: Map[int, int]": "declare `class Slot(TotalOrder)` and write `Map[Slot, ...]`",
+    "a: dict": "give the element type, as in `dict[Node, int]`",
+    "b: Map[Node, deque[int]]": "write `list[int]`",
+    "c: Counter[Node]": "write `dict[Node, int]`",
+    "d: bytes": "write `str`",
+    "e: Set[Put]": "write `@dataclass(frozen=True)` above `class Put:`",
+    "f: Map[int, int]": "write `dict[int, ...]`, or `Map[Slot, ...]`",
     "g: Map[Noode, int]": "write `Node`, or define Noode",
 }
 STATEMENTS = {
@@ -56,7 +55,7 @@ STATEMENTS = {
     "self.lead = Node.first()": "write `class Node(TotalOrder):`, if its elements have an order",
     "self.n = self.m = 0": "write `self.n = 0` and `self.m = 0`, on separate lines",
     "print(self.n)": "remove it: `ballotproof simulate --sample` shows a run",
-    "assert self.n == 0": "write `require(...)` for a guard of an action, or an @invariant",
+    "raise ValueError": "write `require(...)` instead",
     "self.log[x].append(1)": "write `self.log[x] = self.log[x] + (1,)`",
     "self.log[x] = [1]": "write `(1,)`",
     "self.log[x] = (1)": "write `(1,)`: a sequence of one element has a comma",
@@ -67,8 +66,8 @@ STATEMENTS = {
     "self.lead == x": "write `self.lead = x` to assign, `require(self.lead == x)` for a guard",
     "self.leed = x": "write `self.lead`, or declare leed in the class body with its type",
     "self.hepler()": "write `self.helper(...)`, or define hepler()",
-    "require(self.lead)": "write `self.lead is not None`",
-    "require(all([self.n == 0 for y in Node]))": "remove the brackets: `all(self.n == 0 for ",
+    "require(x)": "compare it, as in `x == other`",
+    "require(all(self.n == 0))": "write `all(... for x in ...)`",
     "require(self.n == 0, 'late')": "write `require(self.n == 0)  # late`",
 }
 

@@ -52,7 +52,7 @@ def test_mistakes_in_fields_methods_and_the_model_are_told_together(tmp_path: Pa
     text = """
         class Store(Protocol):
             count: Map[Node, int]
-            log: dict[Node, int]
+            log: dict[Node, float]
             owner: Nodde
 
             def init(self) -> None:
@@ -63,22 +63,22 @@ def test_mistakes_in_fields_methods_and_the_model_are_told_together(tmp_path: Pa
             @action
             def put(self, n: Node, by) -> None:
                 print(n)
-                while self.count[n] < 3:
+                with self.count[n]:
                     self.count[n] += 1.5
 
             @invariant
             def few(self) -> bool:
-                return all(self.count[n] for n in Node)
+                return all(n for n in Node)
     """
     assert mistakes_of(text, tmp_path) == [
         ("BP601", "class Store(Protocol):"),
-        ("BP105", "log: dict[Node, int]"),
+        ("BP105", "log: dict[Node, float]"),
         ("BP302", "owner: Nodde"),
         ("BP108", "def put(self, n: Node, by) -> None:"),
         ("BP304", "print(n)"),
-        ("BP202", "while self.count[n] < 3:"),
+        ("BP201", "with self.count[n]:"),
         ("BP308", "self.count[n] += 1.5"),
-        ("BP311", "return all(self.count[n] for n in Node)"),
+        ("BP311", "return all(n for n in Node)"),
     ]
 
 

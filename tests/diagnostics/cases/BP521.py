@@ -1,4 +1,4 @@
-"""A number is neither true nor false."""
+"""The server waits in its step for votes that no other step can cast meanwhile."""
 
 from __future__ import annotations
 
@@ -10,17 +10,18 @@ class Server(Sort):
 
 
 class Election(Protocol):
-    votes: Map[Server, int]
+    votes: Map[Server, frozenset[Server]]
     leader: Server | None
 
     def init(self) -> None:
-        self.votes = fill(Server, 0)
+        self.votes = fill(Server, frozenset())
         self.leader = None
 
     @action
     def elect(self, s: Server) -> None:
-        if self.votes[s]:
-            self.leader = s
+        while len(self.votes[s]) < 2:
+            self.votes[s] = self.votes[s] | {s}
+        self.leader = s
 
 
 MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})

@@ -1,0 +1,156 @@
+"""Everyday Python, one idiom to a specification. By Python's meaning each holds in three states."""
+
+# ruff: noqa: E501  # a text stays on one line
+
+from __future__ import annotations
+
+from textwrap import indent
+from typing import NamedTuple
+
+FRAME = """\
+from __future__ import annotations
+from dataclasses import dataclass, field, replace
+from enum import Enum, auto
+from itertools import combinations
+from typing import NamedTuple, Optional
+from ballotproof.spec.lang import *
+class Node(Sort):
+    pass
+@record
+class Entry:
+    term: int
+    value: int
+{top}
+class P(Protocol):
+    n: int
+    log: tuple[int, ...]
+    acked: Map[Node, int]
+{fields}
+    def init(self) -> None:
+        self.n = 0
+        self.log = (3, 1, 2)
+        self.acked = fill(Node, 1)
+{init}
+    @action
+    def step(self) -> None:
+        require(self.n < 2)
+        self.n += 1
+{step}
+{methods}
+    @invariant
+    def fine(self) -> bool:
+        return {claim}
+MODELS = [Model(name="m", protocol=P, sizes={{Node: 3}})]
+"""
+
+HELPER_MODULE = """\
+from ballotproof import record
+@record
+class Ping:
+    n: int
+def quorum(n: int) -> int:
+    return n // 2 + 1
+"""
+
+NODE_OBJECT = """\
+@dataclass
+class S:
+    term: int = 0
+    log: list[int] = field(default_factory=list)
+    def bump(self) -> int:
+        self.term += 1
+        self.log.append(self.term)
+        return self.term
+    def reset(self, term: int = 0) -> None:
+        self.term = term
+    @property
+    def last(self) -> int:
+        return self.log[-1] if self.log else 0"""
+
+
+class Idiom(NamedTuple):
+    """The parts of a specification that differ from the frame."""
+
+    top: str = ""
+    fields: str = ""
+    init: str = ""
+    step: str = ""
+    methods: str = ""
+    claim: str = "self.n < 3"
+
+    @property
+    def text(self) -> str:
+        depths = dict(zip(self._fields, (0, 4, 8, 8, 4, 0), strict=True))
+        return FRAME.format(**{k: indent(x, " " * depths[k]) for k, x in self._asdict().items()})
+
+
+IDIOMS = {
+    'dict_field': Idiom(fields='d: dict[Node, int]', init='self.d = {a: 0 for a in Node}', claim='all(self.d[a] == 0 for a in Node)'),
+    'growing_dict': Idiom(fields='d: dict[int, int]', init='self.d = {}', step='self.d[self.n] = 7', claim='len(self.d) == self.n'),
+    'map_values': Idiom(claim='max(self.acked.values()) == 1'),
+    'map_items': Idiom(claim='all(v == 1 for a, v in self.acked.items())'),
+    'nested_map': Idiom(fields='d: Map[Node, Map[Node, int]]', init='self.d = fill(Node, fill(Node, 0))', claim='all(self.d[a][a] == 0 for a in Node)'),
+    'map_in_message': Idiom(top='@record\nclass Gossip:\n    clock: Map[Node, int]', claim='all(Gossip(self.acked).clock[a] == 1 for a in Node)'),
+    'list_append': Idiom(fields='xs: list[int]', init='self.xs = []', step='self.xs.append(1)', claim='len(self.xs) == self.n'),
+    'list_comprehension': Idiom(claim='len([x for x in self.log if x > 1]) == 2'),
+    'last_element': Idiom(claim='self.log[-1] == 2'),
+    'slices': Idiom(claim='self.log[1:] == (1, 2)'),
+    'star_tuple': Idiom(step='self.log = (*self.log, 4)', claim='len(self.log) == 3 + self.n'),
+    'tuple_plus_equals': Idiom(step='self.log += (4,)', claim='len(self.log) == 3 + self.n'),
+    'set_field': Idiom(fields='s: set[int]', init='self.s = set()', step='self.s.add(self.n)', claim='len(self.s) == self.n'),
+    'set_in_map_add': Idiom(fields='s: Map[Node, Set[Node]]', init='self.s = Map({a: Set() for a in Node})', step='for a in Node:\n    self.s[a].add(a)', claim='all(len(self.s[a]) <= 1 for a in Node)'),
+    'set_comprehension': Idiom(claim='len({x % 2 for x in self.log}) == 2'),
+    'set_call': Idiom(claim='len(set(self.log)) == 3'),
+    'frozen_dataclass': Idiom(top='@dataclass(frozen=True)\nclass M:\n    term: int', claim='M(1).term == 1'),
+    'node_object': Idiom(top='@dataclass\nclass S:\n    term: int', fields='s: Map[Node, S]', init='self.s = Map({a: S(0) for a in Node})', step='for a in Node:\n    self.s[a].term += 1', claim='all(self.s[a].term == self.n for a in Node)'),
+    'named_tuple': Idiom(top='class M(NamedTuple):\n    term: int', claim='M(1).term == 1'),
+    'record_default': Idiom(top='@record\nclass M:\n    term: int\n    ok: bool = True', claim='M(1).ok'),
+    'record_method': Idiom(top='@record\nclass M:\n    term: int\n    def newer(self, t: int) -> bool:\n        return self.term > t', claim='M(1).newer(0)'),
+    'string_role': Idiom(fields='role: str', init="self.role = 'follower'", step="self.role = 'leader'", claim="(self.role == 'leader') == (self.n > 0)"),
+    'enum_auto_is_in': Idiom(top='class R(Enum):\n    A = auto()\n    B = auto()', fields='r: R', init='self.r = R.A', claim='self.r is R.A and self.r in (R.A, R.B)'),
+    'optional': Idiom(fields='v: Optional[Node]', init='self.v = None', claim='self.v is None'),
+    'not_optional': Idiom(fields='v: Node | None', init='self.v = None', claim='not self.v'),
+    'match_guard': Idiom(step='match Entry(self.n, 1):\n    case Entry(term=t) if t > 5:\n        self.n = 9\n    case _:\n        pass', claim='self.n < 3'),
+    'while_loop': Idiom(step='i = 0\nwhile i < len(self.log) and self.log[i] != 1:\n    i += 1\nrequire(i == 1)', claim='self.n < 3'),
+    'early_return': Idiom(step='if self.n < 5:\n    return\nself.n = 9', claim='self.n < 3'),
+    'loop_continue': Idiom(step='for a in Node:\n    if self.acked[a] == 1:\n        continue\n    self.acked[a] = 5', claim='all(self.acked[a] == 1 for a in Node)'),
+    'loop_break': Idiom(step='for x in self.log:\n    if x == 3:\n        break\n    self.n = 9', claim='self.n < 3'),
+    'loop_return': Idiom(methods='def find(self, v: int) -> int:\n    for i in range(len(self.log)):\n        if self.log[i] == v:\n            return i\n    return -1', claim='self.find(1) == 1'),
+    'loop_count': Idiom(step='count = 0\nfor a in Node:\n    if self.acked[a] >= 1:\n        count += 1\nrequire(count == 3)', claim='self.n < 3'),
+    'sorted_median': Idiom(claim='sorted(self.acked[a] for a in Node)[1] == 1'),
+    'enumerate': Idiom(claim='all(self.log[i] == x for i, x in enumerate(self.log))'),
+    'zip': Idiom(claim='all(x == y for x, y in zip(self.log, self.log))'),
+    'range_down': Idiom(claim='sum(i for i in range(3, 0, -1)) == 6'),
+    'max_key': Idiom(claim='max((Entry(1, 5), Entry(2, 4)), key=lambda e: e.term).value == 4'),
+    'next_default': Idiom(claim='next((x for x in self.log if x < 3), 0) == 1'),
+    'tuple_order': Idiom(claim='(self.n, 2) >= (0, 1)'),
+    'unpacking': Idiom(step='a, b = self.n, 1\nrequire(a >= b)', claim='self.n < 3'),
+    'sum_of_bools': Idiom(claim='sum(self.acked[a] >= 1 for a in Node) == 3'),
+    'majority': Idiom(claim='len(self.log) > len(Node) // 2'),
+    'walrus': Idiom(claim='(k := len(self.log)) > 0 and k == 3'),
+    'assertion': Idiom(step='assert self.n > 0', claim='self.n < 3'),
+    'module_constant': Idiom(top='LIMIT = 2', claim='self.n <= LIMIT'),
+    'module_function': Idiom(top='def quorum(n: int) -> int:\n    return n // 2 + 1', claim='quorum(3) == 2'),
+    'helper_module_function': Idiom(top='from helper_module import quorum', claim='quorum(3) == 2'),
+    'helper_module_record': Idiom(top='from helper_module import Ping', claim='Ping(3).n == 3'),
+    'property': Idiom(methods='@property\ndef last(self) -> int:\n    return len(self.log)', claim='self.last == 3'),
+    'helper_changes_and_returns': Idiom(methods='def take(self) -> bool:\n    self.log = self.log[1:]\n    return True', step='ok = self.take()\nrequire(ok)', claim='len(self.log) == 3 - self.n'),
+    'combinations': Idiom(claim='all(a != b for a, b in combinations(Node, 2))'),
+    'clock_skew_abs': Idiom(claim='abs(self.n - 1) <= 1'),
+    'node_reference': Idiom(top=NODE_OBJECT, fields='s: dict[Node, S]', init='self.s = {a: S() for a in Node}', step='for a in Node:\n    me = self.s[a]\n    me.term += 1\n    self.s[a].log.append(me.term)', claim='all(x.last == x.term == self.n for x in self.s.values())'),
+    'node_methods': Idiom(top=NODE_OBJECT, fields='s: dict[Node, S]', init='self.s = {a: S() for a in Node}', step='for me in self.s.values():\n    me.reset()\n    require(me.bump() == 1)', claim='all(x.log == [1] * self.n for x in self.s.values())'),
+    'list_methods': Idiom(fields='xs: list[int]', init='self.xs = [3, 1, 2]', step='x = self.xs.pop(0)\nself.xs.insert(-1, x)\nself.xs += [7]\nself.xs.remove(7)\nself.xs[0] += 1\nself.xs.reverse()', claim='self.xs == [[3, 1, 2], [2, 3, 2], [2, 2, 4]][self.n]'),
+    'list_slices': Idiom(fields='xs: list[int]', init='self.xs = [3, 1, 2]', step='del self.xs[-1:]\nself.xs[:1] = [5, 4]\nself.xs.sort()', claim='self.xs[:-1] == [[3, 1], [1, 4], [4, 4]][self.n]'),
+    'list_parameter': Idiom(fields='xs: list[int]', init='self.xs = [3, 1, 2]', methods='def push(self, to: list[int], x: int = 9) -> None:\n    to.append(x)', step='self.push(self.xs)', claim='self.xs.count(9) == self.n and self.xs.index(2) == 2'),
+    'local_list': Idiom(methods='def odd(self) -> list[int]:\n    found: list[int] = []\n    for x in self.log:\n        if x % 2:\n            found.append(x)\n    return found', claim='self.odd() == [3, 1]'),
+    'dict_methods': Idiom(fields='d: dict[int, list[int]]', init='self.d = {}', step='self.d.setdefault(0, []).append(self.n)\nself.d[5] = []\ndel self.d[5]\nself.d.pop(6, None)', claim='self.d.get(0, []) == [1, 2][:self.n] and 5 not in self.d'),
+    'dict_of_dicts': Idiom(fields='d: dict[Node, dict[Node, int]]', init='self.d = {a: {b: 0 for b in Node} for a in Node}', step='for a in Node:\n    self.d[a][a] += 1', claim='all(sum(row.values()) == self.n for row in self.d.values())'),
+    'set_methods': Idiom(fields='s: set[int]', init='self.s = {0}', step='seen = {7}\nseen.add(self.n)\nself.s |= seen\nself.s.remove(7)', claim='self.s == set(range(self.n + 1))'),
+    'stable_sort': Idiom(claim='sorted([(1, 5), (0, 6), (1, 4)], key=lambda p: p[0], reverse=True) == [(1, 5), (1, 4), (0, 6)]'),
+    'first_maximum': Idiom(claim='max(self.log, key=lambda x: x % 2) == 3 and min((1, 2), (1, 1)) == (1, 1)'),
+    'search_in_sort': Idiom(methods='def acked_by_all(self) -> bool:\n    for a in Node:\n        if self.acked[a] == 0:\n            return False\n    return True', claim='self.acked_by_all()'),
+    'endless_while': Idiom(methods='def root(self, k: int) -> int:\n    i = 0\n    while True:\n        if i * i >= k:\n            return i\n        i += 1', claim='self.root(self.n + 3) == (3 if self.n == 2 else 2)'),
+    'swap_fields': Idiom(fields='a: int\nb: int', init='self.a, self.b = 0, 1', step='self.a, self.b = self.b, self.a', claim='self.a == self.n % 2'),
+    'ordered_dataclass': Idiom(top='@dataclass(frozen=True, order=True)\nclass B:\n    round: int\n    node: int', claim='B(self.n, 1) < B(2, 2) and max(B(1, 2), B(2, 0)).node == 0'),
+    'any_string': Idiom(top="NAMES = ('', 'pre-vote', 'len')", fields='role: str', init="self.role = ''", step="self.role = 'pre-vote'", claim='self.role in NAMES'),
+}  # fmt: skip
