@@ -123,6 +123,8 @@ def _advise_on_collection_type(annotation: Any) -> str | None:
 
 def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
     """Suggest an initial value for a field. ``changing`` is Map, Set, Bag, Network or None."""
+    if isinstance(sort, DictSort) and not sort.is_map:
+        return "{}"
     match sort:
         case _ if changing in ("Set", "Bag", "Network"):
             return f"{changing}()"
@@ -141,8 +143,6 @@ def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
             return "[]"
         case MutableSetSort():
             return "set()"
-        case DictSort(is_map=False):
-            return "{}"
         case ir.EnumSort(name=ir.STRINGS):
             return '""'
         case ir.SeqSort():

@@ -135,7 +135,8 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]
-        check_sharing(d, [*(x.body for x in (init, *actions, *properties)), *mappings])
+        steps = [x.body for x in (init, *actions)]
+        check_sharing(d, [*steps, *(x.body for x in properties), *mappings])
         d.errors.raise_if_any()
     actions += make_network_fault_actions(d, actions)
     if d.model.restarts:

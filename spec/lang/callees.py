@@ -6,7 +6,7 @@ import inspect
 import sys
 from collections.abc import Iterator
 from types import CodeType, FunctionType
-from typing import Any
+from typing import Any, TypeGuard
 
 from .resolution import closure_of
 from .source import methods_in_class_body, valid_hints_and_errors
@@ -17,7 +17,7 @@ __all__ = ["is_user_function", "named_objects", "reachable_functions"]
 _CHECKER = (f"{__package__}.", "ballotproof.model_check.")
 
 
-def is_user_function(value: object) -> bool:
+def is_user_function(value: object) -> TypeGuard[FunctionType]:
     """Return whether this is a Python function from outside the checker and the standard
     library."""
     if not inspect.isfunction(value):

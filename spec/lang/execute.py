@@ -352,7 +352,9 @@ class Execution:
     def evaluate_method(self, name: str, arguments: tuple[Any, ...], snapshot: Snapshot) -> Any:
         """Return the value of a method that only reads the state."""
         with self.universe:
-            method = partial(getattr(self.protocol, name), self.thaw(snapshot), *arguments)
+            method = partial(
+                self.call, getattr(self.protocol, name), self.thaw(snapshot), *arguments
+            )
             return self._run_with_diagnostics(lambda: self._evaluate_property(method))
 
     def image(self, name: str, snapshot: Snapshot) -> Protocol:

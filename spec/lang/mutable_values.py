@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 
 from .network import Network
 from .protocol import Protocol, fields_of, persistence
-from .source import written_hints_of
+from .source import valid_hints_and_errors, written_hints_of
 from .values import Bag, Map, Set
 
 __all__ = [
@@ -87,7 +87,7 @@ def _copiers_of(annotated: Any) -> dict[str, tuple[Copy, Copy]]:
     if (found := _copiers.get(annotated)) is None:
         found = {}
         stored = fields_of(annotated) if isinstance(annotated, type) else {}
-        for name, hint in written_hints_of(annotated).items():
+        for name, hint in valid_hints_and_errors(annotated)[0].items():
             written = persistence(hint)[0]
             whole = get_origin(persistence(stored.get(name))[0])
             thaw, freeze = (_make_copier(written, thaw=x, whole=whole) for x in (True, False))

@@ -11,8 +11,9 @@ import ast
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from functools import lru_cache
-from typing import Any, NamedTuple, get_args, get_origin
+from typing import Any, NamedTuple, cast, get_args, get_origin
 
+from .errors import SpecError
 from .protocol import Disabled, Protocol, persistence
 from .resolution import local_names, resolve_expression
 from .source import hints_of, method_ast, written_hints_of
@@ -68,12 +69,20 @@ def best_elements(extremum: Callable[..., Any], values: Iterable[Any], key: Any)
     return [x for x in listed if extremum([x, *listed], key=key) is x]
 
 
-@lru_cache(maxsize=1024)
 def tie_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:
     """Find the statements ``x = max(values, key=...)`` at the top level of an action whose values
     are the elements of a set field, a sort or a quorum, or some of them."""
-    if getattr(action, "__kind__", None) != "action":
+    is_action = getattr(action, "__kind__", None) == "action"
+    if not is_action or {"max", "min"}.isdisjoint(action.__code__.co_names):
         return ()
+    try:
+        return _find_choices(cast("Any", protocol), action)
+    except SpecError:  # there is no source text, which the front end refuses
+        return ()
+
+
+@lru_cache(maxsize=1024)
+def _find_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:
     found: list[TieChoice] = []
     tree = method_ast(action)
     for i, statement in enumerate(tree.body):

@@ -115,9 +115,9 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
     e = unwrap_optional(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
-    if isinstance(e.sort, ir.TupleSort):
+    if isinstance(sort := e.sort, ir.TupleSort):
         e = replace(e, passed_on=True) if isinstance(e, n.Unwrap) else e
-        return force_evaluation(e, number(len(e.sort.items), m.span(node)))
+        return force_evaluation(e, number(len(sort.items), m.span(node)))
     if not has_length(e.sort):
         raise m.make_error(Diagnostic.LEN_OF, node, type=m.show_type(e))
     return n.Size(e, span=m.span(node))

@@ -238,8 +238,12 @@ def translate_in_place_operator(
     change = _Change(m, of, node.target, scope)
     if isinstance(of.sort, ListSort) and isinstance(node.op, ast.Add):
         return _extend(change, of.sort, node.value)
-    names = {ast.BitOr: "update", ast.Sub: "difference_update", ast.BitAnd: "intersection_update"}
-    name = next((x for kind, x in names.items() if isinstance(node.op, kind)), None)
+    names: dict[type, str] = {
+        ast.BitOr: "update",
+        ast.Sub: "difference_update",
+        ast.BitAnd: "intersection_update",
+    }
+    name = names.get(type(node.op))
     other = translate_expression(m, node.value, scope)
     is_set = type(other.sort) in (ir.SetSort, MutableSetSort) and not m.mutable_field_kind(other)
     if isinstance(of.sort, MutableSetSort) and name is not None and is_set:
