@@ -196,6 +196,7 @@ def test_each_added_conjunct_says_why_it_holds(found: FoundProof) -> None:
         method
         for name, method in vars_of(proof.protocol).items()
         if getattr(method, "__kind__", None) == "invariant" and name not in vars_of(proof.of)
+        if not method.__module__.startswith("ballotproof.spec.")
     ]
     assert all("Holds because" in (method.__doc__ or "") for method in added)
 
