@@ -180,8 +180,7 @@ def conform(
 
     With ``locally``, an event is checked on the server's own state where that suffices
     (:mod:`.local_steps`), which is faster and gives the same result. The search starts after the
-    events
-    in ``begin``.
+    events in ``begin``.
 
     **Errors** SpecError for a run-time error in the specification; ValueError if one of the first
     events cannot happen; and whatever a core raises.
