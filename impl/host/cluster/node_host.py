@@ -4,8 +4,8 @@
 replicated Python object.
 
 Input that arrives during a sync forms the next batch (group commit), so a slower disk or a higher
-load makes each sync carry more. Everything runs on one thread, except that under high load on a
-slow disk a second thread syncs while the first keeps serving clients.
+load makes each sync carry more. Everything runs on one thread, except that under high load
+a second thread syncs while the first keeps serving clients.
 """
 
 from __future__ import annotations
@@ -49,6 +49,8 @@ CROWD = 16
 SLOW_SYNC_S = 0.002
 """With fewer waiting requests or faster syncs, passing a sync to a thread costs more than it
 gains."""
+LARGE_CROWD = 128
+"""With this many waiting requests, the thread pays on any disk."""
 PROBE_SYNCS = 16
 """One sync in this many stays on the first thread, where its duration includes no wait for the
 interpreter's lock."""
@@ -166,7 +168,8 @@ class NodeHost(ABC):
     def _process_batch(self) -> None:
         if self.ended.done():
             return
-        node, crowded = self.node, self.waiting_requests >= CROWD
+        node, waiting = self.node, self.waiting_requests
+        crowded = waiting >= CROWD
         if crowded:
             self._hold_responses()
         try:
@@ -180,7 +183,11 @@ class NodeHost(ABC):
                     self.trace.flush()
             if output.early:
                 self.peers.send(output.early)
-            if output.records and crowded and self._sync_s >= SLOW_SYNC_S:
+            if (
+                output.records
+                and crowded
+                and (self._sync_s >= SLOW_SYNC_S or waiting >= LARGE_CROWD)
+            ):
                 self._background_syncs += 1
                 if self._background_syncs < PROBE_SYNCS:
                     self._unsynced.put(output)
