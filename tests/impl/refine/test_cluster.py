@@ -55,8 +55,8 @@ def forgetting(self, command, hand_over=StateMachine._apply_move_step):
         (StateMachine, "_apply_move_step", forgetting, "are lost"),
         (
             Watch,
-            "_send_events",
-            lambda w, m, x, tell=Watch._send_events: tell(w, m, x[:1]),
+            "_encode_events",
+            lambda w, m, c, x, encode=Watch._encode_events: encode(w, m, c, x[:1]),
             "a watch was",
         ),
     ],
