@@ -11,7 +11,8 @@ quorums. The models then get that one parameter, and these bugs are counted sepa
 What only the bug's file declares, a constant or the fairness of its own property, comes from there.
 
 A violation in a larger instance may not be due to the bug. So a finding counts only if its steps
-are not also a counterexample of the protocol without the bug.
+are not also a counterexample of the protocol without the bug, and a random search of that protocol
+in the same instance does not violate the property.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ from ballotproof.model_check.engine import load_with_properties
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_modules
 from ballotproof.model_check.sweep.grid import explain_invalid
 from ballotproof.model_check.sweep.portfolio import Portfolio
+from ballotproof.model_check.sweep.sampling import SampledProtocol
 from ballotproof.model_check.sweep.strategy import Attempt
 from ballotproof.spec.lang import Holds, Model
 from ballotproof.spec.lang.errors import SpecError
@@ -48,6 +50,8 @@ __all__ = ["main", "sweep_one"]
 
 GUIDE = ("stands", "talks", "asked", "places")
 """The constants of guides. An empty one leaves its choice open."""
+
+CONTROL_S = 10.0
 
 FAULTY_PARAMETERS = {
     "fast_paxos_majority_fast_quorum": "quorums",
@@ -145,7 +149,11 @@ def is_due_to_the_bug(failure: Attempt) -> bool:
         if any(claims.check_step(*move) or claims.check_state(move[1]) for move in moves):
             return False
         states = {target for _, target in moves}
-    return True
+    return failure.strategy == "models" or survives_random_search(model)
+
+
+def survives_random_search(model: Model) -> bool:
+    return not isinstance(SampledProtocol(model, seed=0).take_turn(CONTROL_S), Violated)
 
 
 def sweep_one(name: str, seconds: float) -> dict[str, Any]:

@@ -283,6 +283,11 @@ def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str
         values = dict(zip((a.name for a in grid.axes), point.values, strict=True))
         return {"values": values, "network": point.network or None}
 
+    verdicts = list(swept.verdicts.items())
+    if failure is not None and failure.strategy != swept.name:  # it is always the last instance
+        values = tuple(axis.value_in(failure.model) for axis in grid.axes)
+        verdicts.append((GridPoint(values, format_network(failure.model.network)), failure.verdict))
+
     return {
         "exit_code": portfolio.exit_code(),
         "properties": list(grid.model.properties or ()),
@@ -294,7 +299,7 @@ def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str
                 "seconds": v.evidence.seconds,
             }
             | {"cross_checked": v.evidence.cross_checked}
-            for point, v in swept.verdicts.items()
+            for point, v in verdicts
         ],
         "skipped": [encode_point(point) | {"reason": why} for point, why in swept.skipped.items()],
         "not_covered": {

@@ -138,7 +138,7 @@ def test_the_written_models_come_first_whatever_their_size_and_protocol(tmp_path
         'MODELS += [Model(name="nine", protocol=Other, sizes={Guest: 9})]\n'
     )
     found = json.loads(run("sweep far.py --time 1h --json").stdout)
-    assert (found["exit_code"], found["instances"]) == (12, [])
+    assert (found["exit_code"], [x["values"] for x in found["instances"]]) == (12, [{"Guest": 9}])
     assert found["failure"]["again"] == "ballotproof check far.py::Other/nine"
 
 
@@ -202,6 +202,7 @@ def test_check_says_when_a_change_altered_no_step(tmp_path):
     assert (checked.exit_code, said in checked.output) == (0, True)
     assert "`ballotproof sweep crowded.py`" in checked.output
     assert said in run("check crowded.py --json").stdout
+    assert run("check crowded.py --strict").exit_code == 15
     assert "altered no step" not in run("check crowded.py --size Guest=2").output
 
 
