@@ -22,6 +22,7 @@ from ballotproof.spec.paxos.single_decree import Prepare
 from ballotproof.spec.raft import election
 from ballotproof.spec.raft.election import Server, Term
 from ballotproof.spec.raft.live import SettledElection, SettledRaft
+from ballotproof.spec.raft.replication import Value
 from ballotproof.spec.voting import Ballot, Quorum
 
 PAXOS, ELECTION, COMMIT = *paxos.PROOFS, *raft.PROOFS
@@ -169,8 +170,6 @@ class StaleLeader(SettledRaft):
         (ELECTION, AllTimeOut, "final_term_unrivalled"),
         (ELECTION, NeverWaits, "final_term_highest"),
         (ELECTION, UsedTerm, "final_term_unrivalled"),
-        pytest.param(COMMIT, StillTimesOut, "leader_stays", marks=pytest.mark.slow),
-        pytest.param(COMMIT, StaleLeader, "leader_stays", marks=pytest.mark.slow),
     ],
 )
 def test_each_timing_assumption_is_needed(
@@ -178,7 +177,24 @@ def test_each_timing_assumption_is_needed(
 ) -> None:
     protocol = combine_proof_with_variant(proof.protocol, proof.of, variant)
     instances = [replace(m, protocol=protocol) for m in proof.instances]
-    made = prove(replace(proof, protocol=protocol, of=variant, instances=instances), QUICK)
+    made = prove(
+        replace(proof, protocol=protocol, of=variant, instances=instances), QUICK, cache=False
+    )
     assert made.code is ExitCode.SAFETY
     assert made.witnesses.broken is not None
     assert lemma in made.witnesses.broken.claims
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("variant", "step"), [(StillTimesOut, "timeout"), (StaleLeader, "settle")])
+def test_each_timing_assumption_of_the_commit_is_needed(variant: type[Protocol], step: str) -> None:
+    """Without it the property is false, and the proof fails where the assumption was made."""
+    model = small_model(COMMIT)
+    model = replace(model, protocol=variant, sizes={**model.sizes, Term: 3, Value: 1})
+    assert isinstance(check(model, engine=Engine.INTERPRET), Violated)
+    protocol = combine_proof_with_variant(COMMIT.protocol, COMMIT.of, variant)
+    weaker = replace(COMMIT, protocol=protocol, of=variant)
+    for proof, is_open in ((COMMIT, False), (weaker, True)):
+        bare = replace(proof, instances=[])
+        made = prove(bare, QUICK, selection=[f"{step}/leader_stays"], cache=False)
+        assert bool(made.unproved) is is_open
