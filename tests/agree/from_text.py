@@ -52,6 +52,8 @@ STATES = 8
 """The number of states that are compared."""
 SEARCHED = 200
 """The states expanded at each size after a proof: for nine in ten, that is all of them."""
+LARGEST = 3_000
+"""A state that prints longer is checked but not expanded: a list can double with each step."""
 NATIVELY = 40
 """The native engine also searches one seed in every ``NATIVELY``."""
 SIZES = (1, 2, 3, 4)
@@ -166,7 +168,8 @@ def _search(model: Model, chance: Random) -> None:
             broken += python.broken_step_invariants(state, target)
             if target not in seen:
                 seen.add(target)
-                waiting.append(target)
+                if len(repr(target)) <= LARGEST:
+                    waiting.append(target)
                 broken += python.broken_invariants(target)
     if broken:
         raise Disagreement(f"{broken[0]} is proved, and false in Python with {model.sizes}")
