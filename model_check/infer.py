@@ -153,7 +153,7 @@ class _Run:
         self.optional = [
             x
             for x in self.conditions.invariants_by_name
-            if start.inherited and x not in self.conditions.goals
+            if (start.inherited or start.may_drop_lemmas) and x not in self.conditions.goals
         ]
         self.search: LemmaSearch | None = None
         self.last: tuple[ProofSource, ProofResult] | None = None
@@ -234,7 +234,8 @@ class _Run:
             return self.refuted(replace(found.broken, claims=claims))
         if found.false:
             return self.finish(source, self.unproved_result(found))
-        if self.start.inherited and not self.prove(source, self.trial_settings).unproved:
+        has_lemmas = self.start.inherited or self.optional
+        if has_lemmas and not self.prove(source, self.trial_settings).unproved:
             return self.give_up("")
         if self.start.inherited and (violation := self.search_randomly(FIRST_TURNS)):
             return self.refuted(violation)

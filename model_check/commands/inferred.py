@@ -14,6 +14,7 @@ import msgspec
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.protocol import Protocol
+from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.paint import Colouriser
 from ..answers.phrases import count
 from ..answers.progress import Progress
@@ -88,6 +89,7 @@ class Inferrer:
     ) -> None:
         self._starts, self._options = starts, options
         self._written: Path | None = None
+        self._found = found
         self.results: dict[str, Inference] = {}
         if options.auto and not options.targets:
             raise UsageError("--auto needs a target: `ballotproof prove mine.py --auto`")
@@ -112,7 +114,7 @@ class Inferrer:
         if (start := self._starts.start_of(one)) is None:
             return None
         made = self.results[one.identity] = prove_automatically(
-            start,
+            replace(start, may_drop_lemmas=True),
             replace(settings, resources=options.resources or QUERY_RESOURCES),
             seconds=options.time_s,
             cache=options.cache,
@@ -122,7 +124,8 @@ class Inferrer:
         if options.write is not None and not made.result.witnesses.broken:
             self._written = Path(options.write)
             try:
-                self._written.write_text(made.source.file_text(), encoding="utf-8")
+                text = made.source.file_text(self._written.parent)
+                self._written.write_text(text, encoding="utf-8")
             except OSError as error:
                 raise UsageError(f"{options.write} cannot be written: {error.strerror}") from error
         return made.result
@@ -132,6 +135,11 @@ class Inferrer:
         if self._written is None:
             return []
         file = shlex.quote(str(self._written))
+        of = self._found[0].proof.of
+        home = Path(getattr(sys.modules[of.__module__], "__file__", None) or "").resolve()
+        is_loose = "." not in of.__module__ and of not in IMPORTED_FROM
+        if is_loose and home.parent != self._written.resolve().parent:
+            return [f"  wrote {file}; move it beside {home.name}, which it imports, to check it"]
         return [f"  wrote {file}; `ballotproof prove {file}` checks it without searching"]
 
     def answer(self, one: FoundProof) -> InferenceAnswer | None:
@@ -171,6 +179,8 @@ def format_inference(made: Inference, paint: Colouriser) -> Iterator[str]:
         lost = ", ".join(x for x in source.dropped if x in made.invariants)
         but = f", but for {lost}" if lost else ""
         yield f"  has the lemmas of {start.inherited.protocol.__name__}{but}"
+    elif source.dropped:
+        yield f"  leaves out the lemmas that are false or not needed: {', '.join(source.dropped)}"
     if source.lemmas:
         yield (
             f"  {count(len(source.lemmas), 'lemma')} inferred from "

@@ -22,7 +22,7 @@ import click
 from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
-from ...spec.lang.restriction import drop_properties, restrict
+from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, restrict
 from ..answers.verdict import AssumptionFalse, FalseAssumptionError
 from ..check import check
 from ..convert.from_tla import module as translator
@@ -53,6 +53,10 @@ def import_model(found: FoundModule, *, for_every_size: bool = False) -> FoundMo
     # A property with a premise on the initial state becomes a subclass, which is not checked here.
     omitted += [other.name for other in others if other.protocol is not main.protocol]
     drop_properties(main.protocol, omitted)
+    path = found.model.path
+    files = [Path(m.at.file) for m in source.root.library.read.values() if m is not None]
+    files = [x for x in files if x.resolve().parent == path.resolve().parent]
+    IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
     if source.fairness and not main.fairness:
         restrict(main.protocol, conditions=["fairness is left out"])

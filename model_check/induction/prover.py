@@ -722,7 +722,7 @@ class Prover:
 
 
 def _describe_model(sizes: Iterable[tuple[str, int]]) -> str:
-    where = ", ".join(f"{sort}={size}" for sort, size in sizes)
+    where = ", ".join(f"{sort}={size}" for sort, size in sizes if "/" not in sort)
     return f"{NOT_INDUCTIVE}: the solver has found a counterexample{f' with {where}' * bool(where)}"
 
 

@@ -7,9 +7,23 @@ something out. The headline of every check and proof of the protocol then names 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from weakref import WeakKeyDictionary
 
-__all__ = ["drop_properties", "dropped_properties", "restrict", "restrictions_of"]
+from .errors import UsageError
+
+__all__ = [
+    "IMPORTED_FROM",
+    "drop_properties",
+    "dropped_properties",
+    "file_digest",
+    "require_unchanged",
+    "restrict",
+    "restrictions_of",
+]
+
+IMPORTED_FROM: WeakKeyDictionary[type, list[Path]] = WeakKeyDictionary()
+"""The modules and the configuration of each protocol that this process translated from TLA+."""
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
 _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()
@@ -45,6 +59,30 @@ def drop_properties(protocol: type, names: Sequence[str]) -> None:
 def dropped_properties(protocol: type) -> tuple[str, ...]:
     """The names that :func:`drop_properties` has recorded for a protocol."""
     return _DROPPED.get(protocol, ())
+
+
+def file_digest(file: Path) -> str:
+    """Return a short hash of a text file, whatever its line endings; "" if it cannot be read."""
+    import hashlib  # noqa: PLC0415  # slow to load
+
+    try:
+        return hashlib.sha256(file.read_bytes().replace(b"\r\n", b"\n")).hexdigest()[:16]
+    except OSError:
+        return ""
+
+
+def require_unchanged(copy: str, originals: Mapping[str, str]) -> None:
+    """Refuse a file that holds the translation of other files, once one of those has changed.
+
+    ``originals`` has their digests, by their paths from the folder of ``copy``. **Errors**
+    UsageError.
+    """
+    for name, digest in originals.items():
+        if file_digest(Path(copy).parent / name) != digest:
+            raise UsageError(
+                f"{name} has changed or moved since {Path(copy).name} was written from it; delete "
+                f"{Path(copy).name}, and run `ballotproof prove --write` on the module again"
+            )
 
 
 def restrictions_of(*protocols: type) -> tuple[dict[str, int], tuple[str, ...]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -230,8 +231,31 @@ def test_a_proof_written_for_a_module_claims_no_more_than_the_import(tmp_path: P
         assert (run.exit_code, "the import leaves out Safe" in run.output) == (14, True)
 
 
-def test_a_module_needs_no_flag() -> None:
-    assert prove(CASES / "Baton.tla").exit_code == 0
+def test_the_proof_of_a_module_is_refused_once_the_module_changes(tmp_path: Path) -> None:
+    for name in ("Baton.tla", "Baton.cfg"):
+        shutil.copy(CASES / name, tmp_path)
+    (tmp_path / "proofs").mkdir()
+    file = tmp_path / "proofs" / "baton_proof.py"
+    assert prove(tmp_path / "Baton.tla", "--write", file).exit_code == 0
+    assert prove(file).exit_code == 0
+    with (tmp_path / "Baton.tla").open("a") as module:
+        module.write("edited")
+    run = prove(shutil.copy(file, file.with_name("old_baton_proof.py")))
+    assert run.exit_code in (64, 65)
+    assert "../Baton.tla has changed" in run.output
+
+
+def test_a_lemma_that_an_edit_makes_false_is_replaced(tmp_path: Path) -> None:
+    shutil.copy(CASES / "epochs.py", tmp_path / "edited_epochs.py")
+    (tmp_path / "elsewhere").mkdir()
+    written = tmp_path / "elsewhere" / "proof.py"
+    assert "move it beside" in prove(tmp_path / "edited_epochs.py", "--write", written).output
+    text = re.sub(r"return all\(", "return not all(", written.read_text(), count=1)
+    (file := tmp_path / "edited_epochs_proof.py").write_text(text)
+    assert prove(file).exit_code == 12
+    run = prove(file, "--auto")
+    assert run.exit_code == 0, run.output
+    assert "leaves out the lemmas that are false or not needed" in run.output
 
 
 @pytest.mark.parametrize(

@@ -80,6 +80,9 @@ class SatSolver(ABC):
         self._encode_gates(assumptions)
         return self._check_assumptions(assumptions)
 
+    def prefer_false(self) -> None:  # noqa: B027  # Z3 does so anyway
+        """Ask for models with few true inputs. Call it before clauses are added."""
+
     @abstractmethod
     def is_true(self, literal: Literal) -> bool:
         """Return the value of a literal in the last model. It must have been mentioned before; one
@@ -188,6 +191,9 @@ class CadicalSolver(SatSolver):
         self._solver: Any = solvers.Solver(name="cadical195")
         weakref.finalize(self, self._solver.delete)  # its own __del__ fails at interpreter exit
         self._model: list[int] = []
+
+    def prefer_false(self) -> None:
+        self._solver.configure({"phase": 0, "forcephase": 1})
 
     def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None:
         add = self._solver.add_clause

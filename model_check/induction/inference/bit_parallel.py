@@ -9,13 +9,13 @@ from collections.abc import Iterable, Mapping
 
 from ...backends.z3.circuit import Circuit, Literal
 
-__all__ = ["Columns", "Cone"]
+__all__ = ["Columns", "ConeOfInfluence"]
 
 Columns = Mapping[int, int]
 """The column of each input of a circuit, by the input's number; a missing one is all false."""
 
 
-class Cone:
+class ConeOfInfluence:
     """The gates on which some literals depend, in an order in which they can be evaluated."""
 
     def __init__(self, circuit: Circuit, outputs: Iterable[Literal]) -> None:

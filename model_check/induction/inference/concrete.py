@@ -23,14 +23,14 @@ from ..finite_instance import proof_instance
 from ..witnesses import InvariantViolation
 from .instance import DEFINED, Counterexample, Instance, Step, members_field
 from .search import SampledViolationError
-from .simulation import Walks, positions
+from .simulation import Walks, set_bits
 
 __all__ = ["model_of", "replay_counterexample", "replay_violation", "witness_models"]
 
 MAX_REPLAYS = 8
 
 
-def _value(instance: Instance, field: n.FieldDecl, state: Mapping[int, int]) -> Value:
+def _decode_field(instance: Instance, field: n.FieldDecl, state: Mapping[int, int]) -> Value:
     def is_true(literal: int) -> bool:
         return bool(state.get(literal >> 1, 0) ^ literal & 1)
 
@@ -50,7 +50,10 @@ def model_of(instance: Instance, state: Mapping[int, int]) -> Model:
     quorums: dict[Any, Any] = {}
     for sort in instance.subsets:
         if sort.name in instance.bounds.sizes:
-            sets = [sorted(i + 1 for i in q) for q in _value(instance, members_field(sort), state)]
+            sets = [
+                sorted(i + 1 for i in q)
+                for q in _decode_field(instance, members_field(sort), state)
+            ]
             quorums[classes[sort.name]] = explicit(*sets)
             said.append(f"{sort.name}={sets}")
 
@@ -73,7 +76,7 @@ def model_of(instance: Instance, state: Mapping[int, int]) -> Model:
                 return instance.codec.decode(sort, x)
 
     constants = {
-        name: convert(sort, _value(instance, n.FieldDecl(name, sort), state))
+        name: convert(sort, _decode_field(instance, n.FieldDecl(name, sort), state))
         for name, sort in instance.spec.constants
     }
     said += [f"{name}={value}" for name, value in constants.items()]
@@ -97,7 +100,7 @@ def witness_models(instance: Instance, walks: Walks) -> list[Model]:
         chosen = left[0]
         for who in left:
             chosen = chosen & who or chosen
-        walk = next(positions(chosen))
+        walk = next(set_bits(chosen))
         made.append(model_of(instance, walks.samples.state_at(walk)))
         left = [who for who in left if not who >> walk & 1]
     return made
@@ -108,21 +111,23 @@ def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
 
     **Errors** SpecError if the walk ends in a run-time error.
     """
-    for position, _ in zip(positions(found.states), range(MAX_REPLAYS), strict=False):
+    for position, _ in zip(set_bits(found.states), range(MAX_REPLAYS), strict=False):
         steps = found.walks.steps_to(position)
         model = model_of(found.instance, found.walks.samples.state_at(position))
         if model.restarts:
             model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
         system = Interpreter(read(model.protocol, model), model)
         for initial in system.initial():
-            if finding := _follow(system, Path(initial), steps, found.claim):
+            if finding := _replay_steps(system, Path(initial), steps, found.claim):
                 path = shorten(system, finding).path
                 assert path is not None
                 return InvariantViolation((found.claim,), model, behaviour_of(system, path))
     return None
 
 
-def _follow(system: Interpreter, path: Path, steps: Sequence[Step], claim: str) -> Finding | None:
+def _replay_steps(
+    system: Interpreter, path: Path, steps: Sequence[Step], claim: str
+) -> Finding | None:
     for step in steps:
         longer = path.extended_by_action(system, step.action.name, step.outcome.arguments)
         if longer is None:
@@ -143,7 +148,7 @@ def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
     model = replace(model_of(instance, cti.before), assume=False)
     system = Interpreter(instance.conditions.spec, replace(model, restarts=0))
     state = cti.after if cti.is_initial else cti.before
-    fields = tuple(_value(instance, f, state) for f in instance.conditions.spec.fields)
+    fields = tuple(_decode_field(instance, f, state) for f in instance.conditions.spec.fields)
     path = Path(system.cells.fields_to_cells(fields))
     if cti.step is not None and not cti.is_initial and cti.claim != DEFINED:
         path = (

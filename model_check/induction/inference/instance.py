@@ -30,7 +30,7 @@ from ...ir import sorts as s
 from ...ir import walk
 from ..conditions import VerificationConditions
 from ..finite_instance import fastest_solver
-from .bit_parallel import Cone
+from .bit_parallel import ConeOfInfluence
 from .lemma import RELATIONS, Claim, Lemma
 from .predicates import Predicate
 from .substitution import Substitution, Supports
@@ -81,7 +81,7 @@ class Counterexample:
 
 
 @dataclass(slots=True)
-class _Question:
+class _ActionQuery:
     """Whether the steps of one action can violate a claim. ``core`` has hypotheses under which
     they cannot (an unsat core), once those are known."""
 
@@ -157,7 +157,7 @@ class Instance:
         self._formulas: dict[Predicate, n.Expr] = {}
         self._atoms: dict[tuple[Predicate, tuple[int, ...]], Literal] = {}
         self._holds: dict[Claim, Literal] = {}
-        self._questions: dict[Claim, list[_Question]] = {}
+        self._queries: dict[Claim, list[_ActionQuery]] = {}
         self._supports = Supports(circuit)
 
     def _count_bits(self, sort: s.Sort) -> int:
@@ -244,9 +244,11 @@ class Instance:
                 work += reversed(list(zip(parts, x[1:], strict=True)))
         return found
 
-    def state_solver(self) -> SatSolver:
+    def state_solver(self, *, sparse: bool = False) -> SatSolver:
         """Return a new solver whose models are the states in which the assumptions hold."""
         solver = create_solver(self.circuit, fastest_solver())
+        if sparse:
+            solver.prefer_false()
         solver.add_clauses([*self._free.clauses, [self.admissible]])
         return solver
 
@@ -258,12 +260,12 @@ class Instance:
         """Continue with a new solver and a new deadline, and find only counterexamples that a model
         can express."""
         self.circuit.deadline_s = deadline_s
-        self._solver = self.state_solver()
+        self._solver = self.state_solver(sparse=True)  # small sets are easier to read
         self._solver.add_clauses([[self.distinct_subsets()]])
 
     def has_distinct_subsets(self, state: Mapping[int, int]) -> bool:
         """Return whether no two quorums of a sort have the same members in a state."""
-        return bool(Cone(self.circuit, [self.distinct_subsets()]).evaluate(state, 1)[0])
+        return bool(ConeOfInfluence(self.circuit, [self.distinct_subsets()]).evaluate(state, 1)[0])
 
     @cached_property
     def state_inputs(self) -> list[int]:
@@ -275,12 +277,12 @@ class Instance:
         return _inputs_within([self.before[f.name] for f in fields])
 
     @cached_property
-    def step_invariants(self) -> tuple[Cone, list[int]]:
+    def step_invariants(self) -> tuple[ConeOfInfluence, list[int]]:
         """The step invariants over the state and a second one, and the inputs of the second."""
         free = FreeStateFactory(self.spec, self.codec, self.circuit, self.values)
         second = free.new_state() if self.conditions.steps else {}
         held = [self._encode_property(p.name, self.before, second) for p in self.conditions.steps]
-        return Cone(self.circuit, held), _inputs_within(list(second.values()))
+        return ConeOfInfluence(self.circuit, held), _inputs_within(list(second.values()))
 
     # ----------------------------------------------------------------------------------- claims
     def sort_size(self, sort: s.Sort) -> int:
@@ -359,49 +361,49 @@ class Instance:
                     yield step, c.and_(step.enabled, after ^ 1)
         else:
             whole = self.holds_literal(claim)
-            parts = [(x, self._supports.of(x)) for x in self._conjuncts(whole)]
+            parts = [(x, self._supports.support_of(x)) for x in self._conjuncts(whole)]
             for step, change in self._representatives:
                 if step.action is self.spec.init:
                     yield step, c.and_(step.enabled, change.apply(whole) ^ 1)
-                elif self._supports.of(whole) & change.support:
+                elif self._supports.support_of(whole) & change.support:
                     touched = [change.apply(x) for x, support in parts if support & change.support]
                     yield step, c.and_(step.enabled, c.and_all(touched) ^ 1)
 
     def check_claim(self, claim: Claim, hypotheses: Sequence[Claim]) -> Counterexample | None:
         """Return a counterexample to the initiation or the consecution of a claim, if there is any.
         An action is not checked again while the hypotheses that sufficed for it remain."""
-        if claim not in self._questions:
+        if claim not in self._queries:
             grouped: dict[int, list[tuple[Step | None, Literal]]] = {}
             for step, bad in self._violations(claim):
                 if bad != FALSE:
                     grouped.setdefault(id(step and step.action), []).append((step, bad))
-            self._questions[claim] = [_Question(x) for x in grouped.values()]
+            self._queries[claim] = [_ActionQuery(x) for x in grouped.values()]
         available = set(hypotheses)
-        for question in self._questions[claim]:
-            if question.core is not None and question.core <= available:
+        for query in self._queries[claim]:
+            if query.core is not None and query.core <= available:
                 continue
-            step = question.violations[0][0]
+            step = query.violations[0][0]
             is_initial = step is not None and step.action is self.spec.init
             own = [x for x in hypotheses if x == claim]
             given = {} if is_initial else {self.holds_literal(x): x for x in (*hypotheses, *own)}
-            bad = self.circuit.or_all([x for _, x in question.violations])
+            bad = self.circuit.or_all([x for _, x in query.violations])
             if self._solver.solve(bad, *given) is not SatAnswer.UNSATISFIABLE:
-                return self._read_counterexample(claim, question)
+                return self._read_counterexample(claim, query)
             used = self._solver.unsat_core()
-            question.core = frozenset(x for literal, x in given.items() if literal in used)
+            query.core = frozenset(x for literal, x in given.items() if literal in used)
         return None
 
     def support_of(self, claim: Claim) -> set[Claim]:
         """Return the hypotheses that the last successful check of a claim has used."""
-        return {x for question in self._questions.get(claim, ()) for x in question.core or ()}
+        return {x for query in self._queries.get(claim, ()) for x in query.core or ()}
 
-    def _read_counterexample(self, claim: Claim, question: _Question) -> Counterexample:
+    def _read_counterexample(self, claim: Claim, query: _ActionQuery) -> Counterexample:
         is_true = self._solver.is_true
         before = {x: 1 for x in self.state_inputs if is_true(2 * x)}
-        step = next(step for step, bad in question.violations if is_true(bad))
+        step = next(step for step, bad in query.violations if is_true(bad))
         after = dict(before)
         if step is not None:
-            values = Cone(self.circuit, step.changes.values()).evaluate(before, 1)
+            values = ConeOfInfluence(self.circuit, step.changes.values()).evaluate(before, 1)
             after.update(zip(step.changes, values, strict=True))
         return Counterexample(self, claim, step, before, after)
 

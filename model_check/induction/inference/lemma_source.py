@@ -92,7 +92,7 @@ class LemmaWriter:
         used = set(re.findall(r"\w+", p.text))
         names = [_fresh_variable(str(sort), used) for sort in p.sorts]
         parameters = ", ".join(f"{x}: {sort}" for x, sort in zip(names, p.sorts, strict=True))
-        helper = Helper(self._claim_name(p.word), parameters, _tidy(p.apply(names)))
+        helper = Helper(self._claim_name(p.word), parameters, _simplify_source(p.apply(names)))
         text = f"self.{helper.name}({', '.join(f'${i}' for i in range(len(names)))})"
         return Predicate(p.sorts, text, p.word, p.cost, (*p.helpers, helper), p.membership)
 
@@ -195,9 +195,9 @@ class _Quantifier:
         if not conclusions:
             conclusions = [_negate(conditions.pop()) if conditions else "False"]
         if not self.loops:
-            return _tidy(" or ".join([*map(_negate, conditions), *conclusions]))
+            return _simplify_source(" or ".join([*map(_negate, conditions), *conclusions]))
         tests = f" if {' and '.join(conditions)}" if conditions else ""
-        return _tidy(f"all({' or '.join(conclusions)} {' '.join(self.loops)}{tests})")
+        return _simplify_source(f"all({' or '.join(conclusions)} {' '.join(self.loops)}{tests})")
 
 
 def _negate(text: str) -> str:
@@ -216,7 +216,7 @@ def _negate(text: str) -> str:
             return f"not ({text})"
 
 
-def _tidy(text: str) -> str:
+def _simplify_source(text: str) -> str:
     """Remove the brackets that are not needed, and the underscores of generated variables."""
     used = set(re.findall(r"\w+", text))
     tree = ast.parse(text, mode="eval").body

@@ -101,6 +101,10 @@ def _is_quantified(e: n.Expr) -> bool:
     return isinstance(e, n.Fold | n.Within) or (is_comparison and bool(_counts(e)))
 
 
+def _tests_emptiness(e: n.Lt | n.Le) -> bool:
+    return any(isinstance(x, n.Literal) and x.value in (0, 1) for x in (e.left, e.right))
+
+
 def _expand_counts(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
     """Replace the locals of an arithmetic formula by their definitions, if those count."""
     if isinstance(e, n.Binary) and e.left.sort == s.INT:
@@ -193,7 +197,7 @@ class _Printer:
             case n.Fold(n.Op.ALL, body, (n.Generator(name, sort, n.Members(of=quorum), None),)):
                 frame = f"all(@ for {name} in {self.format(quorum, frozenset())})"
                 return frame, name, sort, self.format(body, frozenset({name}))
-            case n.Lt() | n.Le() if len(counts := _counts(e)) == 1:
+            case n.Lt() | n.Le() if len(counts := _counts(e)) == 1 and not _tests_emptiness(e):
                 match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
                     case n.Fold(generators=(n.Generator(name, sort, n.All(), n.Expr() as test),)):
                         condition = self.format(test, frozenset({name}))
@@ -286,6 +290,8 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"range({listed})"
         case n.Within(left=n.Members()):
             return f"all(n_ in {parts[1]} for n_ in {parts[0]})"
+        case n.Lt() | n.Le() if _counts(e.right) and not _counts(e.left):  # the count reads first
+            return f"({parts[1]} {'>' if isinstance(e, n.Lt) else '>='} {parts[0]})"
         case _ if type(e) in OPERATORS:
             return f"({parts[0]} {OPERATORS[type(e)]} {parts[1]})"
         case _:

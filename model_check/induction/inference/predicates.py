@@ -102,7 +102,7 @@ def snake_case(name: str) -> str:
 
 # ---------------------------------------------------------------------------------------- shapes
 @dataclass(frozen=True, slots=True)
-class _Shape:
+class _ValuePattern:
     """The values that differ only in their elements. ``text`` builds one, with ``?`` for each
     element; ``paths`` and ``tests`` take one apart, and ``paths`` is None if that needs a cast."""
 
@@ -117,37 +117,41 @@ class _Shape:
         return re.sub(r"\?", lambda _: f"${next(numbers)}", self.text)
 
 
-def _shapes(sort: Sort) -> list[_Shape]:
+def _value_patterns(sort: Sort) -> list[_ValuePattern]:
     """Return the shapes of a sort; none if its values hold collections."""
     match sort:
         case s.ElementSort() | s.SubsetSort() | s.IntSort():
-            return [_Shape("?", (sort,), ("",))]
+            return [_ValuePattern("?", (sort,), ("",))]
         case s.BoolSort():
-            return [_Shape("True", tests=("@",)), _Shape("False", tests=("not @",))]
+            return [_ValuePattern("True", tests=("@",)), _ValuePattern("False", tests=("not @",))]
         case s.EnumSort():
             members = {f"{sort.name}.{x}": snake_case(x) for x in sort.members}
-            return [_Shape(x, tests=(f"@ == {x}",), word=word) for x, word in members.items()]
+            return [
+                _ValuePattern(x, tests=(f"@ == {x}",), word=word) for x, word in members.items()
+            ]
         case s.OptionSort():
-            present = [replace(x, paths=None) for x in _shapes(sort.of)]
-            return [_Shape("None", tests=("@ is None",)), *present]
+            present = [replace(x, paths=None) for x in _value_patterns(sort.of)]
+            return [_ValuePattern("None", tests=("@ is None",)), *present]
         case s.UnionSort():
-            return [replace(x, paths=None) for record in sort.records for x in _shapes(record)]
+            return [
+                replace(x, paths=None) for record in sort.records for x in _value_patterns(record)
+            ]
         case s.RecordSort():
-            return _product_shapes(sort.name, [(f".{x}", part) for x, part in sort.fields])
+            return _product_patterns(sort.name, [(f".{x}", part) for x, part in sort.fields])
         case s.TupleSort():
-            return _product_shapes("", [(f"[{i}]", part) for i, part in enumerate(sort.items)])
+            return _product_patterns("", [(f"[{i}]", part) for i, part in enumerate(sort.items)])
         case _:
             return []
 
 
-def _product_shapes(name: str, parts: Sequence[tuple[str, Sort]]) -> list[_Shape]:
+def _product_patterns(name: str, parts: Sequence[tuple[str, Sort]]) -> list[_ValuePattern]:
     made = []
-    for chosen in islice(product(*(_shapes(sort) for _, sort in parts)), MAX_SHAPES):
+    for chosen in islice(product(*(_value_patterns(sort) for _, sort in parts)), MAX_SHAPES):
         pairs = [(path, x) for (path, _), x in zip(parts, chosen, strict=True)]
         paths = tuple(path + rest for path, x in pairs for rest in x.paths or ())
         comma = "," * (not name and len(chosen) == 1)
         made.append(
-            _Shape(
+            _ValuePattern(
                 f"{name}({', '.join(x.text for x in chosen)}{comma})",
                 tuple(sort for x in chosen for sort in x.sorts),
                 None if any(x.paths is None for x in chosen) else paths,
@@ -165,7 +169,7 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
         p
         for f in spec.fields
         if f.network is not n.Network.FIFO
-        for p in _observe(f"self.{f.name}", f.sort, (), f.name)
+        for p in _predicates_of_value(f"self.{f.name}", f.sort, (), f.name)
     ]
     ordered = {p.sorts for p in made if p.is_progress}
     made = [
@@ -175,7 +179,7 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
     made += [
         replace(p, is_constant=True, is_progress=False)
         for name, sort in spec.constants
-        for p in _observe(f"self.{name}", sort, (), name)
+        for p in _predicates_of_value(f"self.{name}", sort, (), name)
     ]
     return [p for p in made if len(p.sorts) <= MAX_ARITY]
 
@@ -184,7 +188,9 @@ def _relates_to_order(p: Predicate) -> bool:
     return [s.is_ordered(x) for x in p.sorts] == [False, True] and p.term is None
 
 
-def _observe(place: str, sort: Sort, known: tuple[Sort, ...], word: str) -> Iterator[Predicate]:
+def _predicates_of_value(
+    place: str, sort: Sort, known: tuple[Sort, ...], word: str
+) -> Iterator[Predicate]:
     """Yield the predicates about the value at ``place``, which has ``known`` as its arguments."""
     new = f"${len(known)}"
     match sort:
@@ -195,29 +201,31 @@ def _observe(place: str, sort: Sort, known: tuple[Sort, ...], word: str) -> Iter
             if s.is_ordered(sort):
                 yield Predicate((*known, sort), f"{place} > {new}", word, 3, is_progress=True)
         case s.MapSort():
-            for key in _shapes(sort.key):
+            for key in _value_patterns(sort.key):
                 index = key.numbered(len(known)).removeprefix("(").removesuffix(")")
-                yield from _observe(f"{place}[{index}]", sort.value, (*known, *key.sorts), word)
+                yield from _predicates_of_value(
+                    f"{place}[{index}]", sort.value, (*known, *key.sorts), word
+                )
         case s.RecordSort():
             for name, part in sort.fields:
-                yield from _observe(f"{place}.{name}", part, known, f"{word}_{name}")
+                yield from _predicates_of_value(f"{place}.{name}", part, known, f"{word}_{name}")
         case s.TupleSort():
             for i, part in enumerate(sort.items):
-                yield from _observe(f"{place}[{i}]", part, known, word)
+                yield from _predicates_of_value(f"{place}[{i}]", part, known, word)
         case s.SetSort() | s.BagSort():
-            yield from _observe_members(place, sort.of, known, word)
+            yield from _predicates_of_members(place, sort.of, known, word)
         case s.SeqSort():
-            yield from _observe_sequence(place, sort, known, word)
+            yield from _predicates_of_sequence(place, sort, known, word)
         case s.EnumSort() | s.UnionSort() | s.OptionSort():
-            for x in _shapes(sort):
+            for x in _value_patterns(sort):
                 text = f"{place} == {x.numbered(len(known))}".replace("== None", "is None")
                 name = f"no_{word}" if x.text == "None" else x.word or word
                 yield Predicate((*known, *x.sorts), text, name)
             if isinstance(sort, s.OptionSort):
-                yield from _observe_optional_order(place, sort.of, known, word)
+                yield from _predicates_of_optional_order(place, sort.of, known, word)
 
 
-def _observe_optional_order(
+def _predicates_of_optional_order(
     place: str, of: Sort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     """Compare an optional value by a helper, in which a type checker sees that it is not None."""
@@ -230,13 +238,13 @@ def _observe_optional_order(
             yield Predicate((*known, sort), text, word, 3, (helper,), is_progress=not field)
 
 
-def _observe_members(
+def _predicates_of_members(
     place: str, of: Sort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     is_union = isinstance(of, s.UnionSort)
     for kind in s.records_of(of) or [of]:
         domain = f"{place}.of({kind})" if is_union else place
-        shapes = _shapes(kind)
+        shapes = _value_patterns(kind)
         for x in shapes:
             parts = tuple(enumerate(x.paths or (), len(known)))
             yield Predicate(
@@ -246,10 +254,10 @@ def _observe_members(
                 membership=None if x.paths is None else Membership(domain, parts, x.tests),
             )
         if not shapes and isinstance(kind, s.RecordSort):
-            yield from _observe_nested_records(domain, kind, known)
+            yield from _predicates_of_nested_records(domain, kind, known)
 
 
-def _observe_nested_records(
+def _predicates_of_nested_records(
     domain: str, record: s.RecordSort, known: tuple[Sort, ...]
 ) -> Iterator[Predicate]:
     """Describe records that hold collections: by their elements, and one fact about the rest."""
@@ -262,20 +270,20 @@ def _observe_nested_records(
     yield Predicate(sorts, text, word, membership=Membership(domain, parts))
     for field, sort in record.fields:
         if not isinstance(sort, VARIABLE_SORTS):
-            for p in _observe(f"{name}.{field}", sort, sorts, f"{word}_{field}"):
+            for p in _predicates_of_value(f"{name}.{field}", sort, sorts, f"{word}_{field}"):
                 text = f"any({' and '.join([*equal, p.text])} for {name} in {domain})"
                 yield Predicate(p.sorts, text, p.word, 3, p.helpers)
 
 
-def _observe_sequence(
+def _predicates_of_sequence(
     place: str, sort: s.SeqSort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     index = f"${len(known)}"
     indices = Membership(f"range(len({place}))", ((len(known), ""),))
     inside = f"0 <= {index} < len({place})"
     yield Predicate((*known, s.INT), inside, f"{word}_index", membership=indices)
-    yield from _observe(f"len({place})", s.INT, known, f"{word}_length")
-    for p in _observe(f"{place}[{index}]", sort.of, (*known, s.INT), word):
+    yield from _predicates_of_value(f"len({place})", s.INT, known, f"{word}_length")
+    for p in _predicates_of_value(f"{place}[{index}]", sort.of, (*known, s.INT), word):
         rest = replace(indices, tests=(p.text,))
         yield Predicate(p.sorts, f"{inside} and {p.text}", p.word, 3, p.helpers, rest)
 

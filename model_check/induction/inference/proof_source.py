@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -16,7 +17,12 @@ from ....spec.lang.errors import SOURCE_MAPS
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
-from ....spec.lang.restriction import dropped_properties, restrictions_of
+from ....spec.lang.restriction import (
+    IMPORTED_FROM,
+    dropped_properties,
+    file_digest,
+    restrictions_of,
+)
 from ....spec.lang.values import Sort
 from ..finite_instance import proof_instance
 from .lemma_source import WIDTH, LemmaSource, helper_lines
@@ -97,15 +103,15 @@ class ProofSource:
         )
         return replace(made, instances=[proof_instance(made, m) for m in start.instances])
 
-    def file_text(self) -> str:
-        """Return a file that defines the proof. It imports the protocol; one that was translated
-        from TLA+ has no lasting file, so its text comes first."""
+    def file_text(self, folder: Path | None = None) -> str:
+        """Return a file in ``folder`` that defines the proof. It imports the protocol; one that was
+        translated from TLA+ has no lasting file, so its text comes first."""
         of = self.start.proof.of
         body = [*self.class_lines(), "", "", *self._proof_lines()]
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
-            body = [*_restriction_lines(of), *body]
+            body = [*_restriction_lines(of, folder or Path()), *body]
             imports = import_lines(body, self._names, vars(sys.modules[of.__module__]))
             future = "from __future__ import annotations\n\n"
             added = "".join(f"{line}\n" for line in imports)
@@ -119,25 +125,25 @@ class ProofSource:
 
     def _proof_lines(self) -> Iterator[str]:
         proof = self.proof
-        yield from ("PROOFS = [", "    Proof(", f"        name={_source(proof.name)},")
+        yield from ("PROOFS = [", "    Proof(", f"        name={_format_value(proof.name)},")
         yield from (f"        protocol={self.class_name},", f"        of={proof.of.__name__},")
         defaults = Proof(name="", protocol=proof.protocol, of=proof.of)
         for name in ("network", "restarts", "goals", "order", "candidates"):
             if (value := getattr(proof, name)) != getattr(defaults, name):
-                yield from _entry(f"{name}=", value, 8)
+                yield from _format_entry(f"{name}=", value, 8)
         if proof.lemmas:
-            yield from _entry("lemmas=", proof.lemmas, 8)
+            yield from _format_entry("lemmas=", proof.lemmas, 8)
         yield "        instances=["
         for model in proof.instances:
             yield from ("            Model(", *self._model_lines(model), "            ),")
         yield from ("        ],", "    ),", "]")
 
     def _model_lines(self, model: Model) -> Iterator[str]:
-        yield from _entry("name=", model.name, 16)
+        yield from _format_entry("name=", model.name, 16)
         yield f"{' ' * 16}protocol={self.class_name},"
         pools = model.universe().elements
         quorums = {
-            sort: _Call("explicit", [{x.index + 1 for x in q} or () for q in pools[sort]])
+            sort: _CallSource("explicit", [{x.index + 1 for x in q} or () for q in pools[sort]])
             for sort in sorts_of(model.protocol)
             if sort in model.quorums
         }
@@ -146,30 +152,36 @@ class ProofSource:
         rest = {"restarts": model.restarts, "lengths": model.lengths, "integers": model.integers}
         for name, value in {**given, "network": network, **rest}.items():
             if value:
-                yield from _entry(f"{name}=", value, 16)
+                yield from _format_entry(f"{name}=", value, 16)
 
 
-def _restriction_lines(protocol: type) -> list[str]:
-    """Declare what an import has left out, so that the file claims no more than the module."""
+def _restriction_lines(protocol: type, folder: Path) -> list[str]:
+    """Declare what an import has read and left out, so that the file claims no more than it."""
     name, lines = protocol.__name__, []
+    originals = {
+        Path(os.path.relpath(x.resolve(), folder.resolve())).as_posix(): file_digest(x)
+        for x in IMPORTED_FROM.get(protocol, ())
+    }
+    if originals:
+        lines += ["require_unchanged(", "    __file__,", *_format_entry("", originals, 4), ")"]
     if conditions := restrictions_of(protocol)[1]:
-        lines += [f"restrict({name}, conditions={_source(conditions)})"]
+        lines += [f"restrict({name}, conditions={_format_value(conditions)})"]
     if dropped := dropped_properties(protocol):
-        lines += [f"drop_properties({name}, {_source(dropped)})"]
+        lines += [f"drop_properties({name}, {_format_value(dropped)})"]
     return [*lines, "", ""] if lines else []
 
 
 @dataclass(frozen=True, slots=True)
-class _Call:
+class _CallSource:
     function: str
     arguments: Sequence[object]
 
 
-def _source(value: object) -> str:
+def _format_value(value: object) -> str:
     """Format an argument of a model or a proof as Python."""
     match value:
-        case _Call():
-            return f"{value.function}({', '.join(map(_source, value.arguments))})"
+        case _CallSource():
+            return f"{value.function}({', '.join(map(_format_value, value.arguments))})"
         case str() if '"' not in value and "'" not in value:
             return f'"{repr(value)[1:-1]}"'
         case type():
@@ -179,26 +191,34 @@ def _source(value: object) -> str:
         case Sort():
             return str(value.index + value.origin)
         case Mapping():
-            return "{" + ", ".join(f"{_source(k)}: {_source(v)}" for k, v in value.items()) + "}"
+            return (
+                "{"
+                + ", ".join(f"{_format_value(k)}: {_format_value(v)}" for k, v in value.items())
+                + "}"
+            )
         case set() | frozenset():
-            return "{" + ", ".join(sorted(map(_source, value))) + "}" if value else "set()"
+            return "{" + ", ".join(sorted(map(_format_value, value))) + "}" if value else "set()"
         case tuple() | list():
-            return f"({', '.join(map(_source, value))}{',' * (len(value) == 1)})"
+            return f"({', '.join(map(_format_value, value))}{',' * (len(value) == 1)})"
         case _:
             return repr(value)
 
 
-def _entry(front: str, value: object, indent: int) -> Iterator[str]:
+def _format_entry(front: str, value: object, indent: int) -> Iterator[str]:
     """Format an argument or an entry, with one line for each part if it is too long."""
     margin = " " * indent
-    line = f"{margin}{front}{_source(value)},"
+    line = f"{margin}{front}{_format_value(value)},"
     if len(line) <= WIDTH or not isinstance(value, Mapping | tuple):
         yield line
     elif isinstance(value, Mapping):
-        parts = (x for k, v in value.items() for x in _entry(f"{_source(k)}: ", v, indent + 4))
+        parts = (
+            x
+            for k, v in value.items()
+            for x in _format_entry(f"{_format_value(k)}: ", v, indent + 4)
+        )
         yield from (f"{margin}{front}{{", *parts, f"{margin}}},")
     else:
-        parts = (x for v in value for x in _entry("", v, indent + 4))
+        parts = (x for v in value for x in _format_entry("", v, indent + 4))
         yield from (f"{margin}{front}(", *parts, f"{margin}),")
 
 
@@ -210,7 +230,9 @@ def import_lines(
     used = set(re.findall(r"(?<![\w.])\w+", code)) - set(defined)
     ours = ("BagNetwork", "FifoNetwork", "SetNetwork", "Model", "Proof", "explicit", "invariant")
     homes = {**dict.fromkeys(ours, LANGUAGE), **{x: c.__module__ for x, c in classes.items()}}
-    homes |= dict.fromkeys(("drop_properties", "restrict"), f"{LANGUAGE}.restriction")
+    homes |= dict.fromkeys(
+        ("drop_properties", "require_unchanged", "restrict"), f"{LANGUAGE}.restriction"
+    )
     wanted: dict[str, list[str]] = {}
     for name in sorted(used & homes.keys()):
         wanted.setdefault(homes[name], []).append(name)

@@ -27,7 +27,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...backends.z3.circuit import Circuit
 from ..conditions import VerificationConditions
-from .bit_parallel import Cone
+from .bit_parallel import ConeOfInfluence
 from .instance import DEFINED, Bounds, Counterexample, Instance
 from .lemma import Claim, Lemma
 from .lemma_source import can_be_written
@@ -46,7 +46,7 @@ FEW_LEMMAS = 40
 """A search that has proposed more lemmas than this takes more care to refute them."""
 
 
-class Language(NamedTuple):
+class LemmaLanguage(NamedTuple):
     """The lemmas over some predicates with a bounded number of literals and variables."""
 
     predicates: Callable[[Vocabulary], list[Predicate]]
@@ -61,16 +61,16 @@ class Language(NamedTuple):
 
 
 LANGUAGES = (
-    Language(Vocabulary.basic_predicates, 3, 6),
-    Language(Vocabulary.all_predicates, 3, 4),
-    Language(Vocabulary.basic_predicates, 4, 6),
-    Language(Vocabulary.all_predicates, 4, 6),
-    Language(Vocabulary.basic_predicates, 5, 7),
-    Language(Vocabulary.all_predicates, 5, 7),
-    Language(Vocabulary.basic_predicates, 6, 8),
+    LemmaLanguage(Vocabulary.basic_predicates, 3, 6),
+    LemmaLanguage(Vocabulary.all_predicates, 3, 4),
+    LemmaLanguage(Vocabulary.basic_predicates, 4, 6),
+    LemmaLanguage(Vocabulary.all_predicates, 4, 6),
+    LemmaLanguage(Vocabulary.basic_predicates, 5, 7),
+    LemmaLanguage(Vocabulary.all_predicates, 5, 7),
+    LemmaLanguage(Vocabulary.basic_predicates, 6, 8),
 )
 
-UNIVERSAL_LANGUAGES = tuple(Language(Vocabulary.relations, k, k + 2) for k in (4, 5, 6))
+UNIVERSAL_LANGUAGES = tuple(LemmaLanguage(Vocabulary.relations, k, k + 2) for k in (4, 5, 6))
 """Lemmas without inner quantifiers, for which a failed proof has a finite counterexample."""
 
 
@@ -256,7 +256,7 @@ class LemmaSearch:
         return True
 
     def _drop_claims_violated_in(self, instance: Instance, samples: Samples) -> None:
-        cone = Cone(instance.circuit, map(instance.holds_literal, self.claims))
+        cone = ConeOfInfluence(instance.circuit, map(instance.holds_literal, self.claims))
         held = cone.evaluate(samples.columns, samples.present)
         self.claims = [
             claim

@@ -24,7 +24,7 @@ from ....spec.lang.classes import dataclass
 from ...ir.sorts import Sort, is_ordered
 from ...native.kernels import kernel_text
 from ...native.machine.runtime import Code, CompiledProgram
-from .bit_parallel import Cone
+from .bit_parallel import ConeOfInfluence
 from .instance import Instance
 from .lemma import Constraint, Lemma, Literal
 from .predicates import Predicate
@@ -48,7 +48,7 @@ def native_kernel() -> Code:
 
 
 @dataclass(slots=True)
-class _Block:
+class _SampleBlock:
     """Samples with the column of each ground atom, as ints and in the kernel's memory."""
 
     samples: Samples
@@ -62,14 +62,14 @@ class _Grounding:
     """The ground atoms of an instance, and its samples: reachable states, and assumed ones."""
 
     instance: Instance
-    cone: Cone
+    cone: ConeOfInfluence
     strides: Mapping[Predicate, Sequence[int]]
     layout: Memory
-    blocks: dict[bool, _Block] = field(default_factory=dict)
+    blocks: dict[bool, _SampleBlock] = field(default_factory=dict)
 
 
 @dataclass(slots=True)
-class _Table:
+class _TemplateTable:
     """A template with its atoms and the rows found so far. ``tried`` has, for rows of given states,
     the largest number of literals with which there is no cube."""
 
@@ -99,8 +99,8 @@ class Separator:
         self.predicates, self.sorts, self.accepts, self.code = predicates, sorts, accepts, code
         self._project, self._refute, self._find = map(code.function, FUNCTIONS)
         self._groundings: dict[Instance, _Grounding] = {}
-        self._tables: dict[tuple[Sort, ...], _Table | None] = {}
-        self._templates: dict[tuple[Instance, int], list[_Table]] = {}
+        self._tables: dict[tuple[Sort, ...], _TemplateTable | None] = {}
+        self._templates: dict[tuple[Instance, int], list[_TemplateTable]] = {}
         self._cube = code.allocate(4 + 3 * MAX_LITERALS)
         self._target = code.allocate(MAX_ATOMS // 64)
         self._masks = code.allocate(66 + (MAX_LITERALS + 1) * MAX_ATOMS // 64)
@@ -116,8 +116,8 @@ class Separator:
             samples = grounding.blocks[assumed].samples.followed_by(samples)
         full, words = (1 << samples.size) - 1, (samples.size + 63) // 64
         columns = [samples.present, *grounding.cone.evaluate(samples.columns, full)]
-        memory = self._store(b"".join([x.to_bytes(8 * words, "little") for x in columns]))
-        grounding.blocks[assumed] = _Block(samples, columns, memory, words)
+        memory = self._copy_to_kernel(b"".join([x.to_bytes(8 * words, "little") for x in columns]))
+        grounding.blocks[assumed] = _SampleBlock(samples, columns, memory, words)
 
     def _ground(self, instance: Instance) -> _Grounding:
         literals: list[int] = []
@@ -126,8 +126,8 @@ class Separator:
             sizes = [instance.sort_size(sort) for sort in p.sorts]
             strides[p] = [len(literals) + 1, *(prod(sizes[i + 1 :]) for i in range(len(sizes)))]
             literals += [instance.atom(p, x) for x in product(*map(range, sizes))]
-        layout = self._store_records(strides.values(), 10)
-        return _Grounding(instance, Cone(instance.circuit, literals), strides, layout)
+        layout = self._copy_records_to_kernel(strides.values(), 10)
+        return _Grounding(instance, ConeOfInfluence(instance.circuit, literals), strides, layout)
 
     def holds_in_samples(self, lemma: Lemma) -> bool:
         """Return whether a lemma holds in every sample."""
@@ -154,7 +154,9 @@ class Separator:
         """Return the cheapest lemma that excludes a state, at the first level that has one. A level
         is the largest number of literals, and the number of variables."""
         grounding = self._groundings[instance]
-        columns = self._store(array("q", [1, *grounding.cone.evaluate(state, 1)]).tobytes())
+        columns = self._copy_to_kernel(
+            array("q", [1, *grounding.cone.evaluate(state, 1)]).tobytes()
+        )
         rows: dict[tuple[Sort, ...], list[bytes]] = {}
         for literals, variables in levels:
             best, bound = None, NO_BOUND
@@ -185,7 +187,9 @@ class Separator:
                     break
         return lemma
 
-    def _find_lemma(self, table: _Table, row: bytes, literals: int, bound: int) -> Lemma | None:
+    def _find_lemma(
+        self, table: _TemplateTable, row: bytes, literals: int, bound: int
+    ) -> Lemma | None:
         cube, atoms = self._cube, len(table.atoms)
         self.code.view(self._target, 0, len(row))[:] = row
         cube[2], cube[3] = literals, bound
@@ -213,7 +217,7 @@ class Separator:
         used = {x for literal in found for x in literal.variables}
         return lemma if found and len(used) == len(table.sorts) and self.accepts(lemma) else None
 
-    def _add_refuting_rows(self, table: _Table) -> bool:
+    def _add_refuting_rows(self, table: _TemplateTable) -> bool:
         """Add rows of samples in which the proposed cube is true; return whether there are any."""
         before = table.count
         table.rows = self._reserve(table.rows, (before + 4) * table.width)
@@ -230,7 +234,7 @@ class Separator:
         return False
 
     # -------------------------------------------------------------------------------- templates
-    def _tables_of(self, instance: Instance, variables: int) -> list[_Table]:
+    def _tables_of(self, instance: Instance, variables: int) -> list[_TemplateTable]:
         """Return the tables of the templates that have this many variables and fit an instance."""
         if (instance, variables) not in self._templates:
             most = 4 if len(self.sorts) <= 2 else 3
@@ -247,7 +251,7 @@ class Separator:
             self._templates[instance, variables] = [x for x in tables if x is not None]
         return self._templates[instance, variables]
 
-    def _make_table(self, sorts: tuple[Sort, ...]) -> _Table | None:
+    def _make_table(self, sorts: tuple[Sort, ...]) -> _TemplateTable | None:
         places = {x: [i for i, y in enumerate(sorts) if x == y] for x in self.sorts}
         numbered = [
             (i, p, variables)
@@ -256,11 +260,15 @@ class Separator:
         ][:MAX_ATOMS]
         if not numbered:
             return None
-        memory = self._store_records(((i, p.cost, len(xs), *xs) for i, p, xs in numbered), 10)
-        return _Table(sorts, [(p, xs) for _, p, xs in numbered], memory, self.code.allocate(512))
+        memory = self._copy_records_to_kernel(
+            ((i, p.cost, len(xs), *xs) for i, p, xs in numbered), 10
+        )
+        return _TemplateTable(
+            sorts, [(p, xs) for _, p, xs in numbered], memory, self.code.allocate(512)
+        )
 
     def _bindings(
-        self, table: _Table, instance: Instance, *, canonical: bool
+        self, table: _TemplateTable, instance: Instance, *, canonical: bool
     ) -> tuple[Memory, int]:
         """Return the bindings of a template; with ``canonical``, one for each set of elements."""
         key = instance, canonical
@@ -272,10 +280,15 @@ class Separator:
                 for x in self.sorts
             ]
             bindings = [sum(parts, ()) for parts in product(*choices)]
-            table.bindings[key] = self._store_records(bindings, MAX_VARIABLES), len(bindings)
+            table.bindings[key] = (
+                self._copy_records_to_kernel(bindings, MAX_VARIABLES),
+                len(bindings),
+            )
         return table.bindings[key]
 
-    def _project_state(self, table: _Table, grounding: _Grounding, columns: Memory) -> list[bytes]:
+    def _project_state(
+        self, table: _TemplateTable, grounding: _Grounding, columns: Memory
+    ) -> list[bytes]:
         bindings, many = self._bindings(table, grounding.instance, canonical=True)
         self._targets = self._reserve(self._targets, many * table.width)
         atoms, size = len(table.atoms), 8 * table.width
@@ -284,15 +297,15 @@ class Separator:
         return list(dict.fromkeys(data[i : i + size] for i in range(0, len(data), size)))
 
     # ----------------------------------------------------------------------------------- memory
-    def _store(self, data: bytes) -> Memory:
+    def _copy_to_kernel(self, data: bytes) -> Memory:
         memory = self.code.allocate(len(data) // 8 + 1)
         self.code.view(memory, 0, len(data))[:] = data
         return memory
 
-    def _store_records(self, records: Iterable[Sequence[int]], words: int) -> Memory:
+    def _copy_records_to_kernel(self, records: Iterable[Sequence[int]], words: int) -> Memory:
         padding = (0,) * words
         flat = [x for record in records for x in (*record, *padding[len(record) :])]
-        return self._store(array("q", flat).tobytes())
+        return self._copy_to_kernel(array("q", flat).tobytes())
 
     def _reserve(self, memory: Memory, words: int) -> Memory:
         return memory if len(memory) >= words else self.code.grow(memory, 2 * words)

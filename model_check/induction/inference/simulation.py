@@ -19,10 +19,10 @@ from typing import TypeVar
 from ....spec.lang.classes import dataclass
 from ...backends.z3.solver import SatAnswer
 from ...ir import sorts as s
-from .bit_parallel import Columns, Cone
+from .bit_parallel import Columns, ConeOfInfluence
 from .instance import DEFINED, Instance, Step
 
-__all__ = ["Samples", "Simulator", "Walks", "positions"]
+__all__ = ["Samples", "Simulator", "Walks", "set_bits"]
 
 Option = TypeVar("Option")
 
@@ -70,7 +70,7 @@ class _StepTable:
     def __init__(self, instance: Instance, steps: Sequence[Step]) -> None:
         self.steps = steps
         outputs = list(dict.fromkeys(y for x in steps for y in (x.enabled, *x.changes.values())))
-        self.cone = Cone(instance.circuit, outputs)
+        self.cone = ConeOfInfluence(instance.circuit, outputs)
         self.levels = [
             max(
                 (x for sort, x in instance.argument_elements(step) if s.is_ordered(sort)), default=0
@@ -109,7 +109,7 @@ class Simulator:
             totals[name] += who.bit_count()
         scores = [0.0] * walks.width
         for name, who in moves:
-            for walk in positions(who):
+            for walk in set_bits(who):
                 scores[walk] += 1 / totals[name]
         return scores
 
@@ -171,8 +171,12 @@ class Simulator:
             states.append(dict(columns))
             moved.append(who)
             taken.append(moves)
-        joined = {x: _join([state.get(x, 0) for state in states], width) for x in columns}
-        return Walks(Samples(joined, _join(moved, width), width * len(states)), width, taken)
+        joined = {
+            x: _concatenate_columns([state.get(x, 0) for state in states], width) for x in columns
+        }
+        return Walks(
+            Samples(joined, _concatenate_columns(moved, width), width * len(states)), width, taken
+        )
 
     def _advance(
         self,
@@ -233,7 +237,7 @@ class Simulator:
         instance, samples = self.instance, walks.samples
         names = list(instance.conditions.invariants_by_name)
         bad = [*(instance.holds_literal(x) ^ 1 for x in names), instance.error]
-        columns = Cone(instance.circuit, bad).evaluate(samples.columns, samples.present)
+        columns = ConeOfInfluence(instance.circuit, bad).evaluate(samples.columns, samples.present)
         found = dict(zip([*names, DEFINED], columns, strict=True))
         cone, second = instance.step_invariants
         if second:
@@ -247,12 +251,12 @@ class Simulator:
         return {name: column for name, column in found.items() if column}
 
 
-def positions(column: int) -> Iterator[int]:
+def set_bits(column: int) -> Iterator[int]:
     """Yield the positions of the bits that are set, the lowest first."""
     while column:
         yield (column & -column).bit_length() - 1
         column &= column - 1
 
 
-def _join(parts: Sequence[int], width: int) -> int:
+def _concatenate_columns(parts: Sequence[int], width: int) -> int:
     return int.from_bytes(b"".join([x.to_bytes(width // 8, "little") for x in parts]), "little")

@@ -32,6 +32,8 @@ class StartingProof:
     inherited: Proof | None = None
     note: str = ""
     models: Sequence[Model] = ()
+    may_drop_lemmas: bool = False
+    """Whether a false lemma of the user's is replaced, as an inherited one always is."""
 
     @classmethod
     def given(cls, proof: Proof) -> StartingProof:
@@ -75,12 +77,12 @@ def starting_proof(
         instances += [
             proof_instance(start.proof, m)
             for m in start.inherited.instances[:1]
-            if _fits(proof_instance(start.proof, m))
+            if _satisfies_assumptions(proof_instance(start.proof, m))
         ]
     return replace(start, proof=replace(start.proof, instances=instances), models=usable)
 
 
-def _fits(model: Model) -> bool:
+def _satisfies_assumptions(model: Model) -> bool:
     try:
         return all(evaluate_assumptions(model.protocol, model.universe()).values())
     except SpecError:

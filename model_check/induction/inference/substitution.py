@@ -22,7 +22,7 @@ class Supports:
         self._known = {0: 0}
         self._inputs = 0
 
-    def of(self, literal: Literal) -> int:
+    def support_of(self, literal: Literal) -> int:
         """Return the support of a literal."""
         found = self._known.get(literal >> 1)
         if found is None:
@@ -30,7 +30,7 @@ class Supports:
             if parts is None:
                 found, self._inputs = 1 << self._inputs, self._inputs + 1
             else:
-                found = reduce(or_, map(self.of, parts))
+                found = reduce(or_, map(self.support_of, parts))
             self._known[literal >> 1] = found
         return found
 
@@ -41,13 +41,13 @@ class Substitution:
     def __init__(self, supports: Supports, values: Mapping[int, Literal]) -> None:
         self._supports = supports
         self._done = dict(values)
-        self.support = reduce(or_, (supports.of(2 * x) for x in values), 0)
+        self.support = reduce(or_, (supports.support_of(2 * x) for x in values), 0)
 
     def apply(self, literal: Literal) -> Literal:
         """Return the literal with the inputs replaced."""
         found = self._done.get(literal >> 1)
         if found is None:
-            if not self._supports.of(literal) & self.support:
+            if not self._supports.support_of(literal) & self.support:
                 return literal
             circuit = self._supports.circuit
             parts = circuit.gate_inputs(literal) or ()
