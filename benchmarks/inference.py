@@ -129,7 +129,7 @@ def targets(folder: Path) -> Iterator[tuple[str, str, str]]:
 
 def safety_bugs() -> list[str]:
     """Return the shipped protocols of ``broken`` that violate an invariant or a step invariant."""
-    found = {}
+    found: dict[str, None] = {}
     for f in shipped_models():
         expected, protocol = f.model.expect, f.model.protocol
         safety = {**methods_of(protocol, "invariant"), **methods_of(protocol, "step_invariant")}

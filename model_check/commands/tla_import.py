@@ -54,7 +54,7 @@ def import_model(found: FoundModule, *, for_every_size: bool = False) -> FoundMo
     omitted += [other.name for other in others if other.protocol is not main.protocol]
     drop_properties(main.protocol, omitted)
     path = found.model.path
-    files = [Path(m.at.file) for m in source.root.library.read.values() if m is not None]
+    files = [Path(m.at.file) for m in source.root.library.read.values()]
     files = [x for x in files if x.resolve().parent == path.resolve().parent]
     IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
