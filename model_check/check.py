@@ -196,7 +196,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
             loaded.engine_note = f"native cannot run it: {reason}"
     from .explore.random_walk import random_walks  # noqa: PLC0415  # only on request
 
-    return random_walks(
+    found = random_walks(
         loaded.system,
         loaded.claims,
         plan.limits,
@@ -208,6 +208,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
         keep_going=plan.keep_going,
         report=plan.report,
     )
+    return loaded.check_walked_states(found)
 
 
 def _report(loaded: Loaded, found: Exploration) -> Verdict:

@@ -381,6 +381,12 @@ class Search(ABC):
         if not self.keep_going:
             raise _StopAtViolation
 
+    def record_finding(self, finding: Finding) -> None:
+        """Record a counterexample that has a cycle, and halt unless ``keep_going``."""
+        self.result.findings.append(finding)
+        if not self.keep_going:
+            raise _StopAtViolation
+
 
 def path_of(system: System, states: Iterable[State]) -> Path:
     """Return the path through these states, using the first step between each pair.

@@ -90,6 +90,10 @@ class LoadedModel(ABC, Generic[S]):
     def walk_natively(self) -> Exploration:
         """Take the planned random walks in native code. **Errors** Unsupported."""
 
+    def check_walked_states(self, found: Exploration) -> Exploration:
+        """Check what needs more than a step, after random walks without native code."""
+        return found
+
     def search_interpreted(
         self,
         system: System,

@@ -138,7 +138,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             raise LimitReached(StopReason.TIME) from None
 
     def compile(self) -> None:
-        self.system = self._build_system(symmetry=self.plan.walks is None)
+        self.system = self._build_system(
+            symmetry=self.plan.walks is None, view=self.plan.walks is None
+        )
         self.claims = self._select_properties(self.system)
         if not self.settings.safety_only:
             self._refuse_tautology()
@@ -369,6 +371,20 @@ class LoadedModule(LoadedModel[TlaSystem]):
             report=self.report,
         )
         self.engine = Engine.NATIVE.value
+        return found
+
+    def check_walked_states(self, found: Exploration) -> Exploration:
+        from ..tla.liveness import TlaProperties, find_violations_among  # noqa: PLC0415  # seldom
+
+        is_sampled = found.stopped is StopReason.SAMPLED
+        if not (is_sampled and self.claims.liveness and self.system.walks_check_liveness):
+            return found
+        with self.machine.translating_errors(), suppress(LimitReached):
+            properties = TlaProperties(self.system, Exploration(), {})
+            names = self.claims.liveness
+            findings = find_violations_among(properties, found.expanded, names, self.limits)
+            found.findings += findings if self.plan.keep_going else findings[:1]
+            found.long_run = True
         return found
 
     def _refuse_side_effects(self, system: TlaSystem) -> None:

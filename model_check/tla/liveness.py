@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..explore.graph import Graph, build_state_graph
-from ..explore.liveness import Obligation
-from ..explore.search import Exploration
+from ..explore.liveness import Obligation, check_liveness
+from ..explore.search import NO_LIMITS, Exploration, Finding, LimitReached, Limits
 from ..explore.system import State, System, key_function
 from ..explore.temporal import (
     Always,
@@ -25,7 +25,7 @@ from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
-__all__ = ["TlaProperties", "holds_on_chain"]
+__all__ = ["TlaProperties", "find_violations_among", "holds_on_chain"]
 
 POLL_EVERY_STATES = 256
 
@@ -48,7 +48,8 @@ class TlaProperties:
         self._queue_sizes = queue_sizes
         self.system: System = system
         self._tla = system
-        self._admits: Callable[[State, State], bool] | None = system.allows if search.cut else None
+        may_cut = search.cut or not search.states  # without a search, nothing is known
+        self._admits: Callable[[State, State], bool] | None = system.allows if may_cut else None
         if system.reevaluates:  # a second evaluation of the constraints could differ
             self._admits = lambda *step: step in search.admitted_steps
         self.fairness, self._assumed = system.fairness
@@ -122,6 +123,24 @@ class TlaProperties:
                         taken[w].add(i)
             graph.enabled.append(graph.intern(frozenset(enabled)))
             graph.taken.extend(graph.intern(frozenset(each)) for each in taken.values())
+
+
+def find_violations_among(
+    properties: TlaProperties,
+    states: Iterable[State],
+    names: Sequence[str],
+    limits: Limits = NO_LIMITS,
+) -> list[Finding]:
+    """Return a fair behaviour within some reachable states for each property that one violates.
+
+    It is a real counterexample, since enabledness is computed from all steps. **Errors**
+    RuntimeErrorFound, LimitReached.
+    """
+    found = Exploration(expanded=[*dict.fromkeys(states)])
+    check_liveness(properties, names, found, limits, keep_going=True)
+    if found.stopped is not None and not found.findings:
+        raise LimitReached(found.stopped)
+    return found.findings
 
 
 def holds_on_chain(system: TlaSystem, search: Exploration, names: Sequence[str]) -> bool:

@@ -148,6 +148,13 @@ class TlaSystem:
         """Whether the result of a search may depend on its order (:mod:`.ordered_search`)."""
         return self.reevaluates or self.formulas.view is not None
 
+    @property
+    def walks_check_liveness(self) -> bool:
+        """Whether there are liveness properties, and the steps of a state depend on it alone."""
+        if not self.liveness or self.reevaluates or self.machine.x.impure:
+            return False
+        return not self.liveness_reads_counters
+
     @cached_property
     def liveness_reads_counters(self) -> bool:
         """Whether a liveness property reads a counter of the search, as in ``TLCGet("queue")``."""

@@ -247,6 +247,20 @@ class CrossCheck:
         except (BudgetExceeded, TlaError):
             return None
 
+    def compare_marks(
+        self,
+        what: str,
+        at: Span,
+        agrees: Callable[[int, State], bool],
+        nodes: Iterable[tuple[int, State]],
+    ) -> None:
+        """Compare what the kernel has noted for a formula in some nodes of the liveness graph."""
+        with suppress(BudgetExceeded):
+            for number, state in nodes:
+                with self.evaluating(state):
+                    if not agrees(number, state):
+                        raise self.disagreement(f"they give {what} different values", state, at)
+
     def compare_drawn_step(
         self, state: TlaState, steps: NativeSteps, drawn: tuple[int, Row] | None
     ) -> None:
@@ -421,16 +435,3 @@ class SearchCrossCheck(CrossCheck):
                 theirs
             )
         return any(values_equal(exchange(ours), theirs) for exchange in self._exchanges)
-
-    # ------------------------------------------------------------------------------ liveness
-    def compare_marks(
-        self, what: str, at: Span, agrees: Callable[[int, State], bool], among: int
-    ) -> None:
-        """Compare what the kernel has noted in the graph for one formula ``among`` several, in a
-        share of the checked states."""
-        with suppress(BudgetExceeded):
-            for number in self.checked[: 2 + len(self.checked) // among]:
-                state = self.stored.state(number).values
-                with self.evaluating(state):
-                    if not agrees(number, state):
-                        raise self.disagreement(f"they give {what} different values", state, at)

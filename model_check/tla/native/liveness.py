@@ -10,9 +10,10 @@ Verification" (LICS 1986).
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import islice
 from typing import Any
 
@@ -28,13 +29,13 @@ from ..evaluate.values import Value, values_equal
 from .automaton import BITS, Automaton
 from .heap import NotCompilable
 from .kernel import layout as at
-from .kernel.words import ld
-from .model_kernel import MOST_NUMBERS
+from .kernel.words import ld, ld32
+from .model_kernel import MOST_NUMBERS, ModelKernel
 from .search import TlaSearch
 from .specialise import ANYTHING
 from .stored_states import LazyStates
 
-__all__ = ["NativeLiveness"]
+__all__ = ["NativeLiveness", "ProductSearch"]
 
 NODE_BYTES = 64
 """The memory of a node of the product, without its edges."""
@@ -45,35 +46,40 @@ FEW_STATES = 1000
 """Among this many states, the evaluator looks for a short counterexample without help."""
 
 
-class NativeLiveness:
-    """A :data:`...explore.search.NativeLivenessCheck` for a complete search that has kept its
-    graph."""
+class ProductSearch(ABC):
+    """Looks for fair cycles in the graph that the kernel holds. A subclass says what its nodes are.
 
-    def __init__(self, search: TlaSearch) -> None:
-        assert search.graph is not None
-        self.search, self.graph, self.stored = search, search.graph, search.stored
-        self.kernel, self.system = search.kernel, search.system
-        self.heap, self.words = self.kernel.heap, self.kernel.words
-        self.states = LazyStates(self.stored)
+    **Errors** NotCompilable.
+    """
+
+    def __init__(self, kernel: ModelKernel) -> None:
+        self.kernel, self.system = kernel, kernel.system
+        self.heap, self.words = kernel.heap, kernel.words
         self._strong = 0  # the bits of the actions with strong fairness
-        self._has_fairness: bool | None = None
         self._finder: FairCycleFinder | None = None
+        self._compile_fair_action = cache(
+            lambda i: kernel.machine.compile_fair_action(self.system.fairness[0][i])
+        )
+        self._compile_atom = cache(self._compile_atom_uncached)
 
-    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
-        """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
-        there is none for sure; else in a small part of the graph, if one is known, then in all."""
-        self.kernel.runner.look = poll
-        with suppress(NotCompilable):
-            if self._has_fairness is None:
-                self.graph.complete()
-                self._has_fairness = self._mark_fair_actions()
-            if self._has_fairness:
-                numbers = self._find_fair_behaviour(formulas, poll)
-                if not numbers:
-                    return CycleCandidates(True, ())
-                if self.search.result.states > FEW_STATES:
-                    return CycleCandidates(True, [*map(self.stored.state, numbers)], self.states)
-        return CycleCandidates(True, self.states, self.states)
+    @abstractmethod
+    def _call_on_rows(self, name: str, *arguments: int) -> int:
+        """Call the kernel with the rows of the nodes, their parents, and these arguments."""
+
+    @abstractmethod
+    def _values_of(self, node: int) -> State:
+        """Return the state of a node."""
+
+    @abstractmethod
+    def _compare_marks(
+        self, what: str, span: Span, agrees: Callable[[int, State], bool], among: int
+    ) -> None:
+        """Validate the marks of one formula ``among`` several, in a sample of the nodes."""
+
+    def _compile_atom_uncached(self, number: int) -> Callable[..., Any]:
+        formula, of_step = self.system.reader.atoms[number]
+        compiled: Callable[..., Any] = self.kernel.machine.compile_function(formula, steps=of_step)
+        return compiled
 
     @cached_property
     def _cycle_kernel(self) -> CompiledProgram:
@@ -95,10 +101,6 @@ class NativeLiveness:
         self.heap.release(self.words[register])
         self.words[register] = self.heap.allocate(words + 2)
 
-    def _call_on_rows(self, name: str, *arguments: int) -> int:
-        shard = self.search.shard
-        return self.kernel.runner.call(name, shard.keys.address, shard.parents.address, *arguments)
-
     def _mark_fair_actions(self) -> bool:
         """Note where each fair action is enabled and taken; return whether the kernel could."""
         kernel = self.kernel
@@ -107,8 +109,9 @@ class NativeLiveness:
         self._reallocate(at.ENABLED, self.words[at.LINKED])
         self._reallocate(at.TAKEN, self.words[at.EDGES_USED])
         anything, bit = self.heap.encode(ANYTHING), 1
-        for fair in self.system.fairness[0]:
-            action = kernel.machine.compile_fair_action(fair)
+        self._strong = 0
+        for i, fair in enumerate(self.system.fairness[0]):
+            action = self._compile_fair_action(i)
             node = kernel.program.compile_action(kernel.term(action))
             enabled = self._call_on_rows("mark_action", node, bit, anything)
             if enabled < 0:
@@ -127,16 +130,18 @@ class NativeLiveness:
         self._reallocate(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
-            holds = kernel.machine.compile_function(formula, steps=of_step)
+            holds = self._compile_atom(number)
             node = kernel.program.boolean_operand(kernel.term(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
             if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
                 raise NotCompilable("this temporal formula")
             self._validate_atom(holds, formula[0].at, bit, of_step=of_step)
 
-    def _find_fair_behaviour(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> list[int]:
-        """Return the states of an accepted fair behaviour near the initial states, if there is one.
-        **Errors** NotCompilable."""
+    def _find_fair_behaviour(
+        self, formulas: frozenset[Ltl], initial: int, poll: Callable[[], None]
+    ) -> set[int]:
+        """Return the nodes of an accepted fair behaviour, if there is one. The ``initial`` nodes
+        come first, and it stays near them. **Errors** NotCompilable."""
         automaton = Automaton(formulas)
         first_moves = automaton.first_moves
         shift = (len(first_moves) - 2).bit_length()
@@ -170,18 +175,18 @@ class NativeLiveness:
             at.LABEL_MASK: 2 * labels - 1,
         }
         address = self.kernel.program.store_words([product.get(i, 0) for i in range(at.PRODUCT)])
-        roots = self.kernel.runner.call("build_product", address, len(self.stored.level_range(1)))
+        roots = self.kernel.runner.call("build_product", address, initial)
         if roots < 0:
             raise NotCompilable("so little memory")
         component = finder.find_nearest_component(ld(address, at.NODE_COUNT))
-        behaviour = {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
-        return sorted({n for number in behaviour for n in self.stored.ancestors(number)})
+        return {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
 
     # ----------------------------------------------------------------- translation validation
     def _flagged_edges(self, v: int, register: int, bit: int) -> Iterator[tuple[State, bool]]:
         """Yield the target of each edge of a state, and whether the edge has a bit in a list."""
-        for edge in self.graph.edges(v):
-            target = self.stored.state(self.graph.target(edge)).values
+        first = self.words[at.FIRST_EDGE]
+        for edge in range(ld(first, v), ld(first, v + 1)):
+            target = self._values_of(ld32(self.words[at.EDGES], edge))
             yield target, bool(ld(self.words[register], edge) & bit)
 
     def _validate_fairness(
@@ -196,8 +201,7 @@ class NativeLiveness:
                 for target, taken in islice(self._flagged_edges(v, at.TAKEN, bit), 1, None)
             )
 
-        if (check := self.search.cross_check) is not None:
-            check.compare_marks("a fair action", span, agrees, len(self.system.fairness[0]))
+        self._compare_marks("a fair action", span, agrees, len(self.system.fairness[0]))
 
     def _validate_atom(
         self, holds: Callable[..., Any], span: Span, bit: int, *, of_step: bool
@@ -210,9 +214,51 @@ class NativeLiveness:
                 return all(true == (holds(state, target) is True) for target, true in edges)
             return {true for _, true in edges} <= {holds(state) is True}
 
+        what = "a part of a temporal formula"
+        self._compare_marks(what, span, agrees, len(self.system.reader.atoms))
+
+
+class NativeLiveness(ProductSearch):
+    """A :data:`...explore.search.NativeLivenessCheck` for a complete search that has kept its
+    graph."""
+
+    def __init__(self, search: TlaSearch) -> None:
+        assert search.graph is not None
+        self.search, self.graph, self.stored = search, search.graph, search.stored
+        super().__init__(search.kernel)
+        self.states = LazyStates(self.stored)
+        self._has_fairness: bool | None = None
+
+    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
+        """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
+        there is none for sure; else in a small part of the graph, if one is known, then in all."""
+        self.kernel.runner.look = poll
+        with suppress(NotCompilable):
+            if self._has_fairness is None:
+                self.graph.complete()
+                self._has_fairness = self._mark_fair_actions()
+            if self._has_fairness:
+                nodes = self._find_fair_behaviour(formulas, len(self.stored.level_range(1)), poll)
+                numbers = sorted({n for node in nodes for n in self.stored.ancestors(node)})
+                if not numbers:
+                    return CycleCandidates(True, ())
+                if self.search.result.states > FEW_STATES:
+                    return CycleCandidates(True, [*map(self.stored.state, numbers)], self.states)
+        return CycleCandidates(True, self.states, self.states)
+
+    def _call_on_rows(self, name: str, *arguments: int) -> int:
+        shard = self.search.shard
+        return self.kernel.runner.call(name, shard.keys.address, shard.parents.address, *arguments)
+
+    def _values_of(self, node: int) -> State:
+        return self.stored.state(node).values
+
+    def _compare_marks(
+        self, what: str, span: Span, agrees: Callable[[int, State], bool], among: int
+    ) -> None:
         if (check := self.search.cross_check) is not None:
-            what = "a part of a temporal formula"
-            check.compare_marks(what, span, agrees, len(self.system.reader.atoms))
+            nodes = check.checked[: 2 + len(check.checked) // among]
+            check.compare_marks(what, span, agrees, ((n, self._values_of(n)) for n in nodes))
 
 
 def matches_value(wanted: Value, value: Value) -> bool:

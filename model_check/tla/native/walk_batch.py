@@ -73,6 +73,19 @@ class WalkBatch:
         """Return the states of a walk, up to the one after the given number of steps."""
         return [self.row(walk, i) for i in range(steps + 1)]
 
+    def list_all_states(self) -> tuple[array[int], array[int]]:
+        """Return the rows of all walks step by step, and for each the outcome that led there."""
+        rows, outcomes = array("i"), array("i")
+        for moment in self._history[: self.steps + 1]:
+            rows += moment.rows[: self.size * self._halves]
+            outcomes += moment.outcomes[: self.size]
+        rows.frombytes(bytes(at.SLACK))
+        return rows, outcomes
+
+    def states_of_walk(self, walk: int) -> list[TlaState]:
+        steps = next(i for i in range(self.steps, -1, -1) if self.outcome(walk, i) >= 0)
+        return self._states_up_to(walk, steps)
+
     def states_of(self, rows: Sequence[Row]) -> list[TlaState]:
         return [TlaState(self.kernel.decode(row), level) for level, row in enumerate(rows, 1)]
 

@@ -3,7 +3,7 @@
 All initial states are checked first. As in TLC's simulator, a walk chooses among the enabled
 branches of each disjunction and each ``\\E``, and only the step that it draws is computed and
 checked. A state outside the constraints is checked, and the walk draws another step instead. VIEW
-and SYMMETRY are ignored.
+and SYMMETRY are ignored. Liveness is checked within each walk.
 
 Walk ``k`` of a seed depends only on these two numbers, but is not the evaluator's walk ``k``.
 """
@@ -16,7 +16,7 @@ from functools import partial
 from random import Random
 from typing import NamedTuple, NoReturn
 
-from ...explore.property_checks import PropertyChecker, ViolatedProperty
+from ...explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ...explore.resources import count_processors
 from ...explore.search import (
     LimitReached,
@@ -106,6 +106,12 @@ class NativeWalks(Search):
         )
         self._initial: list[bytes] = []  # rows, in the order of their digests
         self._sample: list[_SampledStep] = []
+        self._liveness = None
+        if self.system.walks_check_liveness:
+            from .walk_liveness import WalkLiveness  # noqa: PLC0415  # only for liveness
+
+            self._liveness = WalkLiveness(self.batch, self.report_progress)
+            self.result.long_run = True
 
     def current_path(self) -> Path | None:
         return self.fallback.here()
@@ -197,7 +203,17 @@ class NativeWalks(Search):
             self._enforce_state_limit()
         self._raise_violation()
         self._draw_sample()
+        self._check_liveness()
         result.walks += count
+
+    def _check_liveness(self) -> None:
+        violated = {f.name for f in self.result.findings if f.kind is PropertyKind.LIVENESS}
+        names = [name for name in self.system.liveness if name not in violated]
+        if self._liveness is None or not names:
+            return
+        for walk, finding in self._liveness.find_violations(names):
+            self.result.walks += 0 if self.keep_going else walk
+            self.record_finding(finding)
 
     def _choose_start(self, walk: int) -> tuple[int, bytes]:
         """Return the random word of a walk, and its initial state."""

@@ -10,11 +10,11 @@ from ballotproof.model_check.check import RuntimeErrorReport, SimulationSettings
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.tla.native import operators, walk_batch, walks
+from ballotproof.model_check.tla.native import operators, walk_batch, walk_liveness, walks
 from ballotproof.spec.lang.errors import InternalError
 
 from .checking import traces_of
-from .drawn import of_processes
+from .drawn import of_behaviours, of_processes
 from .test_command import run
 from .test_native import put
 from .test_resources import model_with
@@ -160,3 +160,48 @@ def test_the_command_runs_native_code(tmp_path):
     path = str(model_with(tmp_path, "INVARIANT Safe").path)
     found = run("simulate", path, "--engine", "native", "--seed", "1")
     assert (found.exit_code, "engine native" in found.output) == (14, True)
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_walks_find_the_liveness_violations_of_small_models(seed, tmp_path):
+    """Long walks cover these graphs. Native code shows the evaluator only walks that violate."""
+    model = TlaModel(put(tmp_path, *of_behaviours(seed)))
+    expected = set(traces_of(check(model, engine=Engine.INTERPRET, keep_going=True)))
+    plan, confirm = (
+        SimulationSettings(seed=1, number=60, steps=80),
+        walk_liveness.find_violations_among,
+    )
+    with patch.object(walk_liveness, "find_violations_among", side_effect=confirm) as confirmed:
+        assert set(traces_of(natively(model, plan, keep_going=True))) == expected
+    assert confirmed.call_count == len(expected)
+    assert (
+        set(traces_of(simulate(model, plan, engine=Engine.INTERPRET, keep_going=True))) == expected
+    )
+
+
+CYCLE = r"""EXTENDS Naturals VARIABLE x
+Next == \/ x < 9 /\ x' \in {x + 1, 99}
+        \/ x = 9 /\ x' = 7
+Spec == x = 0 /\ [][Next]_x /\ WF_x(Next)
+Ends == <>(x - 90 = 9)
+Leaves == <>(x - 1 > 0)"""
+
+
+def test_the_walk_that_finds_a_cycle_can_be_taken_alone(tmp_path):
+    model = TlaModel(put(tmp_path, CYCLE, "SPECIFICATION Spec PROPERTY Ends CHECK_DEADLOCK FALSE"))
+    number = natively(model).evidence.found_by_walk
+    alone = natively(model, SimulationSettings(seed=1, first=number, number=1, steps=40))
+    assert [state["x"] for state in traces_of(alone)["Ends"].states()] == [*range(10), 7]
+
+
+def test_the_liveness_check_of_walks_is_validated(tmp_path):
+    model = TlaModel(
+        put(tmp_path, CYCLE, "SPECIFICATION Spec PROPERTY Leaves CHECK_DEADLOCK FALSE")
+    )
+    verdict = natively(model)
+    assert (verdict.why, verdict.evidence.unjudged) == (StopReason.SAMPLED, ())
+    with (
+        patch.dict(operators.DIRECT, {operator.sub: "plus"}),
+        pytest.raises(InternalError, match="a part of a temporal formula"),
+    ):
+        natively(model)

@@ -111,6 +111,8 @@ ENDED, NOT_COMPUTED, DEADLOCKED, SUSPECT = range(-1, -5, -1)
 # Where the stack has, for each walk, its random word and the last step that it has rejected.
 SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
 
+LATEST_BITS = 18  # of the table in which a walk finds the states that it has visited
+
 # How a loop combines the results of its body.
 EACH, ANY, ALL, CHOOSE, FILTER, IMAGE, MAP = range(7)
 # Flags of a quantifier: a STRICT one is BAD if its body is for any element, and one for FEW

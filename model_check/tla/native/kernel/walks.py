@@ -14,8 +14,8 @@ from .layout import BAD, COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .random_steps import scramble
 from .steps import bind_inputs, load_parents, set_level, step_at
 from .threads import main_thread
-from .values import copy, fill, items_equal
-from .words import ld, ld32, sto, sto32
+from .values import copy, fill, hash_items, items_equal
+from .words import ld, ld32, mod, sto, sto32
 
 
 def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
@@ -140,3 +140,41 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
     for walk in range(first, end):
         least = min(least, ld32(outcomes, walk))
     return least
+
+
+def link_walks(m: int, rows: int, outcomes: int, walks: int, total: int, back: int) -> None:
+    """Make a liveness graph of the states of some walks, which are listed step by step.
+
+    After its stuttering edge, a node has one to the next node of its walk, and one to the latest
+    earlier node of that walk with the same state as the next. ``back`` is room for the latter.
+    """
+    latest = ld(m, at.STACK)  # a hash table of nodes plus 1, which may be of another walk
+    fill(latest, 0, 1 << at.LATEST_BITS)
+    for walk in range(walks):
+        v = walk
+        while v < total and ld32(outcomes, v) >= 0:
+            row = rows + ld(m, at.ROW_BYTES) * v
+            place = hash_items(row, ld(m, WIDTH)) >> 31 - at.LATEST_BITS
+            seen = ld32(latest, place) - 1
+            while seen >= 0 and mod(seen, walks) == walk:
+                if items_equal(row, rows + ld(m, at.ROW_BYTES) * seen, ld(m, WIDTH)):
+                    break
+                place = place + 1 & (1 << at.LATEST_BITS) - 1
+                seen = ld32(latest, place) - 1
+            sto32(back, v, seen if seen >= 0 and mod(seen, walks) == walk else -1)
+            if v < walks << at.LATEST_BITS - 1:  # the table stays half empty
+                sto32(latest, place, v + 1)
+            v += walks
+    edges = ld(m, at.EDGES)
+    used = 0
+    for v in range(total):
+        if ld32(outcomes, v) >= 0:
+            sto32(edges, used, v)
+            used += 1
+            if v + walks < total and ld32(outcomes, v + walks) >= 0:
+                sto32(edges, used, v + walks)
+                sto32(edges, used + 1, ld32(back, v + walks))
+                used += 1 + (ld32(back, v + walks) >= 0 and ld32(back, v + walks) != v)
+        sto(ld(m, at.FIRST_EDGE), v + 1, used)
+    sto(m, at.EDGES_USED, used)
+    sto(m, at.LINKED, total)
