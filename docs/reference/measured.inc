@@ -130,6 +130,14 @@ Made by `python -m benchmarks certificates --repeats 1` on Linux, AMD EPYC, Pyth
 | raft.logless, all 68 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.1 s; 105 kB) | 0.26 times and 0.03 times |
 | sharding.sharded_store, all 25 obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.4 s; 36 kB) | 0.51 times and 0.12 times |
 
+Made by `python -m benchmarks duoai --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| lock_server_async, `prove --auto` and DuoAI, CPU | 1.3 s and 15.0 s |
+| sharded_key_value_store, `prove --auto` and DuoAI, CPU | 1.1 s and 14.0 s |
+| two_phase_commit, `prove --auto` and DuoAI, CPU | 1.0 s and 3.3 s |
+
 Made by `python -m benchmarks bounded` on Linux, AMD EPYC, Python 3.11.7:
 
 | what | measured |
