@@ -29,7 +29,7 @@ from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import State, System
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.spec.lang import execute, protocol, source
+from ballotproof.spec.lang import execute, parameter_domains, protocol, source
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
@@ -103,7 +103,7 @@ def loaded(text: str) -> Iterator[list[Model]]:
 
 _MEMORIES = [
     value
-    for module in (execute, protocol, source)
+    for module in (execute, parameter_domains, protocol, source)
     for name, value in vars(module).items()
     if name.startswith("_") and not name.startswith("__") and type(value) is dict
 ]
