@@ -75,7 +75,10 @@ class JointConsensus(Reconfigurable):
     # --------------------------------------------------------------------------- properties
     @invariant
     def one_pending(self) -> bool:
-        """A leader has at most one configuration that is not committed (CF2)."""
+        """A leader that has made a change has at most one that is not committed (CF2).
+
+        Before that it may have several, because a restart has reset its commit index.
+        """
         return all(
             sum(
                 1
@@ -85,6 +88,7 @@ class JointConsensus(Reconfigurable):
             <= 1
             for s in Server
             if self.role[s] == Role.LEADER
+            if self.term_at(self.log[s], self.latest_change(self.log[s])) == self.term[s]
         )
 
     @invariant

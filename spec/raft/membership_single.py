@@ -53,7 +53,10 @@ class SingleServerChange(Reconfigurable):
     # --------------------------------------------------------------------------- properties
     @invariant
     def one_pending(self) -> bool:
-        """A leader has at most one change that is not committed (CF2)."""
+        """A leader that has made a change has at most one that is not committed (CF2).
+
+        Before that it may have several, because a restart has reset its commit index.
+        """
         return all(
             sum(
                 1
@@ -63,6 +66,7 @@ class SingleServerChange(Reconfigurable):
             <= 1
             for s in Server
             if self.role[s] == Role.LEADER
+            if self.term_at(self.log[s], self.latest_change(self.log[s])) == self.term[s]
         )
 
     @step_invariant
