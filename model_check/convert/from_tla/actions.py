@@ -278,6 +278,19 @@ class ActionTranslator:
         made = FieldWriter(self.t, self.t.fields, self.first).assign(name, value)
         return replace(m, nexts={**m.nexts, name: lambda: value}).append(*made)
 
+    def restrict_shared_choice(
+        self, choice: ParameterChoice, made: ParameterChoice, *, is_needed: bool
+    ) -> None:
+        """Record what is assumed when ``init`` has the choice ``made`` in all its cases, for
+        the ``choice`` of one. ``is_needed`` says that every case has it anyway."""
+        if choice.over.text != made.over.text and (
+            choice.over.value is None
+            or not self.t.assume_equal_constant_sets([choice.over], [made.over])
+        ):
+            raise cannot_import("cases of an initial predicate with one name for two sets")
+        if not is_needed and not is_never_empty(choice.over):
+            self.t.narrowing.assume("no case of the initial predicate chooses from an empty set")
+
     def translate_init(self, e: s.Expr, scope: Scope) -> PartialMethod:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
         one."""
@@ -290,7 +303,7 @@ class ActionTranslator:
         t.types.changes += not t.fields.padded
         t.fields.padded = True
         case = t.declare_local("case", INT)
-        shared = [x for x in ways[0].body if all(x in m.body for m in ways)]
+        shared = everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
         local = [
             x.name
             for m in ways
@@ -299,6 +312,8 @@ class ActionTranslator:
         ]
         shared = [x for x in shared if not local or (isinstance(x, GuardOrLocal) and x.name)]
         draws = {x.name: x for m in ways for x in m.body if isinstance(x, ParameterChoice)}
+        for x in (x for m in ways for x in m.body if isinstance(x, ParameterChoice)):
+            self.restrict_shared_choice(x, draws[x.name], is_needed=x in everywhere)
         *arms, rest = [
             tuple(x for x in m.body if x not in shared and not isinstance(x, ParameterChoice))
             for m in ways
@@ -315,6 +330,17 @@ class ActionTranslator:
         return PartialMethod(
             "init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body
         )
+
+
+def is_never_empty(over: TypedCode) -> bool:
+    """Whether a set has an element whatever the constants are."""
+    match over.how:
+        case ("all",) | ("set", _, *_):
+            return True
+        case ("range", low, high):
+            return bool(low.how == high.how == ("number",) and over.value)
+        case _:
+            return False
 
 
 def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:

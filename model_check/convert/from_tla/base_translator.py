@@ -25,7 +25,7 @@ from ...tla.names import (
 from .code import SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
 from .library import library_definition
-from .restrictions import Restrictions
+from .restrictions import Restrictions, format_location
 from .types import (
     BOOL,
     NEVER,
@@ -110,6 +110,8 @@ class BaseTranslator(ValueBuilder, ABC):
         self.machine, self.fields = machine, fields
         self.levels = machine.x.levels
         self.things: dict[Meaning, Thing] = {}
+        # For each LET definition in a local variable, the state that it reads, and its place.
+        self.locals_of_state: dict[Meaning | None, tuple[str, Span]] = {}
         self.state = "self"
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
         self.middle: Mapping[str, Callable[[], Thing]] = {}
@@ -202,9 +204,11 @@ class BaseTranslator(ValueBuilder, ABC):
             inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Choose) and isinstance(value, ModelValue):
             over, sort = inner.bound.domain, self.types.sort_of(value)
-            if over is None or (
-                sort and self.narrowing.aliased_constant(over, around) == sort.name
-            ):
+            if over is None:
+                return
+            # Elements with one name become one constant, which is right only for equal expressions.
+            is_first = inner.body == s.Apply("TRUE") and not around.find(value.name)
+            if is_first and sort and self.narrowing.aliased_constant(over, around) == sort.name:
                 return
         self.narrowing.fix_constants(e, scope)
 
@@ -229,7 +233,11 @@ class BaseTranslator(ValueBuilder, ABC):
                 raise cannot_import("an expression that is very long when it is written out")
             try:
                 made = self.translate_node(e, scope)
-            except UnreachableCode:
+            except UnreachableCode as unreachable:
+                if unreachable.is_type_error and e.at is not s.NOWHERE:
+                    unreachable.is_type_error = False
+                    place = format_location(e.at)
+                    self.narrowing.assume(f"the ill-typed part of {place} is never evaluated")
                 if self.spelling:
                     self.spelling, self.spelled = False, e
                 raise
@@ -335,7 +343,7 @@ class BaseTranslator(ValueBuilder, ABC):
             of = self.element_type(over)
             inner = self.unbox(self.to_code(part), type_family(only_alternative(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
-                raise UnreachableCode
+                raise UnreachableCode(is_type_error=True)
             yield self.convert_to(inner, of).text
 
     # ------------------------------------------------------------------------- definitions
@@ -378,6 +386,7 @@ class BaseTranslator(ValueBuilder, ABC):
                 with suppress(UnreachableCode, TlaError):
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
+                    plain = plain and definition.at not in self.types.lessons.inlined
                     if plain and not is_primed(e, definition.name):
                         inner = self.bind(
                             scope,
@@ -387,6 +396,9 @@ class BaseTranslator(ValueBuilder, ABC):
                                 )
                             },
                         )
+                        if self.levels.level_of(body, scope):
+                            read = (self.state, definition.at)
+                            self.locals_of_state[inner.find(definition.name)] = read
             scope = inner
         return scope
 

@@ -132,7 +132,7 @@ class TranslationContext(ABC):
     def downcast(self, code: TypedCode, wanted: Type) -> TypedCode:
         """Cast a value to a narrower type, where the module knows more than the type says."""
         if not wanted:
-            raise UnreachableCode
+            raise UnreachableCode(is_type_error=bool(code.type))
         if wanted == code.type:
             return code
         self.risks += 1

@@ -25,6 +25,8 @@ from .types import (
     BOOL,
     EMPTY,
     INT,
+    RetryTranslation,
+    Sort,
     cannot_import,
     make_type,
     only_alternative,
@@ -191,16 +193,26 @@ class ExpressionTranslator(BaseTranslator):
             )
         return made
 
-    def may_be_empty_in_other_models(self, e: s.Apply, scope: Scope) -> bool:
-        """Whether a named set, which becomes a sort, is computed in a way that can leave it empty.
-        A constant or an interval is empty only at size 0, which no proof covers."""
+    def restrict_defined_sort(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
+        """Record what is assumed when a definition becomes a sort: that it is not empty, and that
+        it equals the definitions of that name in other instances."""
         if self.narrowing.aliased_constant(e, scope) is not None:
-            return False
-        match self.expand_aliases(e, scope)[0]:
-            case s.SetLiteral() | s.Apply(".." | "SUBSET"):
-                return False
+            return
+        body, inside = self.expand_aliases(e, scope)
+        first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
+        if first_body is not body or first_inside is not inside:
+            self.narrowing.assume(f"all sets called {e.name} are equal")
+        match body:  # an interval that counts its elements is empty only at size 0
+            case (
+                s.SetLiteral()
+                | s.Apply("SUBSET")
+                | s.Apply("..", (s.Number(), s.Number()))
+                | s.Apply("..", (s.Number(0 | 1), s.Apply(_, ())))
+                | s.Apply("..", (s.Number(0), s.Apply("-", (s.Apply(_, ()), s.Number(1)))))
+            ):
+                pass
             case _:
-                return True
+                self.narrowing.assume(f"{e.name} is not empty")
 
     def translate_application(self, e: s.Apply, scope: Scope) -> Thing:
         meaning, _ = self.levels.resolve_name(e, scope)
@@ -208,6 +220,10 @@ class ExpressionTranslator(BaseTranslator):
             case None | BuiltInOperator():
                 return operators.translate_operator(self, e, scope)
             case LocalBinding():
+                state, place = self.locals_of_state.get(meaning, (self.state, e.at))
+                if state != self.state:  # primed by an operator, or through another definition
+                    self.types.lessons.inlined.add(place)
+                    raise RetryTranslation
                 thing = self.things[meaning]
                 return self.apply_narrowing(thing) if isinstance(thing, TypedCode) else thing
             case Variable(name):
@@ -223,8 +239,8 @@ class ExpressionTranslator(BaseTranslator):
             if sort.name not in (e.name, self.narrowing.aliased_constant(e, scope)):
                 if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
                     self.narrowing.assume(f"{e.name} is {sort.name}")
-            elif self.may_be_empty_in_other_models(e, scope):
-                self.narrowing.assume(f"{e.name} is not empty")
+            else:
+                self.restrict_defined_sort(sort, e, scope)
             return self.type_as_set(make_type("sort", sort))
         if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)

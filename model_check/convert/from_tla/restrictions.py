@@ -18,6 +18,7 @@ from ...tla.evaluate.levels import children
 from ...tla.evaluate.values import ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
+from .types import Sort
 
 __all__ = ["Restrictions", "format_location"]
 
@@ -41,6 +42,7 @@ class Restrictions:
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
         # The sources of each translated constant expression.
         self.sources: dict[str, list[Formula]] = {}
+        self.definitions: dict[Sort, Formula] = {}  # the first definition that became each sort
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
     def assume(self, condition: str) -> None:

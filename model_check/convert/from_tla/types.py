@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError, unsupported_construct
 from ...tla.evaluate.values import ModelValue, Value, sort_values
@@ -73,7 +74,15 @@ class RetryTranslation(Exception):
 
 
 class UnreachableCode(Exception):
-    """Under the types inferred so far an expression has no value, so it is never reached."""
+    """Under the types inferred so far an expression has no value, so it is never reached.
+
+    ``is_type_error`` is set until it has been recorded that an operand has values of a wrong type:
+    the types then do not show that the expression is never evaluated.
+    """
+
+    def __init__(self, *, is_type_error: bool = False) -> None:
+        super().__init__()
+        self.is_type_error = is_type_error
 
 
 def cannot_import(what: str) -> TlaError:
@@ -168,6 +177,7 @@ class RefutedGuesses:
     no_tags: set[str] = field(default_factory=set)
     whole: set[str] = field(default_factory=set)  # variables that cannot be a Set
     maps: dict[str, int] = field(default_factory=dict)  # the nesting depth of each Map
+    inlined: set[Span] = field(default_factory=set)  # LET definitions that are read in two states
     no_bags: bool = False
     careful: bool = False  # guard undefined arguments, and EXCEPT and SubSeq out of range
     ambiguous: bool = False  # some CHOOSE has several answers

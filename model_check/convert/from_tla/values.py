@@ -314,7 +314,8 @@ class ValueBuilder(TranslationContext):
                 and isinstance(only_alternative(code.type).of, str)
                 and only_alternative(code.type).kind == "label"
             )
-            raise UnreachableCode  # the type has yet to be widened to such values
+            # The type may yet be widened to such values.
+            raise UnreachableCode(is_type_error=bool(code.type))
         return code
 
     def expect_integer(self, thing: Thing) -> TypedCode:

@@ -117,3 +117,44 @@ Next == UNCHANGED ok
 Inv == ok \in [Old -> BOOLEAN] /\ \A n \in Voter : ok[n]"""
     done = run("prove", write(tmp_path, text, "Node = {a, b, c} Voter = {a, b} Old = {a, b}"))
     assert "if Voter is {a, b} and Old is {a, b}" in " ".join(done.output.split())
+
+
+@pytest.mark.parametrize(("text", "constants", "condition"), [
+    (r"""CONSTANT N  VARIABLE x
+Init == x = 5 \/ x \in 1..N-4
+Next == x > 0 /\ x' = x - 1
+Inv == x <= N""", "N = 8", "no case of the initial predicate chooses from an empty set"),
+    (r"""CONSTANT N  VARIABLES x, y
+Init == x = 0 /\ y = 0
+Same(v) == v' = v
+Next == \/ x < N /\ x' = x + 1 /\ y' = y - 1
+        \/ LET total == x + y IN x > 6 /\ x' = 0 /\ y' = 1 /\ ~Same(total)
+Inv == x + y = 0""", "N = 3", None),
+    (r"""CONSTANTS N, M  VARIABLES x, n
+ASSUME N % 2 = 0 /\ M % 2 = 0
+A == INSTANCE Buffer WITH Size <- N
+B == INSTANCE Buffer WITH Size <- M
+Init == x \in A!Slot /\ n = 0
+Next == UNCHANGED x /\ n' = 1 - n
+Inv == x \in B!Slot /\ n \in {0, 1}""", "N = 2 M = 2", "all sets called Slot are equal"),
+    (r"""CONSTANTS Node, Boss, K  VARIABLE x
+Init == x = CHOOSE n \in Node : K > 5 => n # Boss
+Next == UNCHANGED x
+Inv == x = CHOOSE n \in Node : TRUE""", "Node = {a, b, c} Boss = a K = 1", "K is 1"),
+    (r"""CONSTANT N  VARIABLE idle
+Worker == 2..N
+Init == idle = Worker
+Next == UNCHANGED idle
+Inv == \E w \in Worker : w \in idle""", "N = 3", "Worker is not empty"),
+    (r"""CONSTANT N  VARIABLE r
+Init == r = [n |-> 0, ok |-> TRUE]
+Next == r.n < N /\ r' = [r EXCEPT !.n = @ + 1]
+Inv == r.n >= 0 /\ \A i \in 7..r.n : r.okay""", "N = 3", "the ill-typed part of It.tla:6 is never"),
+])  # fmt: skip
+def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
+    buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
+    (tmp_path / "Buffer.tla").write_text(buffer, encoding="utf-8")
+    done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
+    output = " ".join(done.output.split())
+    assert done.exit_code == (0 if condition else 14), output
+    assert condition in output if condition else "proved for" not in output
