@@ -56,7 +56,8 @@ def stored_type(annotation: Any, *, whole: bool = False) -> Any:
         return GenericAlias(frozenset, GenericAlias(tuple, parts))
     if parts == arguments:
         return annotation
-    return (Union if origin is UnionType else origin)[parts if parts[1:] else parts[0]]
+    generic: Any = Union if origin is UnionType else origin
+    return generic[parts if parts[1:] else parts[0]]
 
 
 def nested_types(annotation: Any) -> Iterator[Any]:
