@@ -196,7 +196,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     # ---------------------------------------------------------------------------------- search
     def search(self) -> Exploration:
         system, resources = self.system, self.plan.resources
-        resumes_second = bool(system.formulas.group) and _saved_without_symmetry(resources)
+        resumes_second = bool(system.formulas.group) and _resumes_search_without_symmetry(resources)
         first = replace(resources, checkpoint=None, resume=False) if resumes_second else resources
         found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
@@ -224,7 +224,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if not (hidden := self.system.formulas.rival_variables):
             return found
         system = self._build_system(symmetry=True, also_shown=hidden)
-        limits = replace(self.limits, states=_room_beyond(found.states))
+        limits = replace(self.limits, states=_state_budget_without_view(found.states))
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
         again = self._run_engine(system, self._select_properties(system), resources, limits)
         again.seconds = found.seconds = found.seconds + again.seconds
@@ -238,18 +238,18 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.engine, system = EVALUATOR, self._build_system(symmetry=True)
             discard_checkpoint(self.plan, found)
             self.system = system
-            return self._search_in_order(system, self._select_properties(system), self.limits)
+            return self._search_in_tlc_order(system, self._select_properties(system), self.limits)
         self._rests_on_view = not again.complete
         return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
 
     def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
         """Repeat a search in TLC's order, and return that result if it differs."""
-        limits = replace(self.limits, states=_room_beyond(found.states))
+        limits = replace(self.limits, states=_state_budget_without_view(found.states))
         system = self._build_system(symmetry=True)
-        again = self._search_in_order(system, PropertyChecker(system, ()), limits)
+        again = self._search_in_tlc_order(system, PropertyChecker(system, ()), limits)
         if again.complete and set(again.expanded) == set(found.expanded):
             return found  # native code has checked the very same states
-        again = self._search_in_order(system, self._select_properties(system), limits)
+        again = self._search_in_tlc_order(system, self._select_properties(system), limits)
         if not again.findings and (again.stopped or again.levels == found.levels):
             return found
         discard_checkpoint(self.plan, found)
@@ -258,7 +258,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         again.seconds += found.seconds
         return again
 
-    def _search_in_order(
+    def _search_in_tlc_order(
         self,
         system: TlaSystem,
         claims: PropertyChecker,
@@ -276,7 +276,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self, system: TlaSystem, claims: PropertyChecker, limits: Limits
     ) -> Exploration:
         if self.plan.is_breadth_first and system.needs_tlc_order:
-            return self._search_in_order(system, claims, limits)
+            return self._search_in_tlc_order(system, claims, limits)
         return self.search_interpreted(system, claims, limits)
 
     def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
@@ -329,7 +329,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                     report=self.report,
                 )
                 if small is not None and system.formulas.view is not None:
-                    return self._search_in_order(system, claims.fresh_copy(), limits)
+                    return self._search_in_tlc_order(system, claims.fresh_copy(), limits)
                 if small is not None:
                     return small
         try:
@@ -431,7 +431,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties, holds_on_chain  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaProperties, holds_without_ordered_search  # noqa: PLC0415  # likewise
 
         if self._exited:
             return replace(found, stopped=StopReason.CONSTRAINT)
@@ -440,11 +440,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
             search = self._ordered
             if search is None and not (found.outside or found.cut):
                 self._restore_registers(self._after_assumptions)
-                if holds_on_chain(self.system, found, self.claims.liveness):
+                if holds_without_ordered_search(self.system, found, self.claims.liveness):
                     return replace(found, long_run=True)
             if search is None or search.system.formulas.group or not search.result.complete:
                 system = self._build_system(symmetry=False)
-                self._search_in_order(system, PropertyChecker(system, ()), self.limits)
+                self._search_in_tlc_order(system, PropertyChecker(system, ()), self.limits)
                 search = self._ordered
             assert search is not None
             system, graph, queue_sizes = search.system, search.result, search.queue_sizes
@@ -481,7 +481,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if self.system.reevaluates:
             return None
         reduced = found.states * (1 + len(self.system.formulas.group))
-        system, graph = self._search_for_graph(found, view=False, most_states=_room_beyond(reduced))
+        system, graph = self._search_for_graph(
+            found, view=False, most_states=_state_budget_without_view(reduced)
+        )
         if graph.stopped is StopReason.STATES:
             return None
         self._rests_on_view &= graph.states != found.states
@@ -511,7 +513,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         with suppress(CounterUnavailable):
             return list(check_postconditions(self.machine, found))
         system = self._build_system(symmetry=True)  # count the generated states as TLC does
-        again = self._search_in_order(
+        again = self._search_in_tlc_order(
             system, PropertyChecker(system, ()), self.limits, duplicates=True
         )
         if again.stopped is not None:
@@ -611,11 +613,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         return tuple(checked)
 
 
-def _room_beyond(states: int) -> int:
+def _state_budget_without_view(states: int) -> int:
     return VIEW_FACTOR * states + VIEW_ALLOWANCE
 
 
-def _saved_without_symmetry(resources: Resources) -> bool:
+def _resumes_search_without_symmetry(resources: Resources) -> bool:
     """Whether the checkpoint to resume is one of the search that confirms a doubtful SYMMETRY. The
     smaller search before it is then run again."""
     if resources.checkpoint is None or not resources.resume:

@@ -25,7 +25,7 @@ from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, unwrap
 
-__all__ = ["TlaProperties", "find_violations_among", "holds_on_chain"]
+__all__ = ["TlaProperties", "find_violations_among", "holds_without_ordered_search"]
 
 POLL_EVERY_STATES = 256
 
@@ -116,7 +116,11 @@ class TlaProperties:
                 for target in system.evaluate(action, state.level, state.values):
                     enabled.add(i)
                     if None in target:  # the action leaves some variables open
-                        reached = [w for w in taken if _matches(target, states[w].values)]
+                        reached = [
+                            w
+                            for w in taken
+                            if _agrees_on_assigned_variables(target, states[w].values)
+                        ]
                     else:
                         reached = [numbers.get(key(TlaState(target, state.level + 1)), v)]
                     for w in taken.keys() & reached:
@@ -143,7 +147,9 @@ def find_violations_among(
     return found.findings
 
 
-def holds_on_chain(system: TlaSystem, search: Exploration, names: Sequence[str]) -> bool:
+def holds_without_ordered_search(
+    system: TlaSystem, search: Exploration, names: Sequence[str]
+) -> bool:
     """Whether properties that read ``TLCGet("queue")`` certainly hold, without a search in order.
 
     If each level has one state, as when a log is validated, TLC's queue has one state until the
@@ -198,5 +204,5 @@ def _polarity(formulas: Collection[Ltl], number: int) -> bool:
     return signs == {True}
 
 
-def _matches(partial: Sequence[Value], values: Sequence[Value]) -> bool:
+def _agrees_on_assigned_variables(partial: Sequence[Value], values: Sequence[Value]) -> bool:
     return all(a is None or values_equal(a, b) for a, b in zip(partial, values, strict=True))

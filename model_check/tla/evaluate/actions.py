@@ -46,7 +46,7 @@ MOST_UNFOLDINGS = 3
 """A definition that is nested in itself more often than this is compiled as a recursive action."""
 
 
-def unassigned(name: str, action: str) -> None:
+def raise_unassigned_variable(name: str, action: str) -> None:
     raise EvaluationError(
         f"{action} does not say what {name} is",
         f"add `{name} = ...` to it" + (f", or `UNCHANGED {name[:-1]}`" if name[-1] == "'" else ""),
@@ -81,7 +81,7 @@ class ActionCompiler:
         self.recursions = RecursiveActions(self)
         expressions.enabled = self.compile_enabled
         expressions.composed = self.compile_step_test
-        expressions.globals["unassigned"] = unassigned
+        expressions.globals["unassigned"] = raise_unassigned_variable
 
     # --------------------------------------------------------------------------- functions
     def compile_init(
@@ -184,7 +184,7 @@ class ActionCompiler:
             body.append(code.assign(now.code, whole))
         inner = Frame(now, PartialState(len(self.variables), ahead=None))
         try:
-            return self.define_test(e, scope, inner, body)
+            return self.define_enabledness_test(e, scope, inner, body)
         finally:
             self.variables = variables
 
@@ -194,15 +194,17 @@ class ActionCompiler:
             advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
             raise TlaError("there is no next state here", advice, e.at, "TLA201")
         if isinstance(frame.then, PartialState):
-            return self.define_test(e, scope, frame, [])
+            return self.define_enabledness_test(e, scope, frame, [])
         target, body = PartialState(len(self.variables), ahead=None), []
         for variable in self.variables:
             name = self.code.fresh_name(variable.name)
             body.append(self.code.assign(name, frame.then.read(self.code, variable, e.at)))
             target = target.with_variable(variable.index, name)
-        return self.define_test(e, scope, Frame(frame.now, target), body)
+        return self.define_enabledness_test(e, scope, Frame(frame.now, target), body)
 
-    def define_test(self, e: s.Expr, scope: Scope, frame: Frame, body: list[ast.stmt]) -> ast.expr:
+    def define_enabledness_test(
+        self, e: s.Expr, scope: Scope, frame: Frame, body: list[ast.stmt]
+    ) -> ast.expr:
         """Define a function that runs ``body`` and tests whether an action has a step; call it."""
         code = self.code
         before, self.mode = self.mode, CompileMode(enabled=True)
@@ -294,7 +296,7 @@ class ActionCompiler:
         before = self.code.move_to(e.at)
         try:
             if self.mode.duplicates:
-                branches = not self.is_complete(frame)
+                branches = not self.assigns_all_variables(frame)
             else:
                 branches = bool(self.x.levels.level_of(e, scope) & self.assigning_level)
             if branches:
@@ -308,19 +310,21 @@ class ActionCompiler:
         """The level of the formulas that may assign a variable."""
         return NOW if self.mode.initial else NEXT
 
-    def is_complete(self, frame: Frame) -> bool:
+    def assigns_all_variables(self, frame: Frame) -> bool:
         """Whether every variable has been assigned."""
-        return len(self.target_state(frame).codes) == len(self.variables)
+        return len(self.state_being_assigned(frame).codes) == len(self.variables)
 
     def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool:
         """Whether an action may assign a variable here. It is compiled on trial to find out."""
-        assigned = [len(self.target_state(frame).codes)]
+        assigned = [len(self.state_being_assigned(frame).codes)]
 
         def count_assigned(after: Frame, _: ActionContext) -> list[ast.stmt]:
-            assigned.append(len(self.target_state(after).codes))
+            assigned.append(len(self.state_being_assigned(after).codes))
             return [self.code.expression_statement(self.code.constant(True))]
 
-        if self.x.levels.level_of(e, scope) & self.assigning_level and not self.is_complete(frame):
+        if self.x.levels.level_of(
+            e, scope
+        ) & self.assigning_level and not self.assigns_all_variables(frame):
             with suppress(TlaError):
                 place = ActionContext("", head=False)
                 self.compile_action(e, scope, frame, place, Continuation(count_assigned, True))
@@ -340,7 +344,7 @@ class ActionCompiler:
         # One test per conjunct, for exact error locations.
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.compile_conjunction(e.args, scope, frame, place, then)
-        may_branch = not (self.is_complete(frame) or self.mode.partial)
+        may_branch = not (self.assigns_all_variables(frame) or self.mode.partial)
         every = compile_every_branch(self.x, e, scope, frame) if may_branch else None
         if every is not None and self.mode.enabled:  # it goes on only if the rest has no step
             rest = [*then.make(frame, place), self.code.if_statement(every, [])]
@@ -482,16 +486,16 @@ class ActionCompiler:
         if then.small:
             return make(then)
         code, found = self.code, dict[tuple[int, ...], tuple[str, Frame]]()
-        known = set(self.target_state(frame).codes)
+        known = set(self.state_being_assigned(frame).codes)
 
         def call_continuation(after: Frame, _: ActionContext) -> list[ast.stmt]:
-            codes = self.target_state(after).codes
+            codes = self.state_being_assigned(after).codes
             new = tuple(sorted(codes.keys() - known))
             if new not in found:
-                parts = self.target_state(frame)
+                parts = self.state_being_assigned(frame)
                 for i in new:
                     parts = parts.with_variable(i, code.fresh_name(self.variables[i].name))
-                found[new] = code.fresh_name("then"), self.with_target_state(frame, parts)
+                found[new] = code.fresh_name("then"), self.with_state_being_assigned(frame, parts)
             called = code.call(found[new][0], *[code.name(codes[i]) for i in new])
             return [self.call_statement(called)]
 
@@ -499,9 +503,9 @@ class ActionCompiler:
         place = replace(place, head=False, loops=0)
         functions = []
         for new, (name, inside) in found.items():
-            parts = self.target_state(inside)
+            parts = self.state_being_assigned(inside)
             after = (
-                self.with_target_state(inside, replace(parts, branched=True))
+                self.with_state_being_assigned(inside, replace(parts, branched=True))
                 if len(found) > 1
                 else inside
             )
@@ -509,13 +513,13 @@ class ActionCompiler:
             functions.append(code.function_definition(name, parameters, then.make(after, place)))
         return [*functions, *body]
 
-    def target_state(self, frame: Frame) -> PartialState:
+    def state_being_assigned(self, frame: Frame) -> PartialState:
         """Return the state that is being assigned."""
         parts = frame.now if self.mode.initial else frame.then
         assert isinstance(parts, PartialState)
         return parts
 
-    def with_target_state(self, frame: Frame, parts: PartialState) -> Frame:
+    def with_state_being_assigned(self, frame: Frame, parts: PartialState) -> Frame:
         return Frame(parts) if self.mode.initial else Frame(frame.now, parts)
 
     # -------------------------------------------------------------------------- assignments
@@ -556,7 +560,7 @@ class ActionCompiler:
     ) -> list[ast.stmt]:
         r"""Compile ``x' = e``, ``x' \in S`` or ``x' \subseteq S``: an assignment if x' has no
         value yet, else a guard."""
-        code, parts = self.code, self.target_state(frame)
+        code, parts = self.code, self.state_being_assigned(frame)
         variable = self.as_variable(left, scope, primed=not self.mode.initial)
         if e.name == "=" and (variable is None or variable.index in parts.codes):
             other = self.as_variable(right, scope, primed=not self.mode.initial)
@@ -565,7 +569,7 @@ class ActionCompiler:
         if variable is None or variable.index in parts.codes:
             return self.compile_guard(e, scope, frame, place, then)
         name = code.fresh_name(variable.name)
-        inner = self.with_target_state(frame, parts.with_variable(variable.index, name))
+        inner = self.with_state_being_assigned(frame, parts.with_variable(variable.index, name))
         value = self.x.compile_expression(right, scope, frame)
         place = replace(place, head=False)
         if e.name == "=":
@@ -749,7 +753,7 @@ class ActionCompiler:
         r"""Compile ``\A``, which can assign variables as one conjunct per element."""
         bound = e.bounds[0]
         known = None if bound.domain is None else self.x.known_value(bound.domain, scope)
-        if self.is_complete(frame) or any(b.tuple or b.domain is None for b in e.bounds):
+        if self.assigns_all_variables(frame) or any(b.tuple or b.domain is None for b in e.bounds):
             return self.compile_guard(e, scope, frame, place, then)
         if known is None or len(bound_names(e)) > 1:
             locals_ = {name: LocalBinding(self.code.fresh_name(name)) for name in bound_names(e)}
@@ -791,7 +795,7 @@ class ActionCompiler:
                 p,
                 Continuation(after_second, then.small),
             )
-            return [code.assign(between, self.target_state(f).as_tuple(code)), *rest]
+            return [code.assign(between, self.state_being_assigned(f).as_tuple(code)), *rest]
 
         start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
         return self.compile_action(

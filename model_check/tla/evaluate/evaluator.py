@@ -172,7 +172,7 @@ class Evaluator:
             raise
         except Exception as error:
             place = span_from_traceback(error.__traceback__, self.x.code.files)
-            if place is None or not in_code(error):
+            if place is None or not arose_in_generated_code(error):
                 raise
             raise self.translate_error(error, place) from error
 
@@ -203,7 +203,7 @@ class Evaluator:
                 )
 
 
-def in_code(error: Exception) -> bool:
+def arose_in_generated_code(error: Exception) -> bool:
     """Whether an error arose in generated code, or in a function that it called."""
     trace, found = error.__traceback__, False
     while trace is not None:

@@ -43,9 +43,9 @@ class _Actions(Protocol):
     def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None: ...
     def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
     def call_statement(self, called: ast.expr) -> ast.stmt: ...
-    def is_complete(self, frame: Frame) -> bool: ...
-    def target_state(self, frame: Frame) -> PartialState: ...
-    def with_target_state(self, frame: Frame, parts: PartialState) -> Frame: ...
+    def assigns_all_variables(self, frame: Frame) -> bool: ...
+    def state_being_assigned(self, frame: Frame) -> PartialState: ...
+    def with_state_being_assigned(self, frame: Frame, parts: PartialState) -> Frame: ...
 
 
 @dataclass(slots=True)
@@ -88,9 +88,9 @@ class RecursiveActions:
         may_assign = self.x.levels.definition_level(defined) & actions.assigning_level or any(
             self.x.levels.meaning_level(arg) & actions.assigning_level for arg in by_name.values()
         )
-        if actions.is_complete(frame) or not (may_assign or actions.mode.duplicates):
+        if actions.assigns_all_variables(frame) or not (may_assign or actions.mode.duplicates):
             return actions.compile_guard(e, scope, frame, place, then)
-        target = actions.target_state(frame)
+        target = actions.state_being_assigned(frame)
         identities = [(name, self.identify(arg)) for name, arg in by_name.items()]
         source = None if actions.mode.initial else frame.now
         key = defined, actions.mode, source, *target.codes.items(), *identities
@@ -104,7 +104,7 @@ class RecursiveActions:
             for i in assigned:
                 after = after.with_variable(i, code.fresh_name(actions.variables[i].name))
             name = code.fresh_name("then")
-            body = then.make(actions.with_target_state(frame, after), place)
+            body = then.make(actions.with_state_being_assigned(frame, after), place)
             statements.append(
                 code.function_definition(name, [after.codes[i] for i in assigned], body)
             )
@@ -115,7 +115,7 @@ class RecursiveActions:
         """Compile an argument that has a value already; None for one that may assign a variable."""
         actions = self.actions
         variable = actions.as_variable(arg, scope, primed=not actions.mode.initial)
-        if variable is not None and variable.index not in actions.target_state(frame).codes:
+        if variable is not None and variable.index not in actions.state_being_assigned(frame).codes:
             return None
         if actions.assigns(arg, scope, frame):
             return None
@@ -151,7 +151,7 @@ class RecursiveActions:
                 f"a recursive action that builds a new action at each call, as {definition.name},"
             )
             raise unsupported_construct(what, "pass only values and variables", definition.at)
-        known = actions.target_state(frame).codes.keys()
+        known = actions.state_being_assigned(frame).codes.keys()
         locals_ = {
             p.name: LocalBinding(code.fresh_name(p.name))
             for p in definition.parameters
@@ -161,7 +161,7 @@ class RecursiveActions:
         inside = function.defined.scope.child_scope(names)
 
         def leave(after: Frame, _: ActionContext) -> list[ast.stmt]:
-            codes = actions.target_state(after).codes
+            codes = actions.state_being_assigned(after).codes
             assigned = tuple(sorted(codes.keys() - known))
             if assigned not in function.exits:
                 function.exits.append(assigned)

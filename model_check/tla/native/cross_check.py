@@ -94,13 +94,13 @@ class CrossCheck:
             pass  # the evaluator cannot hold TRUE and 1 in one set
         except EvaluationError as error:
             if not isinstance(error.__cause__, RecursionError):
-                if not state or (trail is not None and self._can_follow(trail)):
+                if not state or (trail is not None and self._evaluator_can_replay(trail)):
                     self.fallback.trail = trail or list
                     raise
                 what = f"the evaluator finds an error ({error.message}), native code none"
                 raise self.disagreement(what, state, error.span) from error
 
-    def _can_follow(self, trail: Trail) -> bool:
+    def _evaluator_can_replay(self, trail: Trail) -> bool:
         """Whether the evaluator takes every step of a path."""
         successors = self.machine.successors()[0]
         with suppress(EvaluationError), limit_time(None), self.machine.translating_errors():
@@ -137,7 +137,7 @@ class CrossCheck:
         """Compare the properties and the steps of a state within the constraints, and return the
         steps. If it was ``expanded``, it must be no deadlock."""
         kernel, values = self.kernel, state.values
-        kernel.set_levels(state.level, state.level + 1)
+        kernel.set_tlcget_levels(state.level, state.level + 1)
         self.require_true(kernel.invariants, values)
         self.require_true(self.machine.model.constraints, values)
         numbers = kernel.program.action_numbers
@@ -205,8 +205,8 @@ class CrossCheck:
         kernel, self._spent = self.kernel, 0.0
         if kernel.holds is None and kernel.steps_hold is None:
             return
-        kernel.set_levels(1, 1)
-        formulas = map(kernel.term, (kernel.holds, kernel.steps_hold))
+        kernel.set_tlcget_levels(1, 1)
+        formulas = map(kernel.term_of_formula, (kernel.holds, kernel.steps_hold))
         for state, changed in perturb_states(states, formulas, PERTURBED_PER_STATE * len(states)):
             if self._spent > self._ration:
                 break
@@ -222,7 +222,7 @@ class CrossCheck:
         kernel, steps = self.kernel, len(states) > 1
         values = [(claim, self._try_to_evaluate(claim, states)) for claim in claims]
         for claim in [claim for claim, value in values if value is False]:
-            own = kernel.term(self.machine.compile_conjunction([claim], steps=steps))
+            own = kernel.term_of_formula(self.machine.compile_conjunction([claim], steps=steps))
             nodes = [kernel.program.boolean_operand(own)]
             nodes += [kernel.words[register]] * all(value is not None for _, value in values)
             rows = kernel.encode(states[0]), kernel.encode(states[-1])
@@ -354,7 +354,7 @@ class SearchCrossCheck(CrossCheck):
                 (len(self.checked) + step) % len(self._exchanges),
                 self.kernel.decode(row),
             )
-            permuted = self.kernel.decode(probe.image(step, image + 1))
+            permuted = self.kernel.decode(probe.permuted_target(step, image + 1))
             if not values_equal(permuted, self._exchanges[image](target)):
                 what = f"native code applies SYMMETRY wrongly to {self.format_state(target)}"
                 raise self.disagreement(what, state, self.machine.model.symmetry[0].at)
@@ -368,7 +368,7 @@ class SearchCrossCheck(CrossCheck):
             if len(states) > MOST_INITIAL:
                 raise BudgetExceeded
 
-        self.kernel.set_levels(1, 1)
+        self.kernel.set_tlcget_levels(1, 1)
         with suppress(BudgetExceeded):
             self.machine.compile_initial()(add)
         merged = formulas.within or formulas.view or formulas.group
@@ -412,7 +412,7 @@ class SearchCrossCheck(CrossCheck):
         model, target, graph = self.machine.model, lookup.state.values, self.graph
         if self.stored.has_row(number):
             found = self.stored.state(number)
-            if not self._are_identified(lookup.state, found):
+            if not self._have_same_key(lookup.state, found):
                 what = f"native code takes {self.format_state(found.values)} for the same state"
                 claim = model.view or next(iter(model.symmetry), None)
                 raise self.disagreement(what, target, claim.at if claim else None)
@@ -421,7 +421,7 @@ class SearchCrossCheck(CrossCheck):
                 what = f"the graph of native code lacks the step to {self.format_state(target)}"
                 raise self.disagreement(what, self._source_values(lookup), self.next_span)
 
-    def _are_identified(self, state: TlaState, stored: TlaState) -> bool:
+    def _have_same_key(self, state: TlaState, stored: TlaState) -> bool:
         """Whether VIEW and SYMMETRY take two states for the same."""
         formulas, seen = self.formulas, []
         for each in (state, stored):

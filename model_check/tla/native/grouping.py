@@ -17,7 +17,7 @@ from .read_sets import ReadSetAnalysis
 from .state_layout import Path, StateLayout, StatePart
 from .terms import Term
 
-__all__ = ["Grouping"]
+__all__ = ["TermGrouper"]
 
 VARIED = 0.85
 """The share of distinct values in a sample up to which a table stays in the processor's cache."""
@@ -26,7 +26,7 @@ FEW_BITS = 16
 MOST_ELEMENTS, MOST_PIECES, MOST_HOSTS = 12, 300, 16
 
 
-class Grouping:
+class TermGrouper:
     """Splits terms into groups. The sets in ``growing`` are expected to gain elements."""
 
     def __init__(self, parts: StateLayout, growing: set[Path]) -> None:

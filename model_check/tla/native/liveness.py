@@ -112,7 +112,7 @@ class ProductSearch(ABC):
         self._strong = 0
         for i, fair in enumerate(self.system.fairness[0]):
             action = self._compile_fair_action(i)
-            node = kernel.program.compile_action(kernel.term(action))
+            node = kernel.program.compile_action(kernel.term_of_formula(action))
             enabled = self._call_on_rows("mark_action", node, bit, anything)
             if enabled < 0:
                 return False
@@ -131,7 +131,7 @@ class ProductSearch(ABC):
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
             holds = self._compile_atom(number)
-            node = kernel.program.boolean_operand(kernel.term(holds))
+            node = kernel.program.boolean_operand(kernel.term_of_formula(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
             if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
                 raise NotCompilable("this temporal formula")

@@ -43,7 +43,7 @@ BUFFERED = 1 << 13
 
 
 class ModelKernel:
-    """Implements :class:`...native.search.batch.SuccessorGenerator` once :meth:`lay_out` is called.
+    """A :class:`...native.search.batch.SuccessorGenerator`, after :meth:`choose_row_layout`.
 
     ``room`` is its memory in bytes. ``poll`` is called some thirty times a second, and stops the
     kernel by raising. **Errors** NotCompilable and MemoryError, from any method.
@@ -56,7 +56,7 @@ class ModelKernel:
         self.runner = runner = KernelRunner(self.machine.x, room, poll)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.words, self.width = self.heap.words, len(self.machine.names)
-        self.pool = ThreadPool(runner, threads, self._equip)
+        self.pool = ThreadPool(runner, threads, self._allocate_thread_buffers)
         self.actions = tuple(dict.fromkeys(system.actions))
         self._terms: dict[Callable[..., Any] | None, Term] = {}
         self.action_count = len(self.actions)
@@ -69,7 +69,7 @@ class ModelKernel:
         self._key_parts: Sequence[Term] = ()
 
     # ------------------------------------------------------------------------------- layout
-    def term(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
+    def term_of_formula(self, of: Callable[..., Any] | None, *, labelled: bool = False) -> Term:
         """Return the term for a function of the evaluator; TRUE for None."""
         if self.machine.x.impure:
             raise NotCompilable(self.machine.x.impure)
@@ -79,14 +79,14 @@ class ModelKernel:
 
     @property
     def next_term(self) -> Term:
-        return self.term(self.machine.successors()[0], labelled=True)
+        return self.term_of_formula(self.machine.successors()[0], labelled=True)
 
-    def lay_out(self, *, reduced: bool) -> None:
+    def choose_row_layout(self, *, reduced: bool) -> None:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
         formulas, words = self.formulas, self.words
         words[at.EXCHANGES] = self.heap.encode(((), *map(function_of, formulas.group)))
         if reduced and formulas.view:
-            self._key_parts = view_components(self.term(formulas.view))
+            self._key_parts = view_components(self.term_of_formula(formulas.view))
         elif reduced and formulas.group:
             self._key_parts = self.specialiser.now
         key_width = len(self._key_parts)
@@ -98,10 +98,10 @@ class ModelKernel:
         words[at.STATE_OFFSET], words[at.ROW_BYTES] = 8 * key_words, 8 * self.row_words
         words[at.STUTTERS] = bool(formulas.view) and self.machine.x.asks_level
 
-    def connect(self, record_words: int) -> None:
+    def allocate_buffers(self, record_words: int) -> None:
         """Allocate the buffers for a store whose records have this size."""
         self.words[at.RECORD_BYTES] = 8 * record_words
-        self._equip(self.words, self.heap.room)
+        self._allocate_thread_buffers(self.words, self.heap.room)
 
     def select_properties(
         self,
@@ -120,11 +120,11 @@ class ModelKernel:
     def _lay_out_terms(self) -> None:
         words, program, formulas = self.words, self.program, self.formulas
         words[at.NEXT] = program.compile_action(self.next_term)
-        words[at.HOLDS] = program.invariant_operand(self.term(self.holds))
-        words[at.WITHIN] = program.boolean_operand(self.term(formulas.within))
+        words[at.HOLDS] = program.invariant_operand(self.term_of_formula(self.holds))
+        words[at.WITHIN] = program.boolean_operand(self.term_of_formula(formulas.within))
         if formulas.allowed or self.steps_hold or words[at.STEP_HOLDS]:
-            words[at.ALLOWED] = program.boolean_operand(self.term(formulas.allowed))
-            words[at.STEP_HOLDS] = program.boolean_operand(self.term(self.steps_hold))
+            words[at.ALLOWED] = program.boolean_operand(self.term_of_formula(formulas.allowed))
+            words[at.STEP_HOLDS] = program.boolean_operand(self.term_of_formula(self.steps_hold))
 
     def unroll_if_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
@@ -145,10 +145,10 @@ class ModelKernel:
         if formulas.view and formulas.within:
             # A state outside stands for no other: its key is of a kind that no view has.
             alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
-            key = t("if", self.term(formulas.within), key, t("key", *alone))
+            key = t("if", self.term_of_formula(formulas.within), key, t("key", *alone))
         self.words[at.KEYS] = self.program.operand(key)
 
-    def _equip(self, words: memoryview, room: int) -> None:
+    def _allocate_thread_buffers(self, words: memoryview, room: int) -> None:
         """Give a thread its buffers. They take memory only as far as they are used."""
         allocate, shared = self.heap.allocate, self.words
         step_bytes, record_bytes = shared[at.STEP_BYTES], shared[at.RECORD_BYTES]
@@ -163,7 +163,7 @@ class ModelKernel:
         for register in (at.TALLY, at.TOTALS):
             words[register] = self.program.reserve_words(3 * self.action_count + at.SLACK)
 
-    def set_levels(self, of_parents: int, of_steps: int) -> None:
+    def set_tlcget_levels(self, of_parents: int, of_steps: int) -> None:
         """Set what ``TLCGet("level")`` returns in expanded states, and in their successors."""
         REGISTERS["level"] = of_parents
         for i, level in enumerate((of_parents, of_steps) if self.machine.x.asks_level else ()):
@@ -225,7 +225,7 @@ class ModelKernel:
     def encode(self, values: State) -> Row:
         return tuple(map(self.heap.encode, values))
 
-    def state_in(self, stored: bytes) -> Row:
+    def decode_stored_row(self, stored: bytes) -> Row:
         """Return the state in a row of the store."""
         first = self.words[at.STATE_OFFSET]
         return tuple(array("i", stored[first : first + 4 * self.width]))
@@ -242,7 +242,7 @@ class ModelKernel:
         memmove(self.words[at.PARENTS], array("i", row + target).tobytes(), 8 * self.width)
         return self.runner.call("evaluate_on_step", node) == at.TRUE
 
-    def count_enabling(self, rows: int, parents: int, end: int) -> tuple[int, list[int]]:
+    def count_enabling_states(self, rows: int, parents: int, end: int) -> tuple[int, list[int]]:
         """Return for how many of the first stored rows the kernel computes all steps, and how many
         of those enable each action. Nothing is checked."""
         words, expanded, enabling = self.words, 0, [0] * self.action_count
@@ -294,8 +294,8 @@ class ModelKernel:
     def buffer_initial_states(self) -> bool:
         """Fill the buffer with the initial states, some perhaps twice. Return whether the kernel
         computed them; otherwise the evaluator did."""
-        self.set_levels(1, 1)
-        init, formulas = self.term(self.machine.compile_initial()), self.formulas
+        self.set_tlcget_levels(1, 1)
+        init, formulas = self.term_of_formula(self.machine.compile_initial()), self.formulas
         self.words[at.INIT] = self.program.compile_initial(init)
         alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
         if not alone and init.cost >= LONG_INIT and self._divide_initial_states():

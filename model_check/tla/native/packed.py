@@ -10,7 +10,7 @@ from random import Random
 from typing import NamedTuple
 
 from ...native.search.batch import Batch, BatchShard
-from .grouping import Grouping
+from .grouping import TermGrouper
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, ld32
@@ -19,7 +19,7 @@ from .model_kernel import BUFFERED, ModelKernel, Row
 from .state_layout import Path, StateLayout
 from .terms import Term
 
-__all__ = ["Halt", "PackedStore"]
+__all__ = ["LevelHaltReason", "PackedStore"]
 
 SAMPLE = 1024
 GROWTH = 6
@@ -42,7 +42,7 @@ def draw_indices(count: int, most: int) -> list[int]:
     return Random(0).sample(range(count), min(count, most))
 
 
-class Halt(NamedTuple):
+class LevelHaltReason(NamedTuple):
     """Why a level was not completed. States are given by their indices."""
 
     stuck: list[int]
@@ -81,7 +81,7 @@ class PackedStore:
         if self.heap.room < max(LEAST_ROOM, 4 * shard.used_bytes()):
             raise NotCompilable("so little memory")
         drawn = draw_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
-        sample = [kernel.state_in(shard.key(n)) for n in drawn if not shard.is_outside(n)]
+        sample = [kernel.decode_stored_row(shard.key(n)) for n in drawn if not shard.is_outside(n)]
         if not sample:
             raise NotCompilable("such states")
         self.parts = StateLayout(kernel.program, sample, whole, width)
@@ -89,7 +89,7 @@ class PackedStore:
         codes = self.parts.most_values**2 // (2 * twins) * images  # by the birthday paradox
         if codes * STATES_PER_CODE > self.inside:
             raise NotCompilable("such states")
-        self.grouping = Grouping(self.parts, growing)
+        self.grouping = TermGrouper(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
         self.held: list[int] = []
         self.grouped = 0  # the number of states when the groups were formed
@@ -110,7 +110,7 @@ class PackedStore:
             raise NotCompilable("so little memory") from None
         return self.held[-1]
 
-    def fill(self) -> None:
+    def pack_shard_states(self) -> None:
         """Pack the states of the shard, and take over its counts."""
         kernel, words, shard = self.kernel, self.words, self.shard
         room = words[at.PACKED_ROOM] = self.heap.room // 6 // (8 * self.width)
@@ -124,7 +124,7 @@ class PackedStore:
         words[at.CODED] = words[at.BORN] = words[at.SURPLUS] = words[at.SEEN_ROOM] = 0
         words[at.STATES] = words[at.OUTSIDE] = 0
         words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
-        self._equip_threads()
+        self._allocate_thread_buffers()
         self.runner.widen = self.parts.widen
         rows = shard.keys.address, shard.parents.address, shard.count
         self.runner.call("pack_rows", *rows, self._numbers.buffer_info()[0])
@@ -142,7 +142,7 @@ class PackedStore:
             self._counts[i] = counts[i // actions * stride + i % actions]
         self.regroup(self.inside)  # validation needs groups even if no level is expanded
 
-    def _equip_threads(self) -> None:
+    def _allocate_thread_buffers(self) -> None:
         self.kernel.pool.start()
         steps = self.span * at.MOST_STEPS + at.SLACK
         patterns = self.span + self.width << at.RECENT_BITS
@@ -233,13 +233,13 @@ class PackedStore:
         self.grouping.set_sample([int.from_bytes(state, "little") for state in states])
         roots = {
             at.NEXT_GROUPS: kernel.next_term,
-            at.HOLDS_GROUPS: kernel.term(kernel.holds),
-            at.WITHIN_GROUPS: kernel.term(kernel.formulas.within),
+            at.HOLDS_GROUPS: kernel.term_of_formula(kernel.holds),
+            at.WITHIN_GROUPS: kernel.term_of_formula(kernel.formulas.within),
         }
         for key, group in list(self.groups.items()):
             needed = self.parts.mask(self.parts.masks[group]).bit_count()
             if 0 < ld(group, at.DIRECT_BITS) < needed:
-                self.forget(self.groups.pop(key))
+                self.release_group_cache(self.groups.pop(key))
         idle = set(self.groups)
         for register, root in roots.items():
             acts = register == at.NEXT_GROUPS
@@ -252,7 +252,7 @@ class PackedStore:
                     self.parts.track_mask(self.groups[term, acts], leaves)
             words[register] = program.store_words([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
-            self.forget(self.groups.pop(key))
+            self.release_group_cache(self.groups.pop(key))
         share = self.heap.room // 128 // len(self.groups) // self.threads
         words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
 
@@ -271,7 +271,7 @@ class PackedStore:
             made[at.COMMON] = program.store_words(books)
         return program.store_words(made)
 
-    def forget(self, group: int) -> None:
+    def release_group_cache(self, group: int) -> None:
         self.heap.release(ld(group, at.DIRECT))
         for own in self.runner.threads:
             for register in (at.TABLE, at.LISTS):
@@ -310,7 +310,7 @@ class PackedStore:
                 return True
             self.grow()
 
-    def describe_halt(self) -> Halt:
+    def describe_halt(self) -> LevelHaltReason:
         busy = self.runner.threads[: self._busy]
         stuck = [own[at.STUCK] - 1 for own in busy if own[at.STUCK]]
         suspects = [
@@ -320,11 +320,11 @@ class PackedStore:
         ]
         failed = next((range(x[at.LEFT], x[at.LEFT_END]) for x in busy if x[at.FAILED]), None)
         at_limit = bool(self.words[at.SURPLUS]) and not (stuck or suspects or failed is not None)
-        if failed is None or SLOWER * len(failed) > self.words[at.END] or self.is_layout_at_fault():
+        if failed is None or SLOWER * len(failed) > self.words[at.END] or self.needs_new_layout():
             failed = range(0)
-        return Halt(stuck, suspects, at_limit, failed)
+        return LevelHaltReason(stuck, suspects, at_limit, failed)
 
-    def is_layout_at_fault(self) -> bool:
+    def needs_new_layout(self) -> bool:
         """Whether another layout would do better."""
         return bool(
             self.parts.overflown or self.parts.mismatched_parts() or self.grouping.outgrown_parts()
@@ -365,7 +365,7 @@ class PackedStore:
             self.heap.release(words[at.SEEN])
         words[at.SEEN] = words[at.FLIPPING] = 0
         for group in self.groups.values():
-            self.forget(group)
+            self.release_group_cache(group)
         for own in self.runner.threads:
             own[at.STUCK] = own[at.DOUBT] = 0
 

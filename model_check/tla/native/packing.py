@@ -116,7 +116,7 @@ class PackingSearch(TlaSearch):
         self._attempt = None
         packed = PackedStore(self.kernel, self.shard, self.packed_width, self.whole, self.growing)
         self._attempt = packed
-        packed.fill()
+        packed.pack_shard_states()
         self.stored.packed = packed
         return packed
 
@@ -167,7 +167,7 @@ class PackingSearch(TlaSearch):
         packed, self._attempt = self._attempt, None
         if packed is None:
             return False
-        at_fault = packed.is_layout_at_fault()
+        at_fault = packed.needs_new_layout()
         self.whole |= packed.parts.mismatched_parts()
         self.growing |= packed.grouping.outgrown_parts()
         self.packed_width <<= packed.parts.overflown

@@ -48,9 +48,11 @@ class PackedProbe(Probe):
         if steps is None:
             return None
         address = self.packed.address_of(index)
-        return [(action, self._flipped(address, i, 0)) for i, (action, _) in enumerate(steps)]
+        return [
+            (action, self._apply_step_bits(address, i, 0)) for i, (action, _) in enumerate(steps)
+        ]
 
-    def _flipped(self, address: int, step: int, image: int) -> Row:
+    def _apply_step_bits(self, address: int, step: int, image: int) -> Row:
         """Return a packed state with those bits flipped that a step flips in one image."""
         width = self.packed.width
         flips = self.words[at.FLIPS] + 8 * (self.packed.span * step + width * image)
@@ -61,10 +63,10 @@ class PackedProbe(Probe):
         """Return how many of the last :meth:`steps` lead to a state that is not stored."""
         return self.kernel.runner.call("count_unseen_targets")
 
-    def image(self, step: int, image: int) -> Row:
+    def permuted_target(self, step: int, image: int) -> Row:
         """After :meth:`count_unseen`, return a step's target under a permutation, from 1 on."""
         address = self.words[at.SCRATCH] + at.IMAGES + 8 * self.packed.width * image
-        return self._flipped(address, step, image)
+        return self._apply_step_bits(address, step, image)
 
     def packed_outside(self, most: int) -> list[Row]:
         count, end = self.words[at.OUTSIDE], self.words[at.PACKED_ROOM]

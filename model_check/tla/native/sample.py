@@ -38,12 +38,12 @@ def choose_sample(
     """Return the most telling states first: an initial one, a deepest one, one that enables each
     action, then in turn ancestors of that deepest one, initial, deepest and random ones. How many
     they are depends only on the model and on the counts of the search."""
-    last = stored.last_inside()
+    last = stored.last_state_within_constraints()
     random = Random(found.states)
     steps = found.transitions // max(found.states - found.frontier, 1)
     size = sample_size(stored.kernel, found.states, steps) + len(witnesses)
     spare = MOST_DRAWS if found.outside else 1
-    anywhere = stored.draw(range(stored.count), spare * size, random)
+    anywhere = stored.sample_states(range(stored.count), spare * size, random)
     outside = [*islice(filter(stored.is_outside, anywhere), size // 4 + 1)]
     if last is None:
         return Sample([], outside, expanded_end)
@@ -52,7 +52,7 @@ def choose_sample(
         return number is not None and stored.has_row(number) and not stored.is_outside(number)
 
     def of_level(level: int, count: int) -> list[int]:
-        return stored.draw(stored.level_range(level), count, random)
+        return stored.sample_states(stored.level_range(level), count, random)
 
     ancestors = islice(stored.ancestors(last), size // 8 + 1)
     ends = zip_longest(
@@ -69,6 +69,6 @@ def sample_size(kernel: ModelKernel, states: int, steps_per_state: int) -> int:
     """Return how many of this many states the evaluator can afford to compare."""
     formulas = kernel.formulas
     parts = kernel.holds, formulas.within, formulas.allowed, kernel.steps_hold
-    cost = kernel.next_term.cost + sum(kernel.term(part).cost for part in parts)
+    cost = kernel.next_term.cost + sum(kernel.term_of_formula(part).cost for part in parts)
     affordable = int(BUDGET // (cost + STEP_COST * (1 + steps_per_state)))
     return min(max(affordable, FEWEST), MOST) + states // STATES_FOR_ONE_MORE

@@ -69,9 +69,11 @@ class SavedTables:
     def load(self, header: Header) -> None:
         """Fill the empty heap of the kernel from a checkpoint of the same search."""
         if not header.generator or header.model != self._model:
-            raise self.other_search("the module, its configuration or what is checked has changed")
+            raise self.other_search_error(
+                "the module, its configuration or what is checked has changed"
+            )
         if header.program != FORMAT:
-            raise self.other_search("a release of ballotproof with another format wrote it")
+            raise self.other_search_error("a release of ballotproof with another format wrote it")
         kernel = self._kernel
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
         if end + at.SLACK > heap.words[at.HEAP_ROOM]:
@@ -93,15 +95,15 @@ class SavedTables:
             heap.halves[number + 2] = 2 * value.number + 1
         ranks = [heap.models[number].number for number, _ in saved]
         if ranks != sorted(ranks):
-            raise self.other_search("it had its model values in another order")
+            raise self.other_search_error("it had its model values in another order")
 
     def check_constants(self, header: Header) -> None:
         if header.generator["constants"] != self._constants:
-            raise self.other_search(
+            raise self.other_search_error(
                 "a constant has another value, as when it is drawn at random or read from a file"
             )
 
-    def other_search(self, because: str) -> CheckpointError:
+    def other_search_error(self, because: str) -> CheckpointError:
         return CheckpointError(
             f"{self._folder} is a checkpoint of another search: {because}; start again in another "
             "directory"

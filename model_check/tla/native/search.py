@@ -77,7 +77,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.kernel = kernel = ModelKernel(system, room, resources.threads, self._poll)
         self.fallback = Fallback(kernel, claims, self._report_violation)
         self._tables = self._open_tables(resources)
-        kernel.lay_out(reduced=True)
+        kernel.choose_row_layout(reduced=True)
         self.fallback.select_properties()
         if self._tables is not None:
             self._tables.note_constants()
@@ -119,7 +119,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if resources.memory_bytes is not None:
             code.optimise()  # later, the compiler's memory would count as that of the search
             code.free_compiler_memory()
-        kernel.connect(program.record)
+        kernel.allocate_buffers(program.record)
         shard = BatchShard(code, program, marks, kernel, self)
         self._open_store(code, StoredStates(kernel, shard), marks, resources)
         return shard
@@ -184,7 +184,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.kernel.unroll_if_long()
         if self.rivals is not None:
             self.rivals.begin_level()
-        self.kernel.set_levels(self.result.depth, self.result.depth + 1)
+        self.kernel.set_tlcget_levels(self.result.depth, self.result.depth + 1)
         self._configure_shards()
         return super()._expand_level()
 
@@ -206,7 +206,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.shard.expand_thin_levels(hooks, kernel.batch())
         self._inside = thin_levels.record_passed_levels(stored, result, self._inside)
         self.expanded_end = self.shard.first
-        kernel.set_levels(result.depth, result.depth + 1)
+        kernel.set_tlcget_levels(result.depth, result.depth + 1)
         kernel.runner.finish_call()
 
     def _after_level(self) -> None:
@@ -243,7 +243,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def note_witness(self, action: int, number: int) -> None:
         self.witnesses[action] = number
         self._never_taken.remove(action)
-        self.stored.keep(number)
+        self.stored.keep_readable(number)
 
     def trail_to(self, number: int) -> Trail:
         return partial(self.stored.path, number)
@@ -281,7 +281,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         assert self._tables is not None
         self._tables.check_constants(header)
         if header.stride != self.key_bytes or len(header.shards) != 1:
-            raise self._tables.other_search("its states have another size")
+            raise self._tables.other_search_error("its states have another size")
         self._first = tuple(header.generator["first"])
         self.kernel.lay_out_keys(self._first)
         self.checkpointer.load(header, self.budget)
@@ -290,14 +290,14 @@ class TlaSearch(LevelSearch[StoredStates]):
         for action, number in header.generator["witnesses"]:
             self.note_witness(action, number)
         if not self._has_same_keys():
-            raise self._tables.other_search("its states have other keys")
+            raise self._tables.other_search_error("its states have other keys")
 
     def _has_same_keys(self) -> bool:
         """Whether some loaded states get the keys that they were stored with."""
         kernel, stored = self.kernel, self.stored
         for number in range(0, stored.count, stored.count // REKEYED + 1):
             level = stored.level_of(number)
-            kernel.set_levels(max(1, level - 1), level)
+            kernel.set_tlcget_levels(max(1, level - 1), level)
             if kernel.stored_row(stored.row(number)) != self.shard.full_key(number):
                 return False
         return True
@@ -333,7 +333,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         super()._close_store()
 
     def _keep_last_path(self) -> None:
-        last = self.stored.last_inside()
+        last = self.stored.last_state_within_constraints()
         if last is None or not self.system.machine.model.postconditions:
             return
         values = [state.values for state in self.stored.path(last)]

@@ -45,27 +45,27 @@ class StoredStates(StoredLevels):
         end = self.starts[level][0] if level < len(self.starts) else self.count
         return range(self.starts[level - 1][0], end)
 
-    def _packed_with(self, number: int) -> PackedStore | None:
+    def _packed_store_of(self, number: int) -> PackedStore | None:
         return self.packed if self.packed and number >= self.packed.first_new else None
 
     def is_outside(self, number: int) -> bool:
-        return not self._packed_with(number) and self.shard.is_outside(number)
+        return not self._packed_store_of(number) and self.shard.is_outside(number)
 
     def has_row(self, number: int) -> bool:
         """Whether more than the fingerprint of a state is left."""
         return self.shard.marks is None or number >= self.shard.first or number in self._kept
 
     def row(self, number: int) -> Row:
-        if packed := self._packed_with(number):
+        if packed := self._packed_store_of(number):
             return packed.row(number)
-        return self._kept.get(number) or self.kernel.state_in(self.shard.full_key(number))
+        return self._kept.get(number) or self.kernel.decode_stored_row(self.shard.full_key(number))
 
     def state(self, number: int) -> TlaState:
         return TlaState(self.kernel.decode(self.row(number)), self.level_of(number))
 
     def parent(self, number: int) -> int | None:
         """Return the state from which this one was first reached; None for an initial state."""
-        if packed := self._packed_with(number):
+        if packed := self._packed_store_of(number):
             return packed.parent(number)
         level = self.level_of(number)
         return None if level == 1 else self.starts[level - 2][0] + self.shard.parent(number)
@@ -77,15 +77,17 @@ class StoredStates(StoredLevels):
             yield current
             current = self.parent(current)
 
-    def last_inside(self) -> int | None:
+    def last_state_within_constraints(self) -> int | None:
         """Return the last state that was found within the constraints."""
         return next((n for n in range(self.count - 1, -1, -1) if not self.is_outside(n)), None)
 
-    def draw(self, numbers: range, count: int, random: Random) -> list[int]:
+    def sample_states(self, numbers: range, count: int, random: Random) -> list[int]:
         """Return up to ``count`` random states of a range, among those that can still be read."""
         among: Sequence[int] = numbers
         if self.shard.marks is not None and numbers.start < self.shard.first:
-            recent = self.draw(range(self.shard.first, numbers.stop), KEPT_OF_LEVEL, random)
+            recent = self.sample_states(
+                range(self.shard.first, numbers.stop), KEPT_OF_LEVEL, random
+            )
             among = sorted({*recent, *(n for n in self._kept if n in numbers)})
         return random.sample(among, min(len(among), count))
 
@@ -97,7 +99,7 @@ class StoredStates(StoredLevels):
         return self._replay_fingerprints(numbers)
 
     # ------------------------------------------------------------------------- fingerprints
-    def keep(self, number: int) -> None:
+    def keep_readable(self, number: int) -> None:
         """Keep a state of the frontier readable for the rest of the search."""
         if self.shard.marks is not None:
             self._kept[number] = self.row(number)
@@ -108,8 +110,12 @@ class StoredStates(StoredLevels):
         if shard.marks is None or not shard.size:
             return
         frontier = range(shard.first, shard.first + shard.size)
-        for number in (frontier[0], frontier[-1], *self.draw(frontier, KEPT_OF_LEVEL, Random(0))):
-            self.keep(number)
+        for number in (
+            frontier[0],
+            frontier[-1],
+            *self.sample_states(frontier, KEPT_OF_LEVEL, Random(0)),
+        ):
+            self.keep_readable(number)
         if not shard.first:
             with shard.code.view(shard.front, 0, shard.size * shard.source.packing.size) as view:
                 self._initial_rows = bytes(view)
@@ -118,7 +124,7 @@ class StoredStates(StoredLevels):
         """Let the evaluator find a path whose states have the fingerprints of these states. Under
         VIEW or SYMMETRY several successors may have one, so the search backtracks."""
         size = self.shard.source.packing.size
-        first = self.kernel.state_in(self._initial_rows[numbers[0] * size :][:size])
+        first = self.kernel.decode_stored_row(self._initial_rows[numbers[0] * size :][:size])
         path = [TlaState(self.kernel.decode(first))]
         choices = [self._matching_successors(path[0], numbers[1])] if len(numbers) > 1 else []
         tried: set[tuple[int, TlaState]] = set()
@@ -134,7 +140,7 @@ class StoredStates(StoredLevels):
             if len(path) < len(numbers):
                 choices.append(self._matching_successors(state, numbers[len(path)]))
         level = max(1, len(self.starts) - 1)
-        self.kernel.set_levels(level, len(self.starts))  # for a search that keeps going
+        self.kernel.set_tlcget_levels(level, len(self.starts))  # for a search that keeps going
         return path
 
     def _matching_successors(self, state: TlaState, number: int) -> Iterator[TlaState]:
@@ -148,7 +154,7 @@ class StoredStates(StoredLevels):
                 if row == self.row(number):
                     yield unwrap(target)
                 continue
-            kernel.set_levels(state.level, state.level + 1)
+            kernel.set_tlcget_levels(state.level, state.level + 1)
             stored = kernel.stored_row(row)
             if stored and shard.marks.fingerprint(stored[: 8 * kernel.key_words]) == shard.key(
                 number

@@ -27,7 +27,7 @@ class RivalDetector:
 
     def __init__(self, kernel: ModelKernel, shard: BatchShard) -> None:
         self.kernel, self.shard = kernel, shard
-        shown = view_components(kernel.term(kernel.formulas.view))
+        shown = view_components(kernel.term_of_formula(kernel.formulas.view))
         relevant = [*slots_of(find_cone_of_influence(kernel))]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
@@ -82,7 +82,7 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
                 visit(part, bound)
 
     checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed, formulas.view
-    for term in (kernel.next_term, *map(kernel.term, checks)):
+    for term in (kernel.next_term, *map(kernel.term_of_formula, checks)):
         visit(term, {})
     cone = sources[width]
     for _ in range(width):

@@ -25,7 +25,7 @@ class WalkAbandoned(Exception):
     """Raised by the fallback's ``report`` to end the current walk and those after it."""
 
 
-class _Moment(NamedTuple):
+class _WalkPositions(NamedTuple):
     """Where the walks are after some steps: the half words of a row for each, and the outcome of
     its last step. A walk with a negative outcome has ended."""
 
@@ -43,7 +43,7 @@ class WalkBatch:
         self._halves = 2 * self.kernel.row_words
         self._words = self.kernel.program.reserve_words(at.WALKS)
         self._seeds = array("q")
-        self._history: list[_Moment] = []  # later moments are left from earlier batches
+        self._history: list[_WalkPositions] = []  # later moments are left from earlier batches
         self.size = self.steps = self.current = 0
 
     def start(self, seeds: Sequence[int], rows: bytes) -> None:
@@ -52,13 +52,13 @@ class WalkBatch:
             self._history = []
         self._seeds = array("q", seeds)
         self.size, self.steps = len(seeds), 0
-        first = self._moment(0)
+        first = self._positions_after(0)
         first.rows[: len(rows) // 4] = array("i", rows)
 
-    def _moment(self, steps: int) -> _Moment:
+    def _positions_after(self, steps: int) -> _WalkPositions:
         if steps == len(self._history):
             sizes = len(self._seeds) * self._halves + at.SLACK, len(self._seeds)
-            self._history.append(_Moment(*(array("i", [0]) * size for size in sizes)))
+            self._history.append(_WalkPositions(*(array("i", [0]) * size for size in sizes)))
         return self._history[steps]
 
     def outcome(self, walk: int, steps: int) -> int:
@@ -102,11 +102,11 @@ class WalkBatch:
         """Let each walk take one step. Yield the states that are reached and the steps of each
         action, as batches in an order that does not depend on the threads."""
         kernel, size = self.kernel, self.size
-        before, after = self._moment(self.steps), self._moment(self.steps + 1)
+        before, after = self._positions_after(self.steps), self._positions_after(self.steps + 1)
         addresses = [memory.buffer_info()[0] for memory in (self._seeds, *before, *after)]
         for word, value in enumerate([addresses[0], self.steps, self._draw, *addresses[1:]]):
             sto(self._words, word, value)
-        kernel.set_levels(self.steps + 1, self.steps + 2)
+        kernel.set_tlcget_levels(self.steps + 1, self.steps + 2)
         parts = -(-size // at.LANES)
         threads = min(kernel.pool.count_threads(size), parts) if self._is_worth_threads else 1
         starts = [min(size, parts * i // threads * at.LANES) for i in range(threads + 1)]

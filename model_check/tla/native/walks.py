@@ -93,14 +93,14 @@ class NativeWalks(Search):
             self.system, self._room, count_processors(), self.report_progress
         )
         self.fallback = Fallback(kernel, self.claims, self._report_violation)
-        kernel.lay_out(reduced=False)
+        kernel.choose_row_layout(reduced=False)
         self.fallback.select_properties()
         self.batch = WalkBatch(self.fallback)
         self.fallback.drop_properties(
             [ViolatedProperty(f.kind, f.name) for f in self.result.findings]
         )
         program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count)
-        kernel.connect(program.record)
+        kernel.allocate_buffers(program.record)
         self._visited = BatchStore(
             CompiledProgram(program.text, exported=STORE_FUNCTIONS), program, None
         )
@@ -179,7 +179,7 @@ class NativeWalks(Search):
         kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
         kernel.runner.finish_call()
         for i in [i for i, verdict in enumerate(verdicts) if verdict == CandidateStatus.UNDECIDED]:
-            state = TlaState(kernel.decode(kernel.state_in(visited.key(first + i))))
+            state = TlaState(kernel.decode(kernel.decode_stored_row(visited.key(first + i))))
             is_within = self.fallback.is_within(state, [state].copy)
             verdicts[i] = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
             self.fallback.check_state(state, [state].copy)
@@ -257,7 +257,7 @@ class NativeWalks(Search):
         result, visited, kernel = self.result, self._visited, self.kernel
         kernel.runner.stop_polling()
         end = 0 if kernel.machine.x.asks_level else min(visited.count, MOST_EXPANDED)
-        expanded, enabling = kernel.count_enabling(
+        expanded, enabling = kernel.count_enabling_states(
             visited.keys.address, visited.parents.address, end
         )
         discovered = visited.action_counts()[2 * visited.source.actions :]

@@ -197,12 +197,12 @@ UNDIRECTED: dict[str, Operator] = {
 
 
 # --------------------------------------------------------------------------------- relations
-def law_for_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def relation_test_on_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
     return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), expect_set(s))
 
 
-def law_for_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def relation_test_on_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     return lambda op, s: test(lambda x, y: truth(op(x, y)), expect_set(s))
 
 
@@ -245,8 +245,8 @@ LAWS |= {
 }
 
 RELATION: dict[str, Operator] = {
-    **{name: law_for_function(law) for name, law in LAWS.items()},
-    **{f"{name}Under": law_for_operator(law) for name, law in LAWS.items()},
+    **{name: relation_test_on_function(law) for name, law in LAWS.items()},
+    **{f"{name}Under": relation_test_on_operator(law) for name, law in LAWS.items()},
     "TransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=False),
     "ReflexiveTransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=True),
     "IsConnected": lambda r, s: all(
