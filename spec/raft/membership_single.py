@@ -40,7 +40,7 @@ class SingleServerChange(Reconfigurable):
         """4.1. The new configuration has one server more, or one less."""
         old = self.configuration(self.log[s])
         new = self.members_of(v)
-        return len(old - new) + len(new - old) == 1
+        return len((old - new) | (new - old)) == 1
 
     def none_pending(self, s: Server) -> bool:
         """4.1. The last change is committed (CF2)."""

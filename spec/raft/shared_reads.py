@@ -245,7 +245,7 @@ class SharedLeases(SharedReads, Transfer):
     @assumption
     def clocks_suffice(self) -> bool:
         """Leases end before the promises that they rest on, whatever the clocks."""
-        return self.lease + 2 * self.skew <= self.min_timeout
+        return self.skew >= 0 and 0 <= self.lease <= self.min_timeout - 2 * self.skew
 
     def init(self) -> None:
         super().init()
