@@ -33,15 +33,17 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
+from ..backends.fol.majorities import Majorities, match_majority_test
 from ..backends.fol.thresholds import ThresholdQuorums
 from ..frontend.read import read
 from ..ir import nodes as n
 from ..ir import walk
-from ..ir.sorts import SeqSort
+from ..ir.sorts import SeqSort, SubsetSort
 from ..ir.wellformed import Stage, check_wellformed
 from ..passes.abstract_records import RecordAbstraction, find_sealable_records
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
+from ..passes.substitute_sort import substitute_sort
 from .ghosts import check_ghosts
 from .ranking_ir import Premise, RankingArgument
 
@@ -243,12 +245,15 @@ class VerificationConditions:
 
     @cached_property
     def proof_order(self) -> dict[str, int]:
-        """The position of each invariant in the proof: lemmas in source order, then the goals.
+        """The position of each invariant in the proof: lemmas in source order, then those that
+        ``Proof(last=...)`` names, then the goals.
 
         The consecution of an invariant may assume earlier invariants in the post-state, because
         their own consecution does not assume this one there.
         """
-        names = [x for x in self.invariants_by_name if x not in self.goals]
+        last = [x for x in self.proof.last if x in self.invariants_by_name and x not in self.goals]
+        names = [x for x in self.invariants_by_name if x not in (*self.goals, *last)]
+        names += dict.fromkeys(last)
         names += [x for x in self.invariants_by_name if x in self.goals]
         return {x: i for i, x in enumerate(names)}
 
@@ -279,6 +284,15 @@ class VerificationConditions:
         for p in (*self.invariants, *self.steps, *self.assumptions):
             made(p)
         return made
+
+    @cached_property
+    def majorities(self) -> tuple[Majorities, ...]:
+        """The sorts of majorities of sets that the obligations speak of."""
+        bodies = [self.thresholds(a).body for a in (self.spec.init, *self.spec.actions)]
+        claims = (*self.invariants, *self.steps, *self.assumptions)
+        bodies += [self.thresholds(p).body for p in claims]
+        tests = (match_majority_test(e) for body in bodies for e in walk.subexpressions(body))
+        return tuple(dict.fromkeys(x.majorities for x in tests if x is not None))
 
     @cached_property
     def has_sequences(self) -> bool:
@@ -353,7 +367,13 @@ def _candidate_invariants(
     """Return the invariants that the proof or the command line marks as candidates."""
     kinds = (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT)
     own = [p for p in extended.properties if p.kind in kinds]
-    possible = {p.name: p for p in own if not _is_property_of(p, original)}
+    goals = _goal_names(proof, original)
+    possible = {
+        p.name: p
+        for p in own
+        if not _is_property_of(p, original)
+        or (p.kind is n.PropertyKind.INVARIANT and p.name not in goals)
+    }
     for name in proof.candidates:
         if name not in possible:
             raise Diagnostic.PROOF_CANDIDATE.error(
@@ -396,8 +416,11 @@ def _check_lemma_hints(
     """Check that ``Proof(lemmas=...)`` names only existing obligations, invariants and
     candidates."""
     known = {p.name for p in invariants}
-    actions = {extended.init.name, *(a.name for a in extended.actions)}
+    actions = {"any state", extended.init.name, *(a.name for a in extended.actions)}
     claims = known | {p.name for p in steps} | {"defined", _unused_definedness_label(extended)}
+    for name in proof.last:
+        if name not in known:
+            raise Diagnostic.PROOF_LEMMA.error(proof.at("last"), name=name, protocol=extended.name)
     for cell, names in proof.lemmas.items():
         action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
@@ -434,6 +457,9 @@ def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     spec = inline(inline_effects(read(protocol, model_of(proof, protocol))))
     if proof.restarts:
         spec = _remove_restart_limit(spec)
+    for sort in () if proof.quorums_intersect else spec.sorts:
+        if isinstance(sort, SubsetSort) and sort.intersecting:
+            spec = substitute_sort(spec, sort, replace(sort, intersecting=False))
     check_wellformed(spec, Stage.INLINED)
     return spec
 

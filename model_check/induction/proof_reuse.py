@@ -18,7 +18,7 @@ from types import ModuleType
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
-from ...spec.lang.proof import Proof
+from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol
 from ..answers.comparison import ProofReuse
 from ..frontend.discover import PROOFS, shipped_proofs
@@ -96,13 +96,19 @@ def with_hints_of(known: Proof, proof: Proof) -> Proof:
     """
     conditions = conditions_of(proof)
     names = {"defined", *conditions.invariants_by_name, *(p.name for p in conditions.steps)}
-    rows = {"", "init", *names, *(a.name for a in conditions.spec.actions)}
+    rows = {"", "any state", "init", *names, *(a.name for a in conditions.spec.actions)}
     hints = {
         cell: tuple(x for x in used if x.removesuffix("'") in names)
         for cell, used in known.lemmas.items()
         if cell.rpartition("/")[0] in rows and cell.rpartition("/")[2] in names
     }
-    return replace(proof, lemmas={**hints, **proof.lemmas}, order=known.order)
+    return replace(
+        proof,
+        lemmas={**hints, **proof.lemmas},
+        order=known.order,
+        last=proof.last or tuple(x for x in known.last if x in conditions.invariants_by_name),
+        quorums_intersect=proof.quorums_intersect and known.quorums_intersect,
+    )
 
 
 def check_proof_on_variant(
@@ -125,8 +131,9 @@ def check_proof_on_variant(
         before = conditions_of(proof)
         protocol = combine_proof_with_variant(proof.protocol, base, mine)
         instances = [_instance_of_combined_proof(proof, protocol, variant)]
+        goals = properties_except(mine, *proof.candidates) if proof.candidates else None
         after = conditions_of(
-            replace(proof, protocol=protocol, of=mine, instances=instances, goals=None)
+            replace(proof, protocol=protocol, of=mine, instances=instances, goals=goals)
         )
     except (SpecError, Unsupported) as error:
         said = getattr(error, "message", error)

@@ -431,6 +431,8 @@ class Prover:
                 alternative_styles(first)["all unfolded"],
                 small,
             )
+        if cell.name in self.conditions.proof.lemmas:  # the author says that it is implied
+            yield from escalating_strategies(first, hints, [most], styles=0)
         yield Strategy("all lemmas", tuple(among), first, min(most, FIRST_TRY_RESOURCES // 8))
 
     # --------------------------------------------------------------------------- lemma selection

@@ -16,6 +16,7 @@ from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
+from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ..backends.fol.signature import EncodingOptions
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
@@ -92,6 +93,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
+    axioms = [*["quorums intersect"] * quorums, *[MAJORITY_AXIOM] * bool(conditions.majorities)]
     declared = tuple(p.name for p in conditions.assumptions)
     # An extension may redeclare a field without its durable or volatile annotation.
     marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())
@@ -110,7 +112,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     return ProofScope(
         fixed=fixed,
         restrictions=restrictions,
-        assumptions=(*(["quorums intersect"] if quorums else []), *declared),
+        assumptions=(*axioms, *declared),
         limits=_size_limits(conditions, declared) | _size_limits_by_solver(conditions),
         crashes=proof.restarts if kept or proof.restarts else None,
         absences=tuple(f"{e.span}" for e in found),
@@ -181,6 +183,9 @@ def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[st
     for p in conditions.spec.properties:
         if p.name not in part and p.kind not in bounds:
             yield p.name, p.kind.value.replace("_", " ")
+    for p in conditions.candidates:
+        if p.name in methods_of(conditions.proof.of, "invariant"):
+            yield p.name, "invariant"
     for r in conditions.spec.refinements:
         yield r.name, "refinement"
 
@@ -191,7 +196,8 @@ def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[s
     They are proved as lemmas, for the set network only.
     """
     for name in methods_of(conditions.proof.of, "invariant"):
-        if name not in conditions.goals and find_absence_dependencies(conditions.spec, (name,)):
+        is_lemma = name in conditions.invariants_by_name and name not in conditions.goals
+        if is_lemma and find_absence_dependencies(conditions.spec, (name,)):
             yield name
 
 

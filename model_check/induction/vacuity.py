@@ -8,7 +8,6 @@ whole invariant, and every action is enabled in such a state.
 from __future__ import annotations
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.model import evaluate_assumptions
 from ..backends.z3.circuit import FALSE
 from ..backends.z3.solver import SatAnswer
 from .finite_instance import FiniteInstance
@@ -51,7 +50,7 @@ class VacuityReport:
 
 def check_vacuity(finite: FiniteInstance) -> VacuityReport:
     """Run the vacuity checks on an instance."""
-    laws = evaluate_assumptions(finite.model.protocol, finite.codec.universe)
+    laws = finite.conditions.proof.evaluate_assumptions(finite.model)
     hypotheses = list(finite.hypotheses.values())
     contradiction = finite.solver.solve(*hypotheses) is SatAnswer.UNSATISFIABLE
     dead, unknown = [], []

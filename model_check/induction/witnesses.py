@@ -9,11 +9,13 @@ invariants.
 from __future__ import annotations
 
 import random
+from collections.abc import Iterator, Sequence
 from dataclasses import field, replace
-from itertools import islice
+from itertools import islice, product
+from typing import cast
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.model import Model, evaluate_assumptions
+from ...spec.lang.model import Model
 from ..answers.counterexample import Behaviour, behaviour_of
 from ..backends.interpret import Interpreter
 from ..explore.reachable import ReachableStates
@@ -30,6 +32,9 @@ MAX_SEARCHED_STATES = 3_000
 
 MIN_SEARCHED_STATES = 300
 """This many states are always searched, since a false invariant often fails early."""
+
+MAX_NOVEL_STATES = 8_000
+"""The search by novelty visits at most this many states."""
 
 FEW_WALKS = 20
 WALKS = 400
@@ -73,7 +78,8 @@ class VacuityWitnesses:
 
 
 def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
-    """Check the assumptions and look for each action in the proof's instances, in their order.
+    """Check the assumptions and look for each action in the proof's instances: briefly in all of
+    them, and then thoroughly.
 
     **Errors** SpecError when an instance raises an error at run time.
     """
@@ -86,14 +92,18 @@ def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
     models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
     found.instances = tuple(m.name for m in models)
     for model in models:
-        for name, holds in evaluate_assumptions(model.protocol, model.universe()).items():
+        for name, holds in proof.evaluate_assumptions(model).items():
             if not holds and name not in found.false:
                 found.false[name] = model.name
-    for model in models:
+    claims = frozenset(conditions.invariants_by_name)
+    searches: dict[int, _WitnessSearch] = {}
+    for thorough, (i, model) in product((False, True), enumerate(models)):
         if (wanted <= found.fired.keys() and not found.untriggered) or found.false or found.broken:
             break
-        system = Interpreter(read(model.protocol, model), model)
-        _WitnessSearch(system, model, wanted, frozenset(conditions.invariants_by_name), found).run()
+        if i not in searches:
+            system = Interpreter(read(model.protocol, model), model)
+            searches[i] = _WitnessSearch(system, model, wanted, claims, found)
+        searches[i].run(thorough=thorough)
     found.dead = tuple(sorted(wanted - found.fired.keys()))
     return found
 
@@ -120,30 +130,48 @@ class _WitnessSearch:
         self.wanted = wanted
         self.claims = claims
         self.found = found
+        self.chance = random.Random(0)
 
     @property
     def is_done(self) -> bool:
         found = self.found
         return (self.wanted <= found.fired.keys() and not found.untriggered) or bool(found.broken)
 
-    def run(self) -> None:
+    def run(self, *, thorough: bool) -> None:
         if not self.system.initial():
             return
-        chance = random.Random(0)
-        for states, walks in ((MIN_SEARCHED_STATES, FEW_WALKS), (MAX_SEARCHED_STATES, WALKS)):
-            self.search_breadth_first(states)
-            for _ in range(walks):
-                if not self.is_done:
-                    self.random_walk(chance)
-            if (
-                self.found.broken and states < MAX_SEARCHED_STATES
-            ):  # there may be a shorter counterexample
-                again = _WitnessSearch(
-                    self.system, self.model, self.wanted, self.claims, VacuityWitnesses()
-                )
-                again.search_breadth_first(MAX_SEARCHED_STATES, every=True)
-                self.found.broken = again.found.broken or self.found.broken
-            if self.is_done:
+        self.search_breadth_first(MAX_SEARCHED_STATES if thorough else MIN_SEARCHED_STATES)
+        for _ in range(WALKS if thorough else FEW_WALKS):
+            if not self.is_done:
+                self.random_walk(self.chance)
+        if not thorough and not self.is_done:
+            self.search_by_novelty()
+        if not thorough and self.found.broken:  # there may be a shorter counterexample
+            again = _WitnessSearch(
+                self.system, self.model, self.wanted, self.claims, VacuityWitnesses()
+            )
+            again.search_breadth_first(MAX_SEARCHED_STATES, every=True)
+            self.found.broken = again.found.broken or self.found.broken
+
+    def search_by_novelty(self) -> None:
+        """Search only through states in which some part has a new value, and again from wherever
+        an action is first taken. That reaches actions which need a long chain of particular steps.
+
+        **Source** N. Lipovetzky and H. Geffner, "Width and Serialization of Classical Planning
+        Problems" (ECAI 2012): serialized iterated width, with width 1.
+        """
+        starts = [Path(state) for state in self.system.initial()]
+        taken: set[str] = set()
+        paths = (x for start in starts for x in _novel_paths(self.system, start))
+        for path, steps in islice(paths, MAX_NOVEL_STATES):
+            for step in steps:
+                if step.action not in taken:
+                    if self.check_invariants(path):
+                        return
+                    taken.add(step.action)
+                    self.record_action(path.last, step)
+                    starts.append(path.extended_by(step))
+            if self.wanted <= self.found.fired.keys():
                 return
 
     def search_breadth_first(self, most: int, *, every: bool = False) -> None:
@@ -195,3 +223,22 @@ class _WitnessSearch:
                 claims, self.model, behaviour_of(self.system, path)
             )
         return self.found.broken is not None
+
+
+def _novel_paths(system: Interpreter, start: Path) -> Iterator[tuple[Path, Sequence[Transition]]]:
+    """Yield extensions of a path breadth-first, each with the steps that can follow it. A state is
+    skipped unless one of its cells has a value, or an element, that no earlier one had."""
+    seen: set[tuple[int, object]] = set()
+
+    def is_novel(state: State) -> bool:
+        before = len(seen)
+        for i, cell in enumerate(cast("tuple[object, ...]", state)):
+            seen.update((i, x) for x in (cell if isinstance(cell, frozenset) else (cell,)))
+        return len(seen) > before
+
+    is_novel(start.last)
+    paths = [start]
+    for path in paths:
+        steps = system.successors(path.last) if system.within(path.last) else ()
+        yield path, steps
+        paths += (path.extended_by(step) for step in steps if is_novel(step.target))

@@ -10,13 +10,13 @@ from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Span
 from .fairness import Fairness
-from .model import Model, is_class
+from .model import Model, evaluate_assumptions, is_class
 from .network import NetworkModel
-from .protocol import Protocol
+from .protocol import Protocol, methods_of
 from .ranking import Ranking
 from .source import called_from, part_of_call
 
-__all__ = ["Proof"]
+__all__ = ["Proof", "properties_except"]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,11 +42,17 @@ class Proof:
     which it follows. The key ``"agreement"`` means all obligations of that property.
     ``"votes_final'"`` is an invariant in the state after the step; it must come before the property
     in the argument, where lemmas in source order precede the protocol's properties. Invariants that
-    a property's docstring names in backquotes are tried without a hint.
+    a property's docstring names in backquotes are tried without a hint. ``last`` moves lemmas
+    behind all others, so that an inherited lemma can use those of a subclass after the step. The
+    key ``"any state/agreement"`` says that an invariant follows from others without induction; the
+    solver then spends more on that.
 
     ``candidates`` names invariants of ``protocol`` that are neither assumed nor proved.
     ``prove --bounded`` says which of them would exclude the first state of a counterexample to
-    induction.
+    induction. An invariant of ``of`` can be a candidate only if ``goals`` leaves it out.
+
+    With ``quorums_intersect=False`` the proof does not assume that any two quorums intersect, so it
+    covers protocols whose actions themselves test which sets are quorums.
 
     ``rankings`` prove liveness properties of ``of``, for the behaviours that satisfy ``fairness``.
     ``timing`` says in words what the guards of ``of`` assume about time; the verdict quotes it.
@@ -66,6 +72,8 @@ class Proof:
     rankings: Sequence[Ranking] = ()
     timing: Sequence[str] = ()
     slow: bool = False
+    last: Sequence[str] = field(default=(), kw_only=True)
+    quorums_intersect: bool = field(default=True, kw_only=True)
     span: Span | None = field(default=None, compare=False, repr=False)  # where it is written
 
     def __post_init__(self) -> None:
@@ -107,9 +115,12 @@ class Proof:
         example = "network=FifoNetwork(capacity=1)"
         yield "network", _is_network, "a network", example
         yield "restarts", lambda x: isinstance(x, bool), "True or False", "restarts=True"
+        example = "quorums_intersect=False"
+        yield "quorums_intersect", lambda x: isinstance(x, bool), "True or False", example
         wanted, example = "a list of names", 'goals=["agreement"]'
         yield "goals", lambda x: x is None or _is_name_collection(x), wanted, example
         yield "candidates", _is_name_collection, wanted, 'candidates=["agreement"]'
+        yield "last", _is_name_collection, wanted, 'last=["votes_final"]'
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
@@ -120,9 +131,21 @@ class Proof:
         yield "rankings", _is_list_of(Ranking), "a list of rankings", example
         yield "timing", _is_list_of(str), "a list of strings", 'timing=["timeouts settle"]'
 
+    def evaluate_assumptions(self, model: Model) -> dict[str, bool]:
+        """Evaluate the assumptions of this proof in an instance."""
+        found = evaluate_assumptions(model.protocol, model.universe())
+        declared = methods_of(model.protocol, "assumption")
+        return {x: true for x, true in found.items() if self.quorums_intersect or x in declared}
+
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Return the span of an argument of the proof, or of one entry of a dict argument."""
         return part_of_call(self.span, argument, key)
+
+
+def properties_except(protocol: type[Protocol], *names: str) -> list[str]:
+    """Return the names of the invariants and step invariants of a protocol, without these."""
+    every = (*methods_of(protocol, "invariant"), *methods_of(protocol, "step_invariant"))
+    return [name for name in every if name not in names]
 
 
 def _is_protocol(given: object) -> bool:

@@ -46,6 +46,9 @@ SMALL_RAFT = Model(
 SLOW = ("multi", "fast", "replication", "history", "live")
 """Proofs whose instances take more than a few seconds."""
 
+UNBOUNDED = ("raft.deployed", "raft.membership_single")
+"""Proofs whose instances are only searched: they give no bounds for a propositional encoding."""
+
 
 def cells_of(proof: Proof, model: Model) -> ObligationMatrix:
     return check_obligations(FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL))
@@ -118,6 +121,7 @@ def said(conditions: VerificationConditions) -> dict[str, object]:
         )
         for found in shipped_proofs()
         for model in found.proof.instances
+        if found.module not in UNBOUNDED
     ],
 )
 def test_inductive_on_its_instances(proof: Proof, model: Model) -> None:

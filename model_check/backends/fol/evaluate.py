@@ -36,6 +36,7 @@ from . import terms as t
 from .cardinality import encode_cardinality_comparison
 from .definitions import NamedFormulas
 from .extrema import Extrema
+from .majorities import match_majority_test
 from .signature import Signature, UnsupportedEncoding
 from .terms import Term
 from .values import (
@@ -71,7 +72,8 @@ Fields = Mapping[str, Value]
 R = TypeVar("R")
 
 COUNTABLE = (
-    "it is compared with 0 to 3, or with a share of its sort as in `2 * len(voters) > len(Node)`"
+    "it is compared with 0 to 3, or with a share of its sort as in `2 * len(voters) > len(Node)`, "
+    "or tests for a majority of a set as in `2 * len(members & voters) > len(members)`"
 )
 
 
@@ -299,6 +301,10 @@ class SymbolicEvaluator:
         counted = encode_cardinality_comparison(e, lambda of: self.element_families(of, env))
         if counted is not None:
             return counted
+        if (test := match_majority_test(e)) is not None:
+            sets = self.evaluate_set(test.electorate, env), self.evaluate_set(test.voters, env)
+            reached = test.majorities.some_within(self.signature, *sets)
+            return t.negate(reached) if test.is_negated else reached
         left, right = self.evaluate(e.left, env), self.evaluate(e.right, env)
         if isinstance(e, n.Eq):
             if isinstance(e.left.sort, MapSort):

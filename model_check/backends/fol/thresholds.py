@@ -29,7 +29,7 @@ from ...ir.show import show_expr
 from ...ir.sorts import BOOL, INT, ElementSort, SetSort, SubsetSort
 from .cardinality import counted_elements
 
-__all__ = ["Threshold", "ThresholdQuorums"]
+__all__ = ["Threshold", "ThresholdQuorums", "is_majority_test"]
 
 Body = TypeVar("Body", n.Action, n.Property)
 
@@ -235,3 +235,14 @@ def _as_threshold(condition: n.Expr, of: ElementSort) -> Threshold | None:
     name = "majority" if is_valid(reached == is_majority) else show_expr(condition).replace(" ", "")
     sort = SubsetSort(f"{of.name}/{name}", of, is_valid(z3.Implies(reached, is_majority)))
     return Threshold(condition, sort)
+
+
+def is_majority_test(e: n.Expr, count: n.Expr, total: n.Expr) -> bool:
+    """Return whether a condition on two sizes says that ``count`` is more than half of ``total``.
+    Unlike a sort, the set of size ``total`` may be empty."""
+    condition = _replace_operands({count: COUNT, total: TOTAL}, e)
+    if not _is_linear(condition.of if isinstance(condition, n.Not) else condition):
+        return False
+    threshold = _as_threshold(condition, ElementSort(""))
+    is_majority = threshold is not None and threshold.sort.name == "/majority"
+    return is_majority and not _evaluate_linear(condition, 0, 0)

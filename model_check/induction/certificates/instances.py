@@ -272,7 +272,8 @@ class _Z3TermReader:
             case z3.Z3_OP_DT_CONSTRUCTOR:
                 return self.owner.translate(t.enum_member(name, e.sort().name()))
             case z3.Z3_OP_ANUM:
-                return make("number", e.as_long())
+                # Not as_long(): a value bound by an instantiation is a plain ExprRef.
+                return make("number", int(z3.Z3_get_numeral_string(e.ctx_ref(), e.as_ast())))
             case z3.Z3_OP_TRUE | z3.Z3_OP_FALSE:
                 return TRUE if kind == z3.Z3_OP_TRUE else -TRUE
             case z3.Z3_OP_NOT:

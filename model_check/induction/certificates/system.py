@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...backends.fol import terms as t
+from ...backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ...backends.fol.signature import EncodingOptions, display_name
 from ...backends.fol.terms import Function
 from ..conditions import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
@@ -190,6 +191,7 @@ def _describe_axioms(f: Function) -> str:
             "<=": f"{sort} is totally ordered",
             "first": f"{sort} has a least element",
             "member": f"any two elements of {sort} intersect",
+            "electorate": MAJORITY_AXIOM,
         }[suffix]
     if f.name.startswith(("max.", "min.")):
         return "a set that is not empty has a greatest and a least element, since it is finite"

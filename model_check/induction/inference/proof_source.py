@@ -128,7 +128,8 @@ class ProofSource:
         yield from ("PROOFS = [", "    Proof(", f"        name={_format_value(proof.name)},")
         yield from (f"        protocol={self.class_name},", f"        of={proof.of.__name__},")
         defaults = Proof(name="", protocol=proof.protocol, of=proof.of)
-        for name in ("network", "restarts", "goals", "order", "candidates"):
+        options = ("network", "restarts", "goals", "order", "candidates")
+        for name in (*options, "last", "quorums_intersect"):
             if (value := getattr(proof, name)) != getattr(defaults, name):
                 yield from _format_entry(f"{name}=", value, 8)
         if proof.lemmas:

@@ -8,8 +8,7 @@ one mutant, and mutants that mypy would reject are skipped (:mod:`.type_narrowin
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import fields, is_dataclass, replace
-from typing import Any
+from dataclasses import replace
 
 from ....spec.lang.errors import Span
 from ....spec.lang.model import sorts_of
@@ -17,6 +16,7 @@ from ....spec.lang.values import QuorumOf, SubsetOf
 from ...ir import nodes as n
 from ...ir.sorts import SubsetSort
 from ...ir.wellformed import Stage, check_wellformed
+from ...passes.substitute_sort import substitute_sort
 from ..conditions import VerificationConditions
 from .initial_values import mutate_initial_state
 from .mutant import Mutant, MutationKind
@@ -166,10 +166,10 @@ def _assumption_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
             loose = replace(sort, intersecting=False)
             made = VerificationConditions(
                 conditions.proof,
-                _substitute_sort(conditions.spec, sort, loose),
-                _substitute_sort(conditions.invariants, sort, loose),
-                _substitute_sort(conditions.steps, sort, loose),
-                _substitute_sort(conditions.assumptions, sort, loose),
+                substitute_sort(conditions.spec, sort, loose),
+                substitute_sort(conditions.invariants, sort, loose),
+                substitute_sort(conditions.steps, sort, loose),
+                substitute_sort(conditions.assumptions, sort, loose),
                 conditions.goals,
             )
             name = f"{sort.name}_intersect"
@@ -197,17 +197,3 @@ def _class_span(cls: type) -> Span:
     except (OSError, TypeError):
         return n.NOWHERE
     return Span(file, start, 0, start, len(lines[0].rstrip()))
-
-
-def _substitute_sort(x: Any, old: SubsetSort, new: SubsetSort) -> Any:
-    """Replace one sort by another throughout a piece of IR."""
-    if x == old:
-        return new
-    if isinstance(x, tuple):
-        return tuple(_substitute_sort(y, old, new) for y in x)
-    if is_dataclass(x) and not isinstance(x, type | Span):
-        before = {f.name: getattr(x, f.name) for f in fields(x)}
-        after = {name: _substitute_sort(y, old, new) for name, y in before.items()}
-        changed = {name: y for name, y in after.items() if y is not before[name]}
-        return replace(x, **changed) if changed else x
-    return x

@@ -119,7 +119,7 @@ def search_instances(proof: Proof, *, slow: bool = False) -> list[Model]:
     found = {universe_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
-    return [m for m in every if all(evaluate_assumptions(m.protocol, m.universe()).values())]
+    return [m for m in every if all(proof.evaluate_assumptions(m).values())]
 
 
 def shrink_instance(model: Model, most: int = 2) -> Model | None:

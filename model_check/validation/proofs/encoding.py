@@ -14,6 +14,7 @@ from ...backends.codec import Codec, State, Value
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
 from ...backends.fol.evaluate import SymbolicEnvironment
+from ...backends.fol.majorities import Majorities
 from ...backends.fol.signature import UnsupportedEncoding
 from ...backends.fol.terms import Term
 from ...induction.queries import QueryEncoder
@@ -95,6 +96,8 @@ class StateEncoding:
             for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):
                 terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))
                 yield signature.quorum_membership(sort, *terms), s.BOOL, True
+        for majorities in self._lowering.conditions.majorities:
+            yield from self._majority_symbols(majorities)
         for name, declared in codec.spec.constants:
             try:
                 constant = signature.uninterpreted_value(f"const.${name}", declared)
@@ -102,6 +105,18 @@ class StateEncoding:
                 continue
             yield constant, declared, codec.constant_value(name, declared)
         yield from self._sealed_records()
+
+    def _majority_symbols(self, majorities: Majorities) -> Iterator[tuple[v.Value, s.Sort, Value]]:
+        """Yield the electorate and the members of every majority of every set."""
+        every = list(majorities.enumerate(self._codec.sort_size(majorities.of)))
+        self.structure.universe[self._signature.sort_name(majorities.sort)] = range(len(every))
+        relations = majorities.is_in_electorate, majorities.is_member
+        for number, sets in enumerate(every):
+            majority = v.as_term(self.to_symbolic(majorities.sort, number))
+            for relation, elements in zip(relations, sets, strict=True):
+                for x in elements:
+                    element = v.as_term(self.to_symbolic(majorities.of, x))
+                    yield relation(self._signature, element, majority), s.BOOL, True
 
     def _sealed_records(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
         seal = self._lowering.seal

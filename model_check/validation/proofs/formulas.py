@@ -14,7 +14,6 @@ from functools import cache
 from itertools import filterfalse, islice
 
 from ....spec.lang.errors import Span, SpecError
-from ....spec.lang.model import evaluate_assumptions
 from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import ActionCase
@@ -94,7 +93,7 @@ class FormulaValidator:
         """Check that assumptions have Python's values and, if all are true, that the axioms
         hold."""
         reference, value = self.reference, self.structure.evaluate
-        laws = evaluate_assumptions(reference.model.protocol, reference.codec.universe)
+        laws = self.conditions.proof.evaluate_assumptions(reference.model)
         for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
             with self._handle_evaluation_errors(p.span):
                 self._require_agreement(p, laws[p.name], value(formula, {}), "")

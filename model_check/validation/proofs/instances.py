@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import NamedTuple, cast
 
 from ....spec.lang.errors import SpecError
-from ....spec.lang.model import Model, constants_of, evaluate_assumptions, sorts_of
+from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.protocol import fields_of, methods_of
 from ....spec.lang.values import SubsetOf
 from ...backends.codec import Codec, State
@@ -120,7 +120,7 @@ def _larger_instance(
     for quorums in (base.quorums, {}):
         model = replace(base, sizes=sizes, quorums=quorums)
         try:
-            lawful = all(evaluate_assumptions(model.protocol, model.universe()).values())
+            lawful = all(proof.evaluate_assumptions(model).values())
         except SpecError:
             continue
         models.append(model)
@@ -146,7 +146,7 @@ class _InstanceValidator:
         self.arbitrary = RandomStateGenerator(self.codec, chance)
         self.validators: dict[EncodingOptions, FormulaValidator] = {}
         self.states: set[State] = set()
-        self._lawful = all(evaluate_assumptions(self.model.protocol, self.codec.universe).values())
+        self._lawful = all(conditions.proof.evaluate_assumptions(self.model).values())
         self._original = self._reference_without_ghosts()
 
     @property
