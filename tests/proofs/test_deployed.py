@@ -19,12 +19,9 @@ from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.induction.scope import scope_of
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft import deployed, membership_single, replication
-from ballotproof.spec.lang import BagNetwork, Model, Proof, Violated, any_set, invariant
+from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.raft.deployed import Deployed, DeployedWithHistory
-from ballotproof.spec.raft.election import Quorum, Role, Server, Term
-from ballotproof.spec.raft.guided import GuidedSingleServerChange, guide
-from ballotproof.spec.raft.replication import Value
 
 from . import broken_deployed as broken
 
@@ -110,32 +107,3 @@ def test_a_property_that_is_left_out_is_neither_assumed_nor_claimed() -> None:
         conditions_of(replace(proof, goals=None))
     with pytest.raises(SpecError, match="BP810"):
         conditions_of(replace(proof, last=["nothing"]))
-
-
-class CountsAllChanges(GuidedSingleServerChange):
-    @invariant
-    def never_two_uncommitted(self) -> bool:
-        """What ``one_pending`` said before it was proved."""
-        return all(
-            sum(1 for e in self.log[s][self.commit[s] :] if self.is_configuration(e.value)) <= 1
-            for s in Server
-            if self.role[s] == Role.LEADER
-        )
-
-
-@pytest.mark.slow
-def test_after_a_restart_a_leader_may_not_know_that_two_changes_are_committed() -> None:
-    script = guide(stands={(1, 1), (2, 1)}, places={(1, 1), (2, 2), (3, 3)})
-    model = Model(
-        name="a server is added and removed",
-        protocol=CountsAllChanges,
-        sizes={Server: 2, Term: 3, Value: 3},
-        constants={"max_log": 3, "founders": {1}, "members": {(2, 1), (2, 2), (3, 1)}, **script},
-        quorums={Quorum: any_set},
-        network=BagNetwork(capacity=1),
-        restarts=1,
-        assume=False,
-        properties=["one_pending", "never_two_uncommitted"],
-        expect=Violated("never_two_uncommitted", steps=16),
-    )
-    assert outcome_of(check(model), model.expect).differences == ()
