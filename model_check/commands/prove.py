@@ -312,7 +312,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
         kind = "a set that only grows"
     if any(f.network is not None for f in p.conditions.spec.fields):
         is_reliable = p.conditions.rankings and network is None
-        yield f"  network: {kind}{'; for liveness, it loses nothing' if is_reliable else ''}"
+        again = "; for liveness, every message can be received again and again" * bool(is_reliable)
+        yield f"  network: {kind}{again}"
     if p.conditions.proof.restarts:
         yield "  nodes restart any number of times"
     if p.scope is not None:

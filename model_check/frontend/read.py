@@ -30,6 +30,7 @@ from .properties import translate_property, translate_refinement
 from .python_sorts import erase_sorts
 from .sharing import check_sharing
 from .special_methods import check_protocol_class
+from .tie_restrictions import refuse_ties_that_decide_enabledness
 
 __all__ = ["read", "read_helper"]
 
@@ -48,12 +49,15 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
         shown = getattr(protocol, "__name__", repr(protocol))
         raise Diagnostic.NOT_A_PROTOCOL.error(model.at("protocol"), name=shown)
     try:
-        return _translate_cached(protocol, model)
+        spec = _translate_cached(protocol, model)
     except RecursionError:
         if sys.getrecursionlimit() < RECURSION_LIMIT:
             sys.setrecursionlimit(RECURSION_LIMIT)  # not restored: the passes recurse as deeply
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
+    fairness = model.fairness if isinstance(model.fairness, tuple) else ()  # else it is an error
+    refuse_ties_that_decide_enabledness(protocol, spec, fairness, deadlock=model.deadlock)
+    return spec
 
 
 def read_helper(

@@ -135,7 +135,7 @@ def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bo
     ]
     names = ", ".join(x.goal.name for x in conditions.rankings)
     said = f"liveness ({names}) under {' and '.join(assumed) or 'no fairness'}"
-    provided = [*proof.timing, *["no message is lost"] * keeps_messages]
+    provided = [*proof.timing, *["every message stays deliverable"] * keeps_messages]
     return f"{said}, if {' and '.join(provided)}" if provided else said
 
 

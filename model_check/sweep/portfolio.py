@@ -18,7 +18,7 @@ from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, wo
 from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network
 from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
-from .grid import Axis, build_grid, build_liveness_grid
+from .grid import Axis, Grid, build_grid, build_liveness_grid, safety_property_names
 from .large_instances import large_instances
 from .sampling import BoundedSearch, RandomSearch
 from .strategy import FIRST_TURN_S, Announce, Attempt, Strategy
@@ -60,6 +60,12 @@ class Portfolio:
         own = [found for found in models if found.model.protocol is first.model.protocol]
         self.grid = grid = build_grid([found.model for found in own], given, networks)
         own = [found for found in own if not is_instructive_failure(found.model, first.model)]
+        self._notes = [
+            f"The ranges vary {first.identity}. {other.identity} has other constants or "
+            "properties; name it to sweep those."
+            for other in own
+            if _fixed_parts(other.model, grid) != _fixed_parts(first.model, grid)
+        ][:1]
         self.failure: Attempt | None = None
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
@@ -131,7 +137,7 @@ class Portfolio:
         return [x for strategy in self._strategies for x in strategy.attempts.values()]
 
     def notes(self) -> list[str]:
-        return [note for strategy in self._strategies for note in strategy.notes]
+        return [*self._notes, *(note for x in self._strategies for note in x.notes)]
 
     def verified_models(self) -> list[Model]:
         """Return the instances of the protocol that were searched to the end, and hold."""
@@ -161,6 +167,13 @@ class Portfolio:
         if not self.verified_models():
             codes = codes or [ExitCode.INCONCLUSIVE]
         return worst_exit_code(codes)
+
+
+def _fixed_parts(model: Model, grid: Grid) -> tuple[object, ...]:
+    """Return what the safety of a model depends on, and no axis of the grid varies."""
+    varied = {axis.name for axis in grid.axes if axis.kind == "const"}
+    constants = {name: x for name, x in model.constants.items() if name not in varied}
+    return constants, set(safety_property_names(model)), model.deadlock
 
 
 def _lies_within(model: Model, given: Sequence[Axis], networks: Sequence[str]) -> bool:

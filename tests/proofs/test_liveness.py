@@ -56,7 +56,7 @@ def small_model(proof: Proof) -> Model:
             "every size if quorums intersect, without crashes; liveness (elects) under weak "
             "fairness of timeout, each quickest_asks(s, r), each quorum_answers(m), each "
             "quickest_counts(m), quickest_leads, if only the quickest server times out and it "
-            "waits for its votes in some new term and no message is lost",
+            "waits for its votes in some new term and every message stays deliverable",
         ),
         (
             COMMIT,

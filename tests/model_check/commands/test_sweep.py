@@ -221,3 +221,32 @@ def test_tables_of_node_sets_are_varied_only_for_a_variant():
     assert varied("paxos.vertical") == []
     rows = {key for key, _ in varied("raft.membership_single")[0].constants["members"]}
     assert rows == {2, 3, 4, 5}, "the first value stays a plain command"
+
+
+SWITCHED = """
+from ballotproof.spec.lang import *
+class Node(Sort): ...
+class Few(Protocol):
+    strict = Const[bool]()
+    got: Set[Node]
+    def init(self) -> None:
+        self.got = Set()
+    @action
+    def take(self, a: Node) -> None:
+        self.got.add(a)
+    @invariant
+    def few(self) -> bool:
+        return self.strict or len(self.got) < 3
+MODELS = [
+    Model(name=name, protocol=Few, sizes={Node: 2}, constants={"strict": name == "a"})
+    for name in "ab"
+]
+"""
+
+
+def test_a_model_that_the_ranges_do_not_vary_is_named(tmp_path):
+    (file := tmp_path / "switched.py").write_text(SWITCHED, encoding="utf-8")
+    sweep = ["sweep", "--size", "Node=1..3"]
+    first = CliRunner().invoke(main, [*sweep, str(file)])
+    assert (first.exit_code, "switched.py/b has other constants" in first.output) == (0, True)
+    assert CliRunner().invoke(main, [*sweep, f"{file}/b"]).exit_code == 12
