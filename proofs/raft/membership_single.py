@@ -1171,12 +1171,6 @@ LEMMAS = {
             "winners_append_own": (),
             "decisions_stored": ("decisions_recorded", "prefixes_in_logs", "stored_in_leader_log"),
             "changes_consecutive": ("leaders_prefix", "prefixes_latest", "changes_in_logs"),
-            "changes_adjacent": (
-                "leaders_configuration",
-                "changes_in_logs",
-                "leaders_prefix",
-                "prefixes_in_logs",
-            ),
             "missed_by_leader": ("leader_log_backed",),
             "unmissed_led": (),
             "choosable_kept": ("stored_in_leader_log",),
@@ -1184,6 +1178,14 @@ LEMMAS = {
             "choosable_led": ("stored_in_leader_log", "no_votes_ahead", "electors_voted"),
         }.items()
     },
+    "client_request/changes_adjacent": (
+        "commit_in_log",
+        "leaders_log_length",
+        "leaders_log",
+        "leaders_change",
+        "leaders_configuration",
+        "changes_in_logs",
+    ),
     "client_request/defined": ("commit_in_log",),
     "client_request/committed_before_change": ("commit_in_log",),
     "advance_commit/decided_by_quorum": (),

@@ -110,7 +110,7 @@ MODELS = [
     staged(
         LengthOnly,
         (3, 3, 1),
-        Violated("leader_completeness", steps=36),
+        Violated("leader_completeness", steps=35),
         max_log=1,
         stands={(1, 1), (2, 2), (3, 1)},
         talks={(1, 3), (2, 3)},
