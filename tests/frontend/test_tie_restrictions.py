@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof import check
+from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import (
     Model,
@@ -86,4 +87,4 @@ def test_a_fair_action_has_no_tie():
     ranking = Ranking(of=Live.assigned, rank=Live.idle, helpful={Live.assign: Live.idle})
     proof = Proof(name="p", protocol=Live, of=Live, fairness=FAIRNESS, rankings=[ranking])
     with pytest.raises(SpecError, match="ties in a fair action"):
-        prove(proof, cache=False)
+        prove(proof, ProverSettings(), cache=False)
