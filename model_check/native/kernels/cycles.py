@@ -3,7 +3,9 @@
 States are numbered breadth first. Each has eight half words in ``nodes``. Its steps are in
 ``edges`` from ``first_edge[v]`` on, each as a target (-1 outside the constraint) and a label. A
 *concern* is one instance of a fairness assumption. ``concerns`` has a bit set of WIDE words for
-each label, after ROWS other rows. Label 0 has no concern.
+each label, after ROWS other rows. Label 0 has no concern. A concern is enabled in a state if one of
+its steps has it. In a product with an automaton (IS_PRODUCT), a step can meet a concern that is not
+enabled, so only a node's first edge says which are; and an edge may lead from a node to itself.
 
 TRUTH is 1 for the premise of the property being checked, plus 2 for its conclusion. The theory is
 in :mod:`...explore.components`, and the tests compare this module with that one.
@@ -21,6 +23,7 @@ if TYPE_CHECKING:
         CURSOR,
         DEPTH,
         EDGES,
+        IS_PRODUCT,
         LABEL,
         LABELS,
         LOW,
@@ -28,7 +31,6 @@ if TYPE_CHECKING:
         PARENT,
         RANK,
         ROWS,
-        SELF_LOOPS,
         STATES,
         STEPS,
         TRUTH,
@@ -222,12 +224,14 @@ def is_fair_component(
     edges: Memory,
     stack: Memory,
     concerns: Memory,
-    wide: int,
+    meta: Memory,
     low: int,
     top: int,
 ) -> int:
     """Close the strongly connected component on top of the stack, and test whether a fair cycle
     goes through all of it."""
+    wide = ld(meta, WIDE)
+    is_product = ld(meta, IS_PRODUCT)
     unfair = 1
     i = low
     while i < top:
@@ -247,7 +251,8 @@ def is_fair_component(
             e = ld(first_edge, v)
             while e < ld(first_edge, v + 1):
                 bits = ld(concerns, (ROWS + ld32(edges, 2 * e + 1)) * wide + k)
-                enabled = enabled | bits
+                if is_product == 0 or e == ld(first_edge, v):
+                    enabled = enabled | bits
                 if ld32(edges, 2 * e) >= 0 and ld32(nodes, 8 * ld32(edges, 2 * e) + RANK) > low:
                     done = done | bits
                 e = e + 1
@@ -262,7 +267,8 @@ def is_fair_component(
         v = ld32(stack, low)
         excluded = unfair
         e = ld(first_edge, v)
-        while e < ld(first_edge, v + 1) and not excluded:
+        end = e + 1 if is_product else ld(first_edge, v + 1)
+        while e < end and not excluded:
             row = (ROWS + ld32(edges, 2 * e + 1)) * wide
             k = 0
             while k < wide:
@@ -309,11 +315,9 @@ def tarjan_search(
         w = v
         low = ld32(nodes, 8 * v + LOW)
         if low == ld32(nodes, 8 * v + RANK):
-            if low == top and ld(meta, SELF_LOOPS) == 0:
+            if low == top and ld(meta, IS_PRODUCT) == 0:
                 sto32(nodes, 8 * v + RANK, -1)
-            elif is_fair_component(
-                nodes, first_edge, edges, stack, concerns, ld(meta, WIDE), low - 1, top
-            ):
+            elif is_fair_component(nodes, first_edge, edges, stack, concerns, meta, low - 1, top):
                 sto(meta, AT, low - 1)
                 return top
             top = low - 1

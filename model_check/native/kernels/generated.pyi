@@ -169,7 +169,7 @@ EDGES: int
 LABELS: int
 LOW: int
 PARENT: int
-SELF_LOOPS: int
+IS_PRODUCT: int
 STATES: int
 TRUTH: int
 WIDE: int

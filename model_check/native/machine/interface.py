@@ -236,4 +236,4 @@ class GraphCounter(IntEnum):
     EDGES = 4
     WIDE = 6
     AT = 7  # the state that could not be evaluated, or where a fair component begins on the stack
-    SELF_LOOPS = 8  # whether an edge may lead from a node to itself
+    IS_PRODUCT = 8  # whether the graph is a product with an automaton: see kernels.cycles

@@ -155,7 +155,7 @@ class ProductSearch(ABC):
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
         finder.concerns[0], finder.concerns[1] = self._strong, automaton.strong
-        finder.meta[GraphCounter.WIDE], finder.meta[GraphCounter.SELF_LOOPS] = 2, 1
+        finder.meta[GraphCounter.WIDE], finder.meta[GraphCounter.IS_PRODUCT] = 2, 1
         product = {
             at.SHIFT: shift,
             at.MOVES: self.kernel.program.store_words(automaton.moves),
