@@ -22,7 +22,7 @@ from ...tla.names import (
     Scope,
     Substitution,
 )
-from .code import SymbolicFunction, Thing, TypedCode, mentions_name
+from .code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
 from .library import library_definition
 from .restrictions import Restrictions, format_location
@@ -231,6 +231,7 @@ class BaseTranslator(ValueBuilder, ABC):
             self.work += 1
             if self.work > MOST_PARTS:
                 raise cannot_import("an expression that is very long when it is written out")
+            risks = self.risks
             try:
                 made = self.translate_node(e, scope)
             except UnreachableCode as unreachable:
@@ -247,6 +248,9 @@ class BaseTranslator(ValueBuilder, ABC):
                 raise
             if isinstance(made, SymbolicFunction):
                 return made
+            if (made is TRUE or made is FALSE) and self.risks > risks and e.at is not s.NOWHERE:
+                self.risks = risks  # the types have decided it, and an operand was dropped
+                self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
             if len(made.text) > LONGEST:
                 raise cannot_import("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):

@@ -203,13 +203,11 @@ class ExpressionTranslator(BaseTranslator):
         if first_body is not body or first_inside is not inside:
             self.narrowing.assume(f"all sets called {e.name} are equal")
         match body:  # an interval that counts its elements is empty only at size 0
-            case (
-                s.SetLiteral()
-                | s.Apply("SUBSET")
-                | s.Apply("..", (s.Number(), s.Number()))
-                | s.Apply("..", (s.Number(0 | 1), s.Apply(_, ())))
-                | s.Apply("..", (s.Number(0), s.Apply("-", (s.Apply(_, ()), s.Number(1)))))
-            ):
+            case s.SetLiteral() | s.Apply("SUBSET") | s.Apply("..", (s.Number(), s.Number())):
+                pass
+            case s.Apply(
+                "..", (s.Number(0), s.Apply("-", (size, s.Number(1)))) | (s.Number(0 | 1), size)
+            ) if self.narrowing.aliased_constant(size, inside):
                 pass
             case _:
                 self.narrowing.assume(f"{e.name} is not empty")
@@ -257,6 +255,8 @@ class ExpressionTranslator(BaseTranslator):
         if isinstance(value, int):
             return self.declare_constant(e.name, BOOL if isinstance(value, bool) else INT, value)
         if sort := self.types.sort_of(value):
+            if self.narrowing.aliased_constant(e, scope) is None:
+                self.record_fixed_value(e, scope, value)
             return self.declare_constant(e.name, make_type("sort", sort), value)
         made = self.literal(value)
         kind = ""

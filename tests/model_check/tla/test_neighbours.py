@@ -150,6 +150,21 @@ Inv == \E w \in Worker : w \in idle""", "N = 3", "Worker is not empty"),
 Init == r = [n |-> 0, ok |-> TRUE]
 Next == r.n < N /\ r' = [r EXCEPT !.n = @ + 1]
 Inv == r.n >= 0 /\ \A i \in 7..r.n : r.okay""", "N = 3", "the ill-typed part of It.tla:6 is never"),
+    (r"""CONSTANTS N, S, Nil  VARIABLE x
+Boss == IF N > 4 THEN Nil ELSE CHOOSE s \in S : TRUE
+Init == x = Boss
+Next == UNCHANGED x
+Inv == x = Boss /\ x \in S""", "N = 2 S = {a, b, c} Nil = Nil", "N is 2"),
+    (r"""CONSTANT N  VARIABLE x
+Faulty == (N - 1) \div 3
+Process == 1..Faulty
+Init == x = {}
+Next == \E p \in Process : x' = {p}
+Inv == \E p \in Process : x \subseteq {p}""", "N = 7", "Process is not empty"),
+    (r"""CONSTANT N  VARIABLES x, y
+Init == x = <<1>> /\ y = 1
+Next == x' = (IF N > 4 THEN <<>> ELSE <<2>>) /\ y' = y
+Inv == y = 1 /\ x[1] \in Int""", "N = 2", "each use of the operands at It.tla:6 has a value"),
 ])  # fmt: skip
 def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
     buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
