@@ -716,6 +716,23 @@ class MembershipProof(RaftHistoryProof, SingleServerChangeWithHistory):
         )
 
     @invariant
+    def up_to_date_has(self) -> bool:
+        """A candidate that passes a server's comparison of logs has the server's entries, unless a
+        leader up to its term misses them.
+
+        Holds because it follows in any state (`requests_truthful`, `logs_end_latest`,
+        `later_logs_have`, `longer_logs_have`).
+        """
+        return all(
+            self.holds(self.candidate_log[m.source, m.term], i + 1, self.log[m.dest][i].term)
+            or Missed(self.log[m.dest][i].term, i, m.term) in self.missed
+            for m in self.network.of(RequestVote)
+            if self.up_to_date(m, self.log[m.dest])
+            for i in range(len(self.log[m.dest]))
+            if self.choosable(self.log[m.dest][i].term, i + 1)
+        )
+
+    @invariant
     def choosable_kept(self) -> bool:
         """Who has stored an entry has it still, unless a leader up to its term misses it.
 
@@ -1118,10 +1135,7 @@ LEMMAS = {
         "choosable_kept",
         "missed_stays",
         "votes_remembered",
-        "requests_truthful",
-        "logs_end_latest",
-        "later_logs_have",
-        "longer_logs_have",
+        "up_to_date_has",
     ),
     **{
         f"become_leader/{name}": (*ELECTED, *more)
