@@ -75,6 +75,9 @@ WITHOUT_FORM = {
 }
 """Specifications with a part that the encoding refuses, and what it says."""
 
+TOO_LARGE = ("raft.deployed", "raft.membership_single")
+"""Proofs with too many variables to try all values. ``prove`` validates their formulas itself."""
+
 
 def models() -> list[FoundModel]:
     """One quick model of each protocol, proofs included: they have ghosts."""
@@ -83,7 +86,7 @@ def models() -> list[FoundModel]:
         if f.model.network is None and not f.model.slow:
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
-        for m in p.proof.instances:
+        for m in () if p.module in TOO_LARGE else p.proof.instances:
             free = replace(m, lengths=None, integers=None)
             chosen.setdefault(m.protocol, FoundModel(f"proofs.{p.module}", free))
     return list(chosen.values())
