@@ -72,7 +72,7 @@ def test_loops_within_loops_are_refused(monkeypatch: pytest.MonkeyPatch) -> None
         return endless(lowering, *given)
 
     compare(100, states=10)
-    monkeypatch.setattr(lowering.Lowering, "action", endless)
+    monkeypatch.setattr(lowering.Lowering, "generate_action", endless)
     with pytest.raises(Unsupported):
         compare(100, states=10)
 
