@@ -402,7 +402,7 @@ def test_no_shipped_model_is_left_out() -> None:
     """Claims of the long run are none that formulas are asked about."""
     kinds = Counter(kind_of(f.model) for f in EVERY)
     assert kinds["not explored"] == 0
-    assert kinds["of the long run"] == 13
+    assert kinds["of the long run"] == 14
     assert kinds["bug"] > 60
     assert kinds["safe"] > 80
     assert {*LARGE, *WHOLE} <= {f.identity for f in EVERY}

@@ -50,3 +50,9 @@ class LeaseFromTheEcho(GuidedLeases):
 )
 def test_a_mistake_is_found(model, mistake, claim):
     assert f"{claim} violated" in str(check(replace(model, protocol=mistake, expect=None)))
+
+
+def test_a_negative_skew_does_not_excuse_a_long_lease():
+    lease = LEASES.constants["min_timeout"] + 2
+    model = replace(LEASES, constants={**LEASES.constants, "lease": lease, "skew": -1}, expect=None)
+    assert check(model).verdict.assumption == "clocks_suffice"
