@@ -55,7 +55,7 @@ def _process_class(
 
     methods: dict[str, object] = {"__repr__": _dataclass_repr}
     if init:
-        methods["__init__"] = _LazyMethod(cls, "__init__", _generate_init)
+        methods["__init__"] = _LazyMethod(cls, "__init__", partial(_generate_init, frozen=frozen))
     if eq:
         methods["__eq__"] = _LazyMethod(cls, "__eq__", _generate_eq)
         methods["__hash__"] = _LazyMethod(cls, "__hash__", _generate_hash) if frozen else None
@@ -108,7 +108,8 @@ class _DefaultFactoryMarker:
         return "<factory>"
 
 
-def _generate_init(cls: Any) -> FunctionType:
+def _generate_init(cls: Any, *, frozen: bool) -> FunctionType:
+    """Python 3.14 asks for this while it decorates a subclass, when ``cls`` appears unfrozen."""
     every = fields(cls)
     home = getattr(sys.modules.get(cls.__module__), "__dict__", {})  # for `get_type_hints`
     known: dict[str, Any] = {**home, "_new": _DefaultFactoryMarker()}
@@ -124,7 +125,7 @@ def _generate_init(cls: Any) -> FunctionType:
             value = value if f.init else f"_default{i}"
         elif not f.init:
             continue
-        if not cls.__dataclass_params__.frozen:
+        if not frozen:
             lines.append(f"self._{i} = {value}")
         elif isinstance(slot := getattr(cls, f.name, None), MemberDescriptorType):
             known[f"_set{i}"] = slot.__set__
