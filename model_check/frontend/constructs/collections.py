@@ -287,7 +287,7 @@ def translate_iteration(
         case DictSort(is_map=False):
             return _iterate_over_entries(m, e, "keys", node, scope)
         case UnorderedListSort(of=element, row=row) if row != element:
-            return Iteration(e, row, lambda x: (tuple_items(x) or ())[-1])
+            return Iteration(e, row, lambda x: (tuple_items(x) or (x,))[-1])
         case UnorderedListSort(row=row):
             return Iteration(e, row)
         case _:

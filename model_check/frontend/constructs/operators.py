@@ -389,7 +389,7 @@ def _repeat_sequence(
 ) -> n.Expr:
     """Translate ``[x] * count``."""
     at = m.span(node)
-    if len(items.items) > 1 or has_unknown_element_sort(items.sort):
+    if len(items.items) != 1 or has_unknown_element_sort(items.sort):
         raise m.unsupported_error(node, "this repetition", "write `[x for _ in range(n)]`")
     m.refuse_repeated_object(items.items[0], node.left, "`[... for _ in range(n)]`")
     times = over(

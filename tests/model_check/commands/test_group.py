@@ -666,7 +666,7 @@ def test_the_package_is_the_command() -> None:
 
 
 def test_plain_python_runs_nothing_outside_the_language(tmp_path: Path) -> None:
-    text = "self.count += len([1])"
+    text = "self.count += len(bin(1))"
     for engine in ("interpret", "python"):
         result = run("check", spec(tmp_path, text), "--engine", engine)
         assert result.exit_code == 65
