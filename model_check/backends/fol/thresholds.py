@@ -81,12 +81,14 @@ class ThresholdQuorums:
         sets = {x: counted_elements(x) for x in _sizes_in(e)}
         totals = [x for x, of in sets.items() if _is_whole_sort(of)]
         counts = [x for x in sets if x not in totals]
-        if not totals or len(counts) != 1 or (counted := sets[counts[0]]) is None:
+        is_one_count = len(set(map(_with_numbered_variables, counts))) == 1
+        if not totals or not is_one_count or (counted := sets[counts[0]]) is None:
             return e
         sorts = {x.sort for x in sets.values() if x is not None}
         if len(sorts) != 1 or not isinstance(counted.sort, SetSort):
             return e
-        condition = _replace_operands({counts[0]: COUNT, **dict.fromkeys(totals, TOTAL)}, e)
+        operands = dict.fromkeys(counts, COUNT) | dict.fromkeys(totals, TOTAL)
+        condition = _replace_operands(operands, e)
         if not isinstance(of := counted.sort.of, ElementSort) or not _is_linear(condition):
             return e
         for is_negated in (False, True):
@@ -116,6 +118,11 @@ def _is_size(e: n.Expr) -> bool:
     return (isinstance(e, n.Size) and isinstance(e.of.sort, SetSort)) or (
         isinstance(e, n.Fold) and e.op is n.Op.SUM
     )
+
+
+def _with_numbered_variables(e: n.Expr) -> n.Expr:
+    """Rename the bound variables, so that a count that is written twice is equal to itself."""
+    return walk.rename_variables(e, {x: f"bound {i}" for i, x in enumerate(walk.bound_names(e))})
 
 
 def _sizes_in(e: n.Expr) -> Iterator[n.Expr]:
