@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof import check
+from ballotproof.model_check.answers.verdict import verdict_word
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
@@ -64,4 +65,7 @@ def test_every_tie_of_a_maximum_over_a_set_is_a_step() -> None:
 @pytest.mark.slow
 def test_sequence_paxos_is_violated_without_its_fix_and_holds_with_it() -> None:
     with loaded(SEQUENCE_PAXOS) as (broken, fixed):
-        assert [check(model).verdict.word for model in (broken, fixed)] == ["violated", "holds"]
+        assert [verdict_word(check(model).verdict) for model in (broken, fixed)] == [
+            "violated",
+            "holds",
+        ]
