@@ -34,8 +34,8 @@ FIGURE_3 = {
 }
 
 RULES = [
-    (broken.LengthOnly, "handle_request_vote/choosable_voted"),
-    (broken.TermOnly, "handle_request_vote/choosable_voted"),
+    (broken.LengthOnly, "request_vote/up_to_date_has"),
+    (broken.TermOnly, "request_vote/up_to_date_has"),
     (broken.WithoutCommit, "client_request/changes_in_logs"),
     (broken.PipelinedChanges, "client_request/changes_in_logs"),
     (broken.TwoAtOnce, "client_request/changes_adjacent"),

@@ -62,8 +62,8 @@ def small_model(proof: Proof) -> Model:
             COMMIT,
             "every size if quorums intersect, without crashes; liveness (commits) under weak "
             "fairness of each leader_sends(s, r), each quorum_appends(m), each leader_hears(m), "
-            "leader_commits, if the leader has the highest term and nobody times out and no "
-            "message is lost",
+            "leader_commits, if the leader has the highest term and nobody times out and every "
+            "message stays deliverable",
         ),
     ],
     ids=["paxos", "election", "commit"],
