@@ -10,6 +10,7 @@ import itertools
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, reduce
+from itertools import combinations
 from typing import Any
 
 from ballotproof.model_check.backends.codec import Codec
@@ -218,6 +219,8 @@ def structure_of(
         if isinstance(sort, SubsetSort):
             members = codec.subset_members(sort)
             made.functions[f"{name}.member"] = lambda x, q, members=members: x in members[q]
+        else:
+            _define_majorities(made, name, size)
     filler = _Filler(made, codec)
     for f, value in zip(spec.fields, state, strict=True):
         filler.define(f"${f.name}", f.sort, (), lambda value=value: value)
@@ -225,6 +228,19 @@ def structure_of(
         filler.define(f"const.${name}", declared, (), lambda name=name: constants[name])
     made.functions.update({name: cache(f) for name, f in made.functions.items()})
     return made
+
+
+def _define_majorities(made: Structure, sort: str, size: int) -> None:
+    """Interpret the sort of majorities of sets, as pairs of a set and more than half of it."""
+    name = f"{sort}/majority-of-set"
+    made.universe[name] = [
+        (electorate, members)
+        for count in range(1, size + 1)
+        for electorate in combinations(range(size), count)
+        for members in combinations(electorate, count // 2 + 1)
+    ]
+    made.functions[f"{name}.electorate"] = lambda x, q: x in q[0]
+    made.functions[f"{name}.member"] = lambda x, q: x in q[1]
 
 
 ABSENT = object()

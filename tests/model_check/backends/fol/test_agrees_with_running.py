@@ -350,7 +350,7 @@ def test_formulas_agree_with_the_interpreter_on_random_specifications() -> None:
             with suppress(SpecError), counting(compared, "refused specifications"):
                 random_specification(model, compared, seed)
     refused = [compared[f"refused {x}"] for x in ("specifications", "claims", "actions")]
-    assert refused == [32, 94, 369]
+    assert refused == [32, 89, 368]
     assert compared["claims"] >= 40, compared
     assert compared["actions"] >= 80, compared
     assert compared["steps"] >= 80, compared
