@@ -132,7 +132,7 @@ def translate_arithmetic(
     a, b = t.expect_integer(left), t.expect_integer(right)
     if level == ADD and b.how == ("number",):
         return add_constant(a, b.value if sign == "+" else -b.value)
-    t.risks += sign in ("%", "//") and not b.value
+    t.risks += sign in ("%", "//") and not (b.how == ("number",) and b.value)
     return TypedCode(
         f"{a.as_operand(level)} {sign} {b.as_operand(level + 1)}", INT, level, how=(sign, a, b)
     )

@@ -165,6 +165,10 @@ Inv == \E p \in Process : x \subseteq {p}""", "N = 7", "Process is not empty"),
 Init == x = <<1>> /\ y = 1
 Next == x' = (IF N > 4 THEN <<>> ELSE <<2>>) /\ y' = y
 Inv == y = 1 /\ x[1] \in Int""", "N = 2", "each use of the operands at It.tla:6 has a value"),
+    (r"""CONSTANT N  VARIABLE x
+Init == x = 0
+Next == x' = 0
+Inv == x = 0 /\ 10 \div (6 - N) \in Int""", "N = 2", "the operands at It.tla:6 has a value"),
 ])  # fmt: skip
 def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
     buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
