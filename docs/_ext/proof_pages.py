@@ -40,6 +40,14 @@ class ProofModule:
     proofs: tuple[FoundProof, ...]
 
     @property
+    def users(self) -> list[FoundProof]:
+        """The proofs in the file; for a file of shared lemmas, the proofs that inherit them."""
+        classes = tuple(protocol.cls for protocol in self.text.protocols)
+        return [*self.proofs] or [
+            f for f in shipped_proofs() if issubclass(f.proof.protocol, classes)
+        ]
+
+    @property
     def page(self) -> str:
         return f"/proofs/{self.name.replace('.', '/')}.md"
 
@@ -97,9 +105,10 @@ class ProofPage:
         text = self.module.text
         yield f"# {text.title}"
         yield f"{{.lead}}\n{self.prose(text.claim)}"
-        of = " and ".join(self.library.link(f.proof.of) for f in self.module.proofs)
+        of = " and ".join(self.library.link(f.proof.of) for f in self.module.users)
+        names = " ".join(dict.fromkeys(f.module for f in self.module.users))
         file = f"{{download}}`{text.file} </../{text.file}>`"
-        yield f"{{.facts}}\n{file} · of {of} · `ballotproof prove {self.module.name}`"
+        yield f"{{.facts}}\n{file} · of {of} · `ballotproof prove {names}`"
         yield self.prose(text.abstract)
         for protocol in text.protocols:
             yield from self.ghosts(protocol)
@@ -134,7 +143,7 @@ class ProofPage:
             return
         yield "## Conjuncts"
         helpers = {m.name: m for m in protocol.methods if m.kind is None and m.name != "init"}
-        formulas = Formulas(model for f in self.module.proofs for model in f.proof.instances)
+        formulas = Formulas(model for f in self.module.users for model in f.proof.instances)
         section = ""
         for method in claims:
             if method.section and method.section != section:
@@ -198,6 +207,8 @@ class ProofPage:
             yield table(["property", "in a sentence"], rows)
 
     def instances(self) -> Iterator[str]:
+        if not self.module.proofs:
+            return
         yield "## Instances"
         yield (
             "`ballotproof prove --bounded` uses these finite instances, where counterexamples "
@@ -241,7 +252,7 @@ def overview(library: Library, modules: list[ProofModule]) -> str:
     """The list of all proofs."""
     rows = []
     for module in modules:
-        of = ", ".join(library.link(f.proof.of) for f in module.proofs)
+        of = ", ".join(library.link(f.proof.of) for f in module.users)
         claim = ProofPage(library, modules, module).prose(module.text.claim)
         rows.append([f"[{module.text.title}]({module.page})", claim, of])
     return (

@@ -249,7 +249,9 @@ def find_proofs(target: str) -> list[FoundProof]:
         ]
     if found:
         return found
-    classes = [c for f in shipped_proofs() for c in _class_names_of(f)]
+    every = shipped_proofs()
+    modules = list(dict.fromkeys(f.module for f in every))  # the others hold shared lemmas
+    classes = [c for f in every for c in _class_names_of(f)]
     known = [*modules, *(part for m in modules for part in m.split(".")), *classes]
     raise UsageError(
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"

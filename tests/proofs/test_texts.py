@@ -11,7 +11,12 @@ import pytest
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.frontend.discover import FoundProof, shipped_modules, shipped_proofs
+from ballotproof.model_check.frontend.discover import (
+    FoundProof,
+    find_proofs,
+    shipped_modules,
+    shipped_proofs,
+)
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.fast import FastProof
@@ -24,6 +29,7 @@ from ballotproof.proofs.raft.replication import RaftProof
 from ballotproof.spec.commit.transaction_commit import ResourceManager, TransactionCommit
 from ballotproof.spec.consensus import Consensus, Value
 from ballotproof.spec.lang import BagNetwork, Holds, Model, Protocol, at_least
+from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.paxos.fast import FastQuorum
 from ballotproof.spec.paxos.flexible import Phase1Quorum, Phase2Quorum
 from ballotproof.spec.paxos.multi import Command, Replica, Slot
@@ -208,5 +214,15 @@ def vars_of(protocol: type[Protocol]) -> dict[str, object]:
     return made
 
 
-def test_every_file_of_proofs_holds_one() -> None:
-    assert {f.module for f in shipped_proofs()} == set(shipped_modules("ballotproof.proofs"))
+def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
+    package = "ballotproof.proofs"
+    used = {f"{package}.{f.module}" for f in shipped_proofs()}
+    used |= {cls.__module__ for f in shipped_proofs() for cls in f.proof.protocol.__mro__}
+    assert {f"{package}.{name}" for name in shipped_modules(package)} <= used
+
+
+def test_a_file_of_shared_lemmas_is_not_offered_as_a_proof() -> None:
+    with pytest.raises(UsageError, match=r"no proof of 'raft\.membership'") as refused:
+        find_proofs("raft.membership")
+    offered = str(refused.value).rpartition("there are proofs of ")[2].split(", ")
+    assert offered == list(dict.fromkeys(f.module for f in shipped_proofs()))

@@ -1,0 +1,578 @@
+"""Why changes of membership are safe: two logs that matter have adjacent configurations.
+
+**Claim** Leader Completeness and Election Safety follow from one lemma about configurations,
+`covering_prefixes_adjacent`. :mod:`ballotproof.proofs.raft.membership_single` and
+:mod:`ballotproof.proofs.raft.membership_joint` each prove that lemma for their kind of change.
+
+**The argument** uses the records of :mod:`ballotproof.proofs.raft.membership_tree`. It does not
+assume that all quorums intersect: only those of *adjacent* configurations do. After some inductive
+lemmas on what a vote says about the candidate's log, the rest follows in any single state:
+
+1. A decision *precedes* a prefix if the prefix's latest change may rest on it. If each of two
+   prefixes contains the decisions that precede the other, their configurations are adjacent
+   (`covering_prefixes_adjacent`). This is where the conditions of a change are needed.
+2. Let the leaders before term u be complete, and let a candidate of u lack some earlier decision.
+   Take a first one, which no other such decision precedes. By (1), its configuration is adjacent to
+   the candidate's (`lacking_is_adjacent`).
+3. If the candidate was elected, one of its voters has therefore stored that decision. The voter
+   still had it, since no earlier leader lacks it, so the candidate had it too (`choosable_led`).
+   So there is no first leader that lacks a decision: Leader Completeness (`leaders_complete`).
+4. In the same way, any candidate with a quorum is complete (`majority_is_complete`). By (1), two
+   such candidates of one term have adjacent configurations, and so a common voter: Election Safety
+   (`winners_first`).
+
+**Source** Ours.
+"""
+
+from __future__ import annotations
+
+from ...spec.lang import Set, action, invariant, record
+from ...spec.raft.election import Quorum, Role, Server, Term
+from ...spec.raft.replication import Log, RequestVote, Value
+from . import membership_tree
+from .membership_tree import APPENDED, ELECTED, Candidacy, Decision, LogTreeProof, Prefix
+
+
+@record
+class Missed:
+    """Some leader after ``term``, up to the term ``until``, lacks the entry that the leader of
+    ``term`` has at this place. Places count from 0."""
+
+    term: Term
+    place: int
+    until: Term
+
+
+class ReconfigurationProof(LogTreeProof):
+    """The argument that both kinds of membership change share."""
+
+    missed: Set[Missed]
+
+    def init(self) -> None:
+        super().init()
+        self.missed = Set()
+
+    # -------------------------------------------------------------------------------- ghosts
+    @action
+    def become_leader(self, s: Server, q: Quorum) -> None:
+        super().become_leader(s, q)
+        for t in Term:
+            for i in range(len(self.leader_log[t])):
+                for u in Term:
+                    if t < self.term[s] <= u and not self.holds(self.log[s], i + 1, t):
+                        self.missed.add(Missed(t, i, u))
+
+    @action
+    def client_request(self, s: Server, v: Value) -> None:
+        super().client_request(s, v)
+        t, n = self.term[s], len(self.log[s])
+        for u in Term:
+            if any(t < w <= u and self.leader_of[w] is not None for w in Term):
+                self.missed.add(Missed(t, n - 1, u))
+
+    # ------------------------------------------------------------------ what a voter vouches for
+    def choosable(self, t: Term, n: int) -> bool:
+        """The entry at index n of the log of the leader of t is of term t, so that it may be
+        committed by counting."""
+        return n <= len(self.leader_log[t]) and self.leader_log[t][n - 1].term == t
+
+    @invariant
+    def missed_stays(self) -> bool:
+        """What is missed up to one term is missed up to all later ones.
+
+        Holds because it is recorded for all of them.
+        """
+        return all(
+            Missed(x.term, x.place, u) in self.missed
+            for x in self.missed
+            for u in Term
+            if x.until <= u
+        )
+
+    @invariant
+    def missed_by_leader(self) -> bool:
+        """What is recorded as missed is missed by some leader.
+
+        Holds because later leaders have no entry that is appended after their election
+        (`leader_log_backed`), and append only entries of their own terms.
+        """
+        return all(
+            any(
+                x.term < u <= x.until
+                and self.leader_of[u] is not None
+                and not self.holds(self.leader_log[u], x.place + 1, x.term)
+                for u in Term
+            )
+            for x in self.missed
+        )
+
+    @invariant
+    def unmissed_led(self) -> bool:
+        """A later leader has every entry that is not recorded as missed.
+
+        Holds because the record is made at its election, or when the entry is appended; a new
+        leader has no entries of its term (`log_backed`, `winners_first`, `only_leaders_append`).
+        """
+        return all(
+            self.holds(self.leader_log[u], n, t)
+            for t in Term
+            for u in Term
+            if t < u and self.leader_of[u] is not None
+            for n in range(1, len(self.leader_log[t]) + 1)
+            if self.choosable(t, n) and Missed(t, n - 1, u) not in self.missed
+        )
+
+    @invariant
+    def missed_earlier(self) -> bool:
+        """What is missed up to a term without a leader is missed up to an earlier term.
+
+        Holds because it follows in any state (`missed_by_leader`, `unmissed_led`).
+        """
+        return all(
+            any(Missed(x.term, x.place, w) in self.missed for w in Term if w < x.until)
+            for x in self.missed
+            if self.leader_of[x.until] is None
+            if x.place >= 0 and self.choosable(x.term, x.place + 1)
+        )
+
+    @invariant
+    def later_logs_have(self) -> bool:
+        """A candidate whose log ends in a later term has every entry that is not missed.
+
+        Holds because it follows in any state: its log is that of a leader who has the entry
+        (`candidate_log_backed`, `candidate_log_terms`, `only_leaders_append`, `missed_stays`,
+        `unmissed_led`), before those of its own term (`leader_logs_sorted`).
+        """
+        return all(
+            self.holds(self.candidate_log[c, u], n, t)
+            for c in Server
+            for u in Term
+            for t in Term
+            if t < self.term_at(self.candidate_log[c, u], len(self.candidate_log[c, u]))
+            for n in range(1, len(self.leader_log[t]) + 1)
+            if self.choosable(t, n) and Missed(t, n - 1, u) not in self.missed
+        )
+
+    @invariant
+    def longer_logs_have(self) -> bool:
+        """A candidate whose log ends in the same term as a server's, and is no shorter, has all of
+        that log.
+
+        Holds because it follows in any state (`log_backed`, `candidate_log_backed`).
+        """
+        return all(
+            self.same(self.log[m.dest], self.candidate_log[m.source, m.term], i)
+            for m in self.network.of(RequestVote)
+            if self.ends_no_earlier(self.candidate_log[m.source, m.term], self.log[m.dest])
+            for i in range(len(self.log[m.dest]))
+        )
+
+    def ends_no_earlier(self, log: Log, other: Log) -> bool:
+        last = self.term_at(other, len(other))
+        return len(log) >= len(other) and self.term_at(log, len(log)) == last
+
+    @invariant
+    def logs_end_latest(self) -> bool:
+        """The last entry of a log has its highest term.
+
+        Holds because it follows in any state (`log_backed`, `leader_log_terms`).
+        """
+        return all(
+            self.log[s][i].term <= self.term_at(self.log[s], len(self.log[s]))
+            for s in Server
+            for i in range(len(self.log[s]))
+        )
+
+    @invariant
+    def up_to_date_has(self) -> bool:
+        """A candidate that passes a server's comparison of logs has the server's entries, unless a
+        leader up to its term misses them.
+
+        Holds because it follows in any state (`requests_truthful`, `logs_end_latest`,
+        `later_logs_have`, `longer_logs_have`).
+        """
+        return all(
+            self.holds(self.candidate_log[m.source, m.term], i + 1, self.log[m.dest][i].term)
+            or Missed(self.log[m.dest][i].term, i, m.term) in self.missed
+            for m in self.network.of(RequestVote)
+            if self.up_to_date(m, self.log[m.dest])
+            for i in range(len(self.log[m.dest]))
+            if self.choosable(self.log[m.dest][i].term, i + 1)
+        )
+
+    @invariant
+    def choosable_kept(self) -> bool:
+        """Who has stored an entry has it still, unless a leader up to its term misses it.
+
+        Holds because a server gives up an entry only if a leader sends another for its place
+        (`unmissed_led`, `missed_stays`).
+        """
+        return all(
+            self.holds(self.log[s], n, t)
+            for s in Server
+            for t in Term
+            for n in range(1, self.stored[s, t] + 1)
+            if self.choosable(t, n) and Missed(t, n - 1, self.term[s]) not in self.missed
+        )
+
+    @invariant
+    def choosable_voted(self) -> bool:
+        """A candidate has what one of its voters has stored in an earlier term, unless a leader up
+        to the candidate's term misses it.
+
+        Holds because the voter has it (`choosable_kept`, `missed_stays`), and has compared the logs
+        (5.4.1). Who stores something later has not voted yet (`no_votes_ahead`), and nobody stands
+        where it has a vote already (`votes_for_candidates`).
+        """
+        return all(
+            self.holds(self.candidate_log[c, u], n, t)
+            for s in Server
+            for t in Term
+            for u in Term
+            if t < u
+            for c in Server
+            if self.vote_in[s, u] == c
+            for n in range(1, self.stored[s, t] + 1)
+            if self.choosable(t, n) and Missed(t, n - 1, u) not in self.missed
+        )
+
+    @invariant
+    def choosable_led(self) -> bool:
+        """A leader has what one of its electors has stored in an earlier term, unless an *earlier*
+        leader misses it.
+
+        Holds because its term had no leader when they voted (`choosable_voted`, `missed_earlier`),
+        and they store nothing in earlier terms afterwards (`electors_voted`, `no_votes_ahead`).
+        """
+        return all(
+            self.holds(self.leader_log[u], n, t)
+            or any(Missed(t, n - 1, w) in self.missed for w in Term if w < u)
+            for u in Term
+            for s in self.electors[u]
+            for t in Term
+            if t < u
+            for n in range(1, self.stored[s, t] + 1)
+            if self.choosable(t, n)
+        )
+
+    # ---------------------------------------------------------- step 1: adjacent configurations
+    def adjacent(self, a: frozenset[Server], b: frozenset[Server]) -> bool:
+        """The two configurations differ in at most one server."""
+        return len((a - b) | (b - a)) <= 1
+
+    def are_adjacent(self, p: Prefix, other: Prefix) -> bool:
+        """The configurations of the two prefixes are so close that their quorums intersect."""
+        return self.adjacent(self.members_in(p), self.members_in(other))
+
+    def precedes(self, e: Decision, p: Prefix) -> bool:
+        """The leader who made the latest change of the prefix had made this decision before."""
+        log = self.leader_log[p.term]
+        return e.prefix.length < p.change and self.holds(log, p.change, e.prefix.term)
+
+    def includes(self, p: Prefix, e: Decision) -> bool:
+        return self.contains(p, e.index, e.prefix.term)
+
+    def covers(self, p: Prefix, other: Prefix) -> bool:
+        """Prefix p includes the decisions that precede the other."""
+        return all(self.includes(p, e) for e in self.decisions if self.precedes(e, other))
+
+    @invariant
+    def covering_prefixes_adjacent(self) -> bool:
+        """Prefixes that cover each other have adjacent configurations.
+
+        Holds because of the conditions of a change: each subclass gives its own reasons.
+        """
+        return all(
+            self.are_adjacent(p, other)
+            for p in self.prefixes
+            for other in self.prefixes
+            if self.covers(p, other) and self.covers(other, p)
+        )
+
+    # ------------------------------------------------------ step 2: what a candidate may lack
+    def is_complete(self, u: Term) -> bool:
+        """The leader of term u, if there is one, has all decisions of earlier terms."""
+        return all(
+            self.holds(self.leader_log[u], e.index, e.prefix.term)
+            for e in self.decisions
+            if e.prefix.term < u and self.leader_of[u] is not None
+        )
+
+    def complete_before(self, u: Term) -> bool:
+        return all(self.is_complete(w) for w in Term if w < u)
+
+    def lacks(self, k: Candidacy, e: Decision) -> bool:
+        """The decision is of an earlier term, and the candidate does not have it."""
+        return e.prefix.term < k.term and not self.includes(k.prefix, e)
+
+    def lacks_none(self, k: Candidacy) -> bool:
+        return not any(self.lacks(k, e) for e in self.decisions)
+
+    def is_first_lacking(self, k: Candidacy, e: Decision) -> bool:
+        """No decision that the candidate lacks has a shorter log than this one."""
+        shortest = min((e.prefix.length for e in self.decisions if self.lacks(k, e)), default=0)
+        return e.prefix.length <= shortest
+
+    @invariant
+    def lacking_covers_candidate(self) -> bool:
+        """A decision that a candidate lacks covers the candidate's log.
+
+        Holds because it follows in any state. The candidate's latest change is not of a later term
+        than the decision, or it would come with it (`leader_logs_match`, `leader_log_backed`). So
+        the deciding leader has what precedes that change, before its decision
+        (`leader_logs_sorted`, `leader_log_terms`, `decisions_in_logs`, `only_leaders_append`,
+        `candidacies_recorded`, `prefixes_in_logs`).
+        """
+        return all(
+            self.covers(e.prefix, k.prefix)
+            for k in self.candidacies
+            if self.complete_before(k.term)
+            for e in self.decisions
+            if self.lacks(k, e)
+        )
+
+    @invariant
+    def candidate_covers_lacking(self) -> bool:
+        """Of the decisions that a candidate lacks, it covers a first one.
+
+        Holds because it follows in any state: what precedes that one comes before it
+        (`decisions_recorded`, `decisions_in_logs`, `prefixes_in_logs`, `leader_log_terms`).
+        """
+        return all(
+            self.lacks_none(k)
+            or any(
+                self.lacks(k, e) and self.is_first_lacking(k, e) and self.covers(k.prefix, e.prefix)
+                for e in self.decisions
+            )
+            for k in self.candidacies
+        )
+
+    @invariant
+    def lacking_is_adjacent(self) -> bool:
+        """If a candidate lacks a decision, it lacks one of an adjacent configuration.
+
+        Holds because it follows in any state (`lacking_covers_candidate`,
+        `candidate_covers_lacking`, `covering_prefixes_adjacent`, `decisions_recorded`,
+        `candidacies_recorded`).
+        """
+        return all(
+            self.lacks_none(k)
+            or any(
+                self.lacks(k, e) and self.are_adjacent(k.prefix, e.prefix) for e in self.decisions
+            )
+            for k in self.candidacies
+            if self.complete_before(k.term)
+        )
+
+    # ------------------------------------------------------------ step 3: Leader Completeness
+    @invariant
+    def electors_vouch(self) -> bool:
+        """A leader stood with every earlier decision that one of its electors has stored.
+
+        Holds because it follows in any state: no earlier leader misses it (`choosable_led`,
+        `missed_by_leader`, `decisions_in_logs`, `winners_keep_log`, `winners_append_own`).
+        """
+        return all(
+            self.stored[r, e.prefix.term] < e.index
+            for k in self.candidacies
+            if self.has_won(k) and self.complete_before(k.term)
+            for e in self.decisions
+            if self.lacks(k, e)
+            for r in self.electors[k.term]
+        )
+
+    @invariant
+    def winners_lack_none(self) -> bool:
+        """If the leaders before it are complete, a leader stood with all earlier decisions.
+
+        Holds because it follows in any state. Otherwise its electors (`elected_by_quorum`) and
+        those who stored a decision that it lacks (`decisions_stored`) are **quorums of adjacent
+        configurations** (`lacking_is_adjacent`), and have a server in common (`electors_vouch`).
+        """
+        return all(
+            self.lacks_none(k)
+            for k in self.candidacies
+            if self.has_won(k) and self.complete_before(k.term)
+        )
+
+    @invariant
+    def completeness_continues(self) -> bool:
+        """If the leaders before a term are complete, so is its own.
+
+        Holds because it follows in any state (`leaders_stood`, `winners_lack_none`,
+        `winners_keep_log`, `decisions_in_logs`).
+        """
+        return all(self.is_complete(u) for u in Term if self.complete_before(u))
+
+    @invariant
+    def none_first_incomplete(self) -> bool:
+        """There is no first term whose leader is not complete.
+
+        Holds because it follows in any state (`completeness_continues`).
+        """
+        first = min((u for u in Term if not self.is_complete(u)), default=Term.first())
+        return self.is_complete(first)
+
+    @invariant
+    def leaders_complete(self) -> bool:
+        """Every leader has all decisions of earlier terms.
+
+        Holds because it follows in any state (`none_first_incomplete`).
+        """
+        return all(self.is_complete(u) for u in Term)
+
+    @invariant
+    def later_leaders_complete(self) -> bool:
+        """What the leader of a term has committed, the leaders of later terms have (R4).
+
+        Holds because it follows in any state: they have its last decision (`decided_by_quorum`,
+        `decided_in_log`, `leaders_complete`), and so all before it (`leader_logs_match`).
+        """
+        return super().later_leaders_complete()
+
+    # ---------------------------------------------------------------- step 4: Election Safety
+    def has_majority(self, k: Candidacy) -> bool:
+        """A quorum of its configuration has voted for the candidate."""
+        voters = frozenset(r for r in Server if self.vote_in[r, k.term] == k.server)
+        return self.is_quorum(k.prefix, voters)
+
+    @invariant
+    def voters_vouch(self) -> bool:
+        """A candidate has every earlier decision that one of its voters has stored.
+
+        Holds because it follows in any state: no leader misses it (`leaders_complete`,
+        `missed_by_leader`, `choosable_voted`, `decisions_in_logs`, `candidacies_recorded`,
+        `candidacies_logs`).
+        """
+        return all(
+            self.stored[r, e.prefix.term] < e.index
+            for k in self.candidacies
+            for e in self.decisions
+            if self.lacks(k, e)
+            for r in Server
+            if self.vote_in[r, k.term] == k.server
+        )
+
+    @invariant
+    def majority_is_complete(self) -> bool:
+        """A candidate with a quorum has all decisions of earlier terms.
+
+        Holds because it follows in any state, as for leaders (`leaders_complete`,
+        `lacking_is_adjacent`, `decisions_stored`, `voters_vouch`).
+        """
+        return all(self.lacks_none(k) for k in self.candidacies if self.has_majority(k))
+
+    @invariant
+    def complete_rivals_adjacent(self) -> bool:
+        """Candidates of one term that lack no decision have adjacent configurations.
+
+        Holds because it follows in any state: what precedes either log is of an earlier term
+        (`candidacies_recorded`, `leader_log_terms`, `decisions_in_logs`,
+        `covering_prefixes_adjacent`).
+        """
+        return all(
+            self.are_adjacent(k.prefix, rival.prefix)
+            for k in self.candidacies
+            for rival in self.candidacies
+            if k.term == rival.term and self.lacks_none(k) and self.lacks_none(rival)
+        )
+
+    @invariant
+    def one_majority(self) -> bool:
+        """If a term has a leader, no other candidate has a quorum in it.
+
+        Holds because it follows in any state. Both are complete (`majority_is_complete`,
+        `winners_lack_none`, `leaders_complete`), so they have **quorums of adjacent
+        configurations** (`complete_rivals_adjacent`, `elected_by_quorum`), whose common member has
+        one vote (`electors_voted`).
+        """
+        return all(
+            k.server == winner.server
+            for winner in self.candidacies
+            if self.has_won(winner)
+            for k in self.candidacies
+            if k.term == winner.term and self.has_majority(k)
+        )
+
+    @invariant
+    def candidates_with_majority(self) -> bool:
+        """A candidate that has counted a quorum has one.
+
+        Holds because it follows in any state (`votes_counted`, `candidates_configuration`).
+        """
+        return all(
+            self.has_majority(k)
+            for k in self.candidacies
+            if self.role[k.server] == Role.CANDIDATE and self.term[k.server] == k.term
+            if self.quorum_among(k.server, self.votes[k.server])
+        )
+
+    @invariant
+    def winners_first(self) -> bool:
+        """A candidate with the votes of a quorum is the first in its term.
+
+        Holds because it follows in any state: a leader there would be the candidate itself
+        (`candidates_stood`, `leaders_stood`, `candidates_with_majority`, `one_majority`), but that
+        was not elected yet (`candidates_not_elected`).
+        """
+        return all(
+            self.leader_of[self.term[s]] is None
+            for s in Server
+            if self.role[s] == Role.CANDIDATE and self.quorum_among(s, self.votes[s])
+        )
+
+
+SENT = ("appends_consistent", "appends_truthful")
+
+LEMMAS = {
+    **membership_tree.LEMMAS,
+    "any state/covering_prefixes_adjacent": (),
+    "any state/lacking_is_adjacent": (),
+    "any state/winners_lack_none": (),
+    "any state/majority_is_complete": (),
+    "any state/one_majority": (),
+    "handle_request_vote/choosable_voted": (
+        "choosable_kept",
+        "missed_stays",
+        "votes_remembered",
+        "up_to_date_has",
+    ),
+    **{
+        f"become_leader/{name}": (*ELECTED, *more)
+        for name, more in {
+            "missed_by_leader": (),
+            "choosable_kept": ("stored_in_leader_log",),
+            "choosable_voted": ("stored_in_leader_log", "no_votes_ahead"),
+            "choosable_led": (
+                "stored_in_leader_log",
+                "no_votes_ahead",
+                "electors_voted",
+                "votes_counted",
+                "choosable_voted",
+                "candidates_log",
+                "candidates_log_length",
+                "missed_earlier",
+            ),
+        }.items()
+    },
+    **{
+        f"client_request/{name}": (*APPENDED, *more)
+        for name, more in {
+            "missed_by_leader": ("leader_log_backed",),
+            "unmissed_led": (),
+            "choosable_kept": ("stored_in_leader_log",),
+            "choosable_voted": ("stored_in_leader_log", "no_votes_ahead"),
+            "choosable_led": ("stored_in_leader_log", "no_votes_ahead", "electors_voted"),
+        }.items()
+    },
+    "handle_append_entries/choosable_kept": (
+        *SENT,
+        "unmissed_led",
+        "missed_stays",
+        "log_backed",
+        "leader_log_backed",
+        "nothing_stored_ahead",
+        "stored_log'",
+    ),
+}
+"""What the solver is told beyond the reasons in the text of each lemma."""
