@@ -39,6 +39,8 @@ nitpicky = True
 
 # The addresses of removed pages, each with its target relative to that address.
 redirects = {
+    "how_to/ask": "explore.html#find-an-example-behaviour",
+    "how_to/index": "../index.html",
     "how_to/operate": "cluster.html",
     "reference/cost": "evidence.html#cluster-performance",
     "reference/index": "../index.html",

@@ -101,3 +101,9 @@ PROOFS = [
         ],
     ),
 ]
+
+# Mutants that `ballotproof mutate paxos.single_decree` still proves:
+# - An acceptor may answer again in its current ballot.
+# - A proposer with a quorum of promises may also consider votes that other acceptors report, or
+#   that are reported in other ballots.
+# - Acceptors may start in any common ballot, and a ballot may be open initially.

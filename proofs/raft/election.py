@@ -147,3 +147,10 @@ PROOFS = [
         ],
     ),
 ]
+
+# Mutants that `ballotproof mutate raft.election` still proves:
+# - A leader may time out, a non-candidate may request or count votes, a candidate may ask a voter
+#   again, and a server with enough votes may lead although it is no longer a candidate.
+# - A request of an older term may be granted: the reply carries the voter's term, which ends the
+#   candidacy.
+# - Servers may start in any common term, or with a request in flight.

@@ -1,8 +1,8 @@
-"""The table of constructs against engines in the documentation says what is so.
+"""Every engine supports every construct, and `prove` refuses those that the documentation lists.
 
-Method: the example of each row is made the action of a small protocol. Where the table says yes,
-the engine must give the answers of the interpreter, or a proof must have its formulas; where it
-says no, it must refuse. Together the examples have every kind of node that the front end makes.
+Method: each example is made the action of a small protocol. Every engine must give the answers of
+the interpreter, and a proof must have its formulas unless the page lists the construct. Together
+the examples have every kind of node that the front end makes.
 """
 
 from __future__ import annotations
@@ -37,11 +37,43 @@ from .test_native import CHECKED, agree
 from .two_engines import compare, loaded
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "limits.md"
-ROW = re.compile(r"^\| ([^|]+) \| `(.+)` \| (yes|no) \|$", re.MULTILINE)
-ROWS = {
-    name: (x.replace("\\|", "|"), proved)
-    for name, x, proved in ROW.findall(PAGE.read_text("utf-8"))
+REFUSED = dict(re.findall(r"(?m)^\| ([^|]+) \| `(.+)` \|$", PAGE.read_text("utf-8")))
+PROVABLE = {
+    "logic": "require(implies(self.n > 0, not self.up[a])); self.n = 0",
+    "arithmetic": "self.n = max(-3, min(2 * self.n - 1, self.limit))",
+    "division": "self.n = self.n // -2 + self.n % 3; self.n *= 2; self.n %= 3",
+    "ints that grow": "self.n = 3 * self.n if 0 < self.n < 999 else 1",
+    "products that could overflow": "self.n = self.n * 1000000007 * 2000000011 % 5 % 3",
+    "orders": "if self.term <= t: self.term = Term.first()",
+    "optional values": "if self.vote is not None: self.term = self.vote",
+    "tuples": "self.pair = (self.pair[0], not self.pair[1])",
+    "records, unions": "if isinstance(self.last, Ping): self.term = self.last.term",
+    "maps": "self.up = Map({b: not self.up[b] for b in Node})",
+    "sets": "self.group = (frozenset(Node) - self.group) & {a}",
+    "subsets": "self.up[a] = a in self.group and self.group <= {a}",
+    "proper subsets": "self.up[a] = self.group > {a}",
+    "a message as parameter": "require(m in self.sent); self.sent.discard(m)",
+    "quantifiers, quorums": "self.up[a] = any(all(self.up[b] for b in q) for q in Quorum)",
+    "set comprehensions": "self.group = frozenset(b for b in Node if self.up[b])",
+    "a count compared with 0, 1, 2 or 3": (
+        "self.up[a] = sum(1 for b in Node if self.up[b]) <= 1 or len(self.group) == 2"
+    ),
+    "a count compared with its sort's": "self.up[a] = 2 * len(self.group) > len(Node)",
+    "a majority of a set": "self.up[a] = 2 * len(self.group & {a}) > len(self.group)",
+    "least, greatest": "self.n = max(x for x in self.log) - min(x for x in self.log)",
+    "sequences": "self.log = self.log[1:] + (self.log[0],)",
+    "sequences of either length": "x: tuple[int, ...] = () if self.up[a] else (0, 1); self.log = x",
+    "sets of sequences": "self.logs -= frozenset(x for x in self.logs if x != self.log)",
+    "long sequences": "k = self.n + 12; self.long = self.long[k:] + self.long[:k]",
+    "sets of long sequences": "self.copies.add(self.long)",
+    "loops over a set": "for c in self.group: self.up[c] = False",
+    "helpers": "self.put(self.double(self.n) % 3)",
+    "recursion to a stated depth": "self.n = self.total(self.log)",
+    "a record with other fields": (
+        "if isinstance(self.last, Ping): self.last = replace(self.last, term=t)"
+    ),
 }
+EXAMPLES = PROVABLE | REFUSED
 
 # name: type, first value, how another action changes it
 FIELDS = {
@@ -138,9 +170,9 @@ def has_formulas(model: Model) -> bool:
     return True
 
 
-@pytest.mark.parametrize("name", ROWS)
-def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    example, proved = ROWS[name]
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_a_construct(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    example = EXAMPLES[name]
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(bound_estimation, "SAMPLE", 10)
     with loaded(text_of(example)) as (model,):
@@ -152,7 +184,7 @@ def test_a_row_of_the_table(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
         agree(model, Limits(states=40), code, checked=True, system=system)
         monkeypatch.setattr(code_writer, "WRITTEN_OUT", 0)
         agree(model, Limits(states=40), InterpretedProgram, checked=True, system=system)
-        assert has_formulas(model) == (proved == "yes")
+        assert has_formulas(model) == (name in PROVABLE)
 
 
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
@@ -178,9 +210,9 @@ def test_a_step_without_room_after_others_leaves_no_state_behind() -> None:
 POSITIVE = "@invariant\n    def positive(self) -> bool: return self.n > 0\n    @step_invariant"
 
 
-def test_the_table_leaves_nothing_out() -> None:
-    assert len(ROWS) == len(re.findall(r"\| (?:yes|no) \|$", PAGE.read_text("utf-8"), re.MULTILINE))
-    with loaded(text_of("\n".join(example for example, _ in ROWS.values()))) as (model,):
+def test_the_examples_leave_nothing_out() -> None:
+    assert len(REFUSED) == 10
+    with loaded(text_of("\n".join(EXAMPLES.values()))) as (model,):
         spec = read(model.protocol, model)
     met: set[object] = set()
     for one in (spec, inline(inline_effects(spec))):

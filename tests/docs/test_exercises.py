@@ -31,10 +31,10 @@ def test_repair_paxos_and_break_it_again(tmp_path_factory, tmp_path):
 
 
 def test_a_protocol_from_an_empty_file(tmp_path_factory):
-    check, with_restart = fenced("8_your_own", "sh")
+    (check,) = fenced("8_your_own", "sh")
 
-    def mark(text, command=check):
-        return marked(tmp_path_factory, "seat.py", text, command)
+    def mark(text):
+        return marked(tmp_path_factory, "seat.py", text, check)
 
     *parts, answer = fenced("8_your_own", "python")
     typed = "\n\n".join(parts)
@@ -43,11 +43,6 @@ def test_a_protocol_from_an_empty_file(tmp_path_factory):
     fixed = typed.replace("receive(m)\n", f"receive(m)\n    {guard}\n")
     assert "holds for Office=3" in mark(fixed)
     assert "key_travels is never true" in mark(fixed.replace("m.number >", "m.number - 1 =="))
-
-    old, new = (line[1:] for line in fenced("8_your_own", "diff")[0].splitlines())
-    assert "sold_once is false" in mark(fixed.replace(old, new), with_restart)
-    make_key = "@action\ndef make_key(self, o: Office) -> None:\n    self.has_key[o] = True\n"
-    assert "sold_once is false" in mark(fixed + textwrap.indent(make_key, "    "))
 
 
 def test_the_missing_lemma(tmp_path_factory, tmp_path):

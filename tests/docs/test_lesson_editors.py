@@ -8,17 +8,36 @@ import re
 import pytest
 
 from .pages import DOCS
-from .test_page_checker import check_edit
+from .test_page_checker import check_edit, check_source
 
-EDITOR = re.compile(r"(?m)^```\{edit\} (\S+)\n((?::.*\n)*)")
+EDITOR = re.compile(r"(?m)^```\{edit\} (\S+)\n((?::.*\n)*)((?s:.*?))^```$")
 
+ONE_KEY = "sum(1 for o in Office if self.has_key[o]) <= 1"
+DURABLE = {name: (f"{name}: Volatile", f"{name}: Durable") for name in ("term", "voted_for")}
+
+# For each exercise of a lesson, the replacements that solve it.
 ANSWERS = {
-    "first_check": ("        # ", "        "),
-    "4_why_each_rule": ("# ", ""),
-    "8_your_own": ("receive(m)\n", "receive(m)\n    require(m.number > self.number[m.dest])\n"),
-    "11_liveness": ('weakly_fair(Selling.sell, each="o")', "weakly_fair(Selling.sell)"),
-    "from_tla": ("self.votes[s] |=", "require(not self.votes[s])\n    self.votes[s] |="),
+    "first_check": [[("        # ", "        ")]],
+    "4_why_each_rule": [[("# ", "")]],
+    "5_raft": [list(DURABLE.values())],
+    "8_your_own": [
+        [("receive(m)\n", "receive(m)\n    require(m.number > self.number[m.dest])\n")],
+        [("Durable", "Volatile"), ("restarts=0", "restarts=1")],
+        [("self.sold[o])\n", "self.sold[o])\n        self.has_key[o] = True\n")],
+    ],
+    "9_proof": [[("True", ONE_KEY)]],
+    "11_liveness": [[(', each="o"', "")]],
+    "from_tla": [[("self.votes[s] |=", "require(not self.votes[s])\n    self.votes[s] |=")]],
 }
+
+WRONG_ANSWERS = [
+    ("5_raft", DURABLE["term"]),
+    ("5_raft", DURABLE["voted_for"]),
+    ("9_proof", ("True", "False")),
+    ("9_proof", ("True", "not any(self.has_key[o] for o in Office)")),
+    ("9_proof", ("True", ONE_KEY.replace("<= 1", "<= 2"))),
+    ("9_proof", ("True", ONE_KEY.replace("<=", "=="))),
+]
 
 BUGS = [
     ("2_voting", "cast", "require(joined is None or b >= joined)", ""),
@@ -39,26 +58,44 @@ BUGS = [
 def editors(lesson):
     """Yield the target and the options of each editor of a lesson."""
     text = (DOCS / "tutorial" / f"{lesson}.md").read_text(encoding="utf-8")
-    for target, options in EDITOR.findall(text):
-        yield target, dict(re.findall(r":(\w+): (.*)", options))
+    for target, options, content in EDITOR.findall(text):
+        blank = {"blank": content} if ":blank:" in options else {}
+        yield target, dict(re.findall(r":(\w+): (.*)", options)) | blank
 
 
-def check(target, options, old="", new=""):
+def exercises(lesson):
+    return [editor for editor in editors(lesson) if "goal" in editor[1]]
+
+
+def check(target, options, *replacements):
     rules, goal = options.get("rule", "").split(), options.get("goal", "")
-    return check_edit(target, rules, old, new, goal=goal)[1]
+    if "blank" not in options:
+        (replacement,) = replacements or [()]
+        return check_edit(target, rules, *replacement, goal=goal)[1]
+    text = options["blank"]
+    for old, new in replacements:
+        assert old in text
+        text = text.replace(old, new)
+    return check_source(text, goal=goal)
 
 
 @pytest.mark.parametrize("lesson", ANSWERS)
 def test_an_exercise_starts_unsolved_and_its_answer_solves_it(lesson):
-    (editor,) = (editor for editor in editors(lesson) if "goal" in editor[1])
-    assert check(*editor)["unmet_goal"] == "The goal is that every property holds."
-    assert check(*editor, *ANSWERS[lesson])["unmet_goal"] == ""
+    for editor, answer in zip(exercises(lesson), ANSWERS[lesson], strict=True):
+        assert check(*editor)["unmet_goal"].startswith("The goal is")
+        assert check(*editor, *answer)["unmet_goal"] == ""
+
+
+@pytest.mark.parametrize(("lesson", "replacement"), WRONG_ANSWERS)
+def test_a_wrong_answer_does_not_solve_an_exercise(lesson, replacement):
+    (editor,) = exercises(lesson)
+    assert check(*editor, replacement)["unmet_goal"]
 
 
 @pytest.mark.parametrize(("lesson", "rule", "old", "new"), BUGS)
 def test_the_model_of_an_editor_is_large_enough_to_show_a_bug(lesson, rule, old, new):
     (editor,) = (editor for editor in editors(lesson) if editor[1].get("rule") == rule)
-    answer = check(*editor, old, new)
+    answer = check(*editor, (old, new))
     assert answer["status"] == "violated", answer["report"]
 
 
@@ -71,4 +108,4 @@ def test_the_model_of_an_editor_is_large_enough_to_show_a_bug(lesson, rule, old,
 )
 def test_an_edit_that_a_lesson_calls_safe_holds(lesson, old, new):
     (editor,) = editors(lesson)
-    assert check(*editor, old, new)["status"] == "holds"
+    assert check(*editor, (old, new))["status"] == "holds"

@@ -124,15 +124,16 @@ def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site,
 @pytest.mark.slow
 def test_an_exercise_is_marked_in_the_page(tab, site):
     tab.goto(f"{site}/tutorial/8_your_own.html")
-    press(tab, "Check")
-    expect(tab.locator(".result > .mark")).to_contain_text("Not solved yet.")
-    press(tab, "Edit")
+    exercise = tab.locator("ballotproof-edit").first
+    press(exercise, "Check")
+    expect(exercise.locator(".result > .mark")).to_contain_text("Not solved yet.")
+    press(exercise, "Edit")
     tab.locator(".cm-line", has_text="receive(m)").click()
     tab.keyboard.press("End")
     tab.keyboard.press("Enter")  # the editor indents
     tab.keyboard.type("require(m.number > self.number[m.dest])")
-    press(tab, "Check")
-    expect(tab.locator(".result > .mark")).to_have_text("✓ Solved.")
+    press(exercise, "Check")
+    expect(exercise.locator(".result > .mark")).to_have_text("✓ Solved.")
 
 
 def test_a_damaged_link_is_refused(tab, site):

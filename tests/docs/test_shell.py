@@ -18,7 +18,6 @@ SHORTER = {
     r"--runs \d+": "--runs 1",
     r"--time \w+": "--time 1",
     r"--checkpoint run": "--checkpoint run --max-states 1000",
-    r"--disk /var/tmp": "--disk . --max-states 1000",
     r"--fingerprint": "--fingerprint --max-states 1000",
 }
 

@@ -1,4 +1,4 @@
-"""Attempts at consensus that fail, and claims that are false on purpose, as questions.
+"""Attempts at consensus that fail, and invariants that are false on purpose, as questions.
 
 They belong to the lessons in docs/tutorial, which show them part by part.
 """
@@ -82,7 +82,7 @@ class VoteAnyway(Voting):
 
 
 class NothingChosen(SingleDecree):
-    """Paxos itself, with a claim that is false: how to ask for a run in which a value is chosen."""
+    """Paxos itself, with a false invariant: how to ask for a run in which a value is chosen."""
 
     @invariant
     def nothing_chosen(self) -> bool:
@@ -91,7 +91,7 @@ class NothingChosen(SingleDecree):
 
 
 class NoLeader(Election):
-    """Raft's elections, with a claim that is false: how to ask for an election that succeeds."""
+    """Raft's elections, with a false invariant: how to ask for an election that succeeds."""
 
     @invariant
     def nobody_leads(self) -> bool:

@@ -1,4 +1,4 @@
-"""Paxos, on the way to an inductive invariant: what is claimed, then with one lemma."""
+"""Paxos, on the way to an inductive invariant: its properties, then with one lemma."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ballotproof.spec.voting import Acceptor, Ballot, Vote
 
 
 class Claimed(SingleDecree):
-    """What Paxos claims, and nothing more."""
+    """The properties of Paxos, without lemmas."""
 
 
 class Remembered(SingleDecree):

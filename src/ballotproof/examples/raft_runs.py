@@ -1,4 +1,4 @@
-"""Raft itself, with claims that are false on purpose: how to ask for the runs of the lessons."""
+"""Raft itself, with deliberately false invariants: how to ask for the runs of the lessons."""
 
 from ballotproof import BagNetwork, Holds, Model, Violated, invariant
 from ballotproof.spec.raft.election import Election, Role, Server, Term
@@ -6,7 +6,7 @@ from ballotproof.spec.raft.replication import Raft, Value
 
 
 class NoSplitVote(Election):
-    """Elections, with the claim that candidates never share the votes."""
+    """Elections, with the false invariant that candidates never share the votes."""
 
     @invariant
     def no_split_vote(self) -> bool:
@@ -15,7 +15,7 @@ class NoSplitVote(Election):
 
 
 class NothingCommitted(Raft):
-    """Logs, with the claim that no command gets anywhere."""
+    """Logs, with the false invariant that no command gets anywhere."""
 
     @invariant
     def nothing_committed(self) -> bool:

@@ -37,11 +37,11 @@ class ByHand(Protocol):
 
 
 class NoLemma(ByHand):
-    """The claim by itself."""
+    """The property by itself."""
 
 
 class Lemmas(ByHand):
-    """The claim, and the reasons why it is true."""
+    """The property, and the reasons why it is true."""
 
     @invariant
     def no_key_after_sale(self) -> bool:
