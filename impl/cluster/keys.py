@@ -16,7 +16,7 @@ from .errors import EtcdError
 from .key_index import KeyIndex
 from .spans import Span
 
-__all__ = ["VERSION_BYTES", "KeyStore", "SavedKeys", "size_of"]
+__all__ = ["VERSION_BYTES", "KeyStore", "SavedKeys", "decode_saved_keys", "size_of"]
 
 VERSION_BYTES = 256
 ITERATED_KEYS = 256
@@ -41,6 +41,21 @@ class SavedKeys(Struct, frozen=True):
     compacted: int = -1
     versions: list[list[KeyValue]] = []
     changes: list[bytes] = []
+
+
+class EncodedKeys(Struct, frozen=True):
+    """:class:`SavedKeys` whose versions are not decoded yet."""
+
+    revision: int = 1
+    compacted: int = -1
+    versions: list[Raw] = []
+    changes: list[bytes] = []
+
+
+def decode_saved_keys(data: Raw) -> SavedKeys:
+    """Decode with one call for each key, because the decoder holds the interpreter's lock."""
+    x, decode = msgpack.decode(data, type=EncodedKeys), msgpack.Decoder(list[KeyValue]).decode
+    return SavedKeys(x.revision, x.compacted, [decode(some) for some in x.versions], x.changes)
 
 
 class KeyStore:

@@ -15,6 +15,7 @@ milliseconds of a monotonic clock, read after all inputs of this turn have arriv
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
+from copy import deepcopy
 from random import Random
 from typing import Any, TypeVar
 
@@ -97,16 +98,14 @@ class Node:
         """False while nothing has happened that could make a snapshot due."""
         self.replicas: dict[int, Replica] = {}
         self.first = self._open_replica(0, tuple(sorted(disk.founders)))
+        self.directory: Directory = self.state.directory
+        """The first group's directory. During slow work it is a copy, which stays as it is."""
         self.first.apply_committed()
 
     @property
     def state(self) -> GroupState:
         """The first group's state, as far as this server has applied its log."""
         return self.first.machine.state
-
-    @property
-    def directory(self) -> Directory:
-        return self.first.machine.state.directory
 
     @property
     def peers(self) -> dict[NodeId, str]:
@@ -151,7 +150,7 @@ class Node:
         due = self._pulse_at
         for replica in self.replicas.values():
             due = min(due, replica.due)
-        for at, _ in () if self.slow_work.jobs else self._sleeping:
+        for at, _ in () if self.slow_work.is_running else self._sleeping:
             due = min(due, at)
         return due
 
@@ -162,8 +161,8 @@ class Node:
         if (stalled := now - self._pulse_at) > self.tuning.heartbeat_ms:
             for replica in self.replicas.values():
                 replica.postpone_timeouts(stalled)
-        slow_jobs = self.slow_work.jobs
-        if self.slow_work.outcome:
+        slow_work = self.slow_work
+        if slow_work.outcome:
             self._finish_slow_job()
         inbox, self.inbox = self.inbox, []
         for sender, letters in inbox:
@@ -172,14 +171,16 @@ class Node:
                     self._on_pulse(sender, note)
                 elif group in self.replicas:
                     self.replicas[group].receive(sender, note)
-        if self._sleeping and not slow_jobs:
+        if self._sleeping and not slow_work.is_running:
             awake = [task for at, task in self._sleeping if at <= now]
             self._sleeping = [x for x in self._sleeping if x[0] > now]
             for task in awake:
                 task.resume()
         if now >= self._pulse_at:
             self._send_pulses()
-        if self._is_upkeep_due and self.slow_work.started_at is None:
+            self._end_overdue_tasks()
+            self.health.update()
+        if self._is_upkeep_due and not slow_work.is_running:
             self._run_upkeep()
         for replica in list(self.replicas.values()):
             if replica.due <= now:
@@ -187,10 +188,10 @@ class Node:
             replica.send_to_leader()
             if (replica.committed or replica.behind) and not self._should_apply_later(replica):
                 replica.apply_committed()
-        if slow_jobs:
-            self.slow_work.start_next(now)
-        elif self._may_snapshot:
+        if self._may_snapshot and not slow_work.is_running:
             self._snapshot_if_due()
+        if slow_work.jobs:
+            self._start_slow_job()
         output = TurnOutput(self._early, self.records, self._late)
         self._early, self.records, self._late, self._storing = {}, [], {}, []
         for replica in self.replicas.values():
@@ -212,12 +213,21 @@ class Node:
             if replica.committed:
                 replica.apply_committed()
         if self.slow_work.jobs:
+            self._start_slow_job()
+
+    def _start_slow_job(self) -> None:
+        if not self.slow_work.is_running:
+            self.directory = deepcopy(self.directory)
             self.slow_work.start_next(self.now)
 
     def _finish_slow_job(self) -> None:
-        elapsed = self.slow_work.finish(self.now)
+        """Also stop the leases' clock for the length of the job, if it may have prevented renewals.
+        A renewal that has only waited at this server is proposed before the lease's expiry."""
+        self.directory, elapsed = self.state.directory, self.now - self.slow_work.started_at
+        job = self.slow_work.finish()
+        bearable = self.tuning.election_ms if job.on_all_servers else self.limits.request_ms
         for replica in list(self.replicas.values()):
-            if elapsed >= self.tuning.election_ms:  # no lease could be renewed here
+            if elapsed >= bearable:
                 replica.stalled_ms += elapsed
             replica.apply_committed()  # before further slow reads can take their place
 
@@ -262,18 +272,20 @@ class Node:
             if replica.has_leader:
                 replica.led_at = self.now
 
+    def _end_overdue_tasks(self) -> None:
+        for task in [t for t in self.tasks if t.deadline <= self.now]:
+            task.end(EtcdError.TIMEOUT())
+        self._sleeping = [x for x in self._sleeping if not x[1].over]
+        for replica in self.replicas.values():
+            replica.drop_abandoned_requests()
+
     def _run_upkeep(self) -> None:
         """Do the work of a heartbeat that uses the state machines."""
         self._is_upkeep_due, self._may_snapshot = False, True
-        for task in [t for t in self.tasks if t.deadline <= self.now]:
-            task.end(EtcdError.TIMEOUT())
-        for replica in self.replicas.values():
-            replica.drop_abandoned_requests()
         self.watch_budget.changes = BUDGET_CHANGES
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
             watch.catch_up(self.replicas, self.now)
-        self.health.update()
         self.chores()
 
     # -------------------------------------------------------------------------------- tasks
@@ -287,7 +299,7 @@ class Node:
     ) -> Task:
         """Start a task. If it ``uses_state``, it first waits for slow work to end."""
         task = Task(steps, done, self.now + within_ms, self.tasks)
-        if uses_state and self.slow_work.jobs:
+        if uses_state and self.slow_work.is_running:
             self._sleeping.append((self.now, task))
         else:
             task.resume()
@@ -295,9 +307,12 @@ class Node:
 
     async def compute(self, keys: int, work: Callable[[], T]) -> T:
         """Return the result of work that reads about this many keys of the state machines. If they
-        are many, the task is suspended, and heartbeats go on meanwhile."""
+        are many, the task is suspended, and heartbeats go on meanwhile. Such tasks take turns, so
+        that entries are applied between them, and none is computed after its timeout."""
         if keys <= SLOW_KEYS or self.slow_work.start_thread is None:
             return work()
+        while self.slow_work.jobs:
+            await self.pause()
         result: T = await suspend(lambda task: self.slow_work.submit(work, task.resume))
         return result
 
@@ -360,6 +375,7 @@ class Node:
 
     def on_applied(self, replica: Replica, before: int) -> None:
         """React to a change of a replica's state machine, which was at revision ``before``."""
+        self.directory = self.first.machine.state.directory
         groups = replica.machine.state.directory.groups
         self._may_snapshot = self._may_snapshot or replica.is_log_long
         if len(groups) >= len(self.replicas):

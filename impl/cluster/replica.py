@@ -31,8 +31,8 @@ from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .slow_work import SlowWork
-from .state_machine import EntryOutcome, MachineFactory, changes_directory
+from .slow_work import SlowWork, unwrap_outcome
+from .state_machine import EntryOutcome, MachineFactory, StateMachine
 from .tasks import Waiter, suspend
 from .trace import Tracer
 
@@ -45,6 +45,9 @@ HOLD_MS, WORTH = 2, 128
 """While a proposal is in flight, fewer than WORTH commands wait up to HOLD_MS for its commit."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
+
+SLOW_SNAPSHOT_BYTES = 256 << 10
+"""A larger snapshot from the leader is loaded as slow work."""
 
 LEADERLESS_TIMEOUTS = 2
 NEVER = 1 << 62
@@ -183,7 +186,7 @@ class Replica:
         home, term = self.home, self.core.term
         for flight in (*self.flights.values(), *self.questions.values()):
             # During slow work, a proposal may be committed and only wait to be applied.
-            if flight.term != term or (flight.again <= home.now and not home.slow_work.jobs):
+            if flight.term != term or (flight.again <= home.now and not home.slow_work.is_running):
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_loop_back(leader, flight.note)
 
@@ -376,31 +379,24 @@ class Replica:
 
     def apply_committed(self) -> None:
         """Apply the committed entries that are also on this server's disk."""
-        committed, slow_jobs = self.committed, self.home.slow_work.jobs
-        while committed and not slow_jobs:
+        committed, slow_work, tracer = self.committed, self.home.slow_work, self.home.tracer
+        while committed and not slow_work.jobs:
             x = committed[0]
             index = x.index if isinstance(x, Applied) else x.snapshot.index
             if index > self.stable.log.last_index:
                 break
             committed.popleft()
-            if self.home.tracer is not None:
-                self.home.tracer.record_applied(self.group, x)
             if isinstance(x, Restored):
-                before, replayed = self.machine.keys.revision, self.machine.index
-                self.machine = self.home.create_machine(self.group, index, x.snapshot.data)
-                self.log_bytes = 0
-                self.home.on_applied(self, before)
-                self._replay_until(replayed)
-            elif index > self.machine.index:
-                if self._needs_thread(x.entry):
-                    work = partial(self._execute_entry, index, x.entry)
-                    self.home.slow_work.submit(
-                        work, partial(self._respond, self.machine.keys.revision)
-                    )
-                else:
+                self._load_snapshot(x)
+            elif index > self.machine.index and self._needs_thread(x.entry):
+                self._apply_as_slow_work(x)
+            else:
+                if tracer is not None:
+                    tracer.record_applied(self.group, x)
+                if index > self.machine.index:
                     self._apply_entry(index, x.entry)
-            self.delivered = index
-        if self.behind and not slow_jobs and self.delivered == self.machine.index:
+                self.delivered = index
+        if self.behind and not slow_work.is_running and self.delivered == self.machine.index:
             waiting, self.behind = self.behind, []
             for index, tasks in waiting:
                 if index > self.machine.index:
@@ -430,38 +426,74 @@ class Replica:
     def _replay_until(self, last: int) -> None:
         log = self.core.log
         while log.base <= self.machine.index < last:
-            self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1))
+            self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1), replays=True)
+
+    def _load_snapshot(self, x: Restored) -> None:
+        index, data, slow_work = x.snapshot.index, x.snapshot.data, self.home.slow_work
+        load = self.machine.prepare_load(index, data)
+
+        def install(outcome: StateMachine | Exception) -> None:
+            before, replayed = self.machine.keys.revision, self.machine.index
+            self.machine, self.log_bytes, self.delivered = unwrap_outcome(outcome), 0, index
+            if self.home.tracer is not None:
+                self.home.tracer.record_applied(self.group, x)
+            self.home.on_applied(self, before)
+            self._replay_until(replayed)
+
+        is_slow = len(data) > SLOW_SNAPSHOT_BYTES and index > self.machine.index
+        if is_slow and slow_work.start_thread is not None:
+            slow_work.submit(load, install)
+        else:
+            install(load())
 
     def _needs_thread(self, entry: Entry) -> bool:
-        """Whether to apply an entry as slow work. The first thread goes on using the directory and
-        the tracer, so neither may change on another."""
         return (
             isinstance(entry.payload, bytes)
             and self.machine.may_be_slow(entry.payload)
+            and self.machine.applies_on_any_thread
             and self.home.slow_work.start_thread is not None
-            and self.home.tracer is None
-            and not changes_directory(entry.payload)
         )
 
-    def _apply_entry(self, index: int, entry: Entry) -> None:
-        before = self.machine.keys.revision
-        done = self._execute_entry(index, entry)
+    def _apply_as_slow_work(self, x: Applied) -> None:
+        """The job has a tracer of its own. The trace shows the entry at the moment it ends."""
+        before, tracer, job_tracer = self.machine.keys.revision, self.home.tracer, Tracer()
+
+        def finish(outcome: EntryOutcome | Exception | None) -> None:
+            if tracer is not None:
+                tracer.record_applied(self.group, x)
+                tracer.extend(job_tracer)
+            self.delivered = x.index
+            self._respond(before, unwrap_outcome(outcome))
+
+        work = partial(self._execute_entry, x.index, x.entry, tracer and job_tracer)
+        self.home.slow_work.submit(work, finish, on_all_servers=True)
+
+    def _apply_entry(self, index: int, entry: Entry, *, replays: bool = False) -> None:
+        machine, slow_work = self.machine, self.home.slow_work
+        before = machine.keys.revision
+        done = self._execute_entry(index, entry, self.home.tracer)
+        if (work := machine.follow_up) is not None:
+            machine.follow_up = None
+            if replays or slow_work.start_thread is None:
+                work()
+            else:
+                slow_work.submit(work, unwrap_outcome, on_all_servers=True)
         if isinstance(entry.payload, bytes):
             self._respond(before, done)
 
-    def _execute_entry(self, index: int, entry: Entry) -> EntryOutcome | None:
+    def _execute_entry(
+        self, index: int, entry: Entry, tracer: Tracer | None
+    ) -> EntryOutcome | None:
         self.machine.index, data = index, entry.payload
         if not isinstance(data, bytes):
             return None
         self.log_bytes += len(data)
-        if (tracer := self.home.tracer) is not None:
+        if tracer is not None:
             return tracer.apply_and_record(self.machine, data)
         return self.machine.apply(data, type(self.machine).execute_command)
 
-    def _respond(self, before: int, done: EntryOutcome | Exception | None) -> None:
+    def _respond(self, before: int, done: EntryOutcome | None) -> None:
         """Notify the watches and requests of an entry that was applied at revision ``before``."""
-        if isinstance(done, Exception):
-            raise done
         self.home.on_applied(self, before)
         if done is None or done[0].origin != self.origin:
             return

@@ -2,7 +2,8 @@
 
 etcd applies entries apart from its Raft loop for the same reason. Here only slow work leaves the
 first thread, and it has the state machines to itself: until it ends, a node exchanges and stores
-Raft's messages, but applies no entry and runs no task. So the work needs no locks.
+Raft's messages, but applies no entry and runs no task. So the work needs no locks. Between two jobs
+the node does everything else, so that a series of jobs starves nothing.
 """
 
 from __future__ import annotations
@@ -11,15 +12,16 @@ import heapq
 from collections import deque
 from collections.abc import Callable, Iterable
 from itertools import islice
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
-__all__ = ["SLOW_KEYS", "SlowWork", "sort_in_slices"]
+__all__ = ["SLOW_KEYS", "SlowWork", "sort_in_slices", "unwrap_outcome"]
 
 SLOW_KEYS = 4096
 """Work on more keys than this is slow: it takes some milliseconds."""
 SORTED_AT_ONCE = 1 << 15
 
 T = TypeVar("T", bytes, int)
+R = TypeVar("R")
 
 
 def sort_in_slices(items: Iterable[T]) -> list[T]:
@@ -29,6 +31,12 @@ def sort_in_slices(items: Iterable[T]) -> list[T]:
     while run := sorted(islice(rest, SORTED_AT_ONCE)):
         runs.append(run)
     return runs[0] if len(runs) == 1 else list(heapq.merge(*runs))
+
+
+class Job(NamedTuple):
+    work: Callable[[], object]
+    done: Callable[[Any], object]
+    on_all_servers: bool
 
 
 class SlowWork:
@@ -41,30 +49,46 @@ class SlowWork:
 
     def __init__(self) -> None:
         self.start_thread: Callable[[Callable[[], None]], None] | None = None
-        self.jobs: deque[tuple[Callable[[], object], Callable[[Any], object]]] = deque()
-        """While there are any, nothing else may use the state machines."""
+        self.jobs: deque[Job] = deque()
+        """While there are any, no entry may be applied."""
+        self.is_running = False
+        """While this is true, nothing else may use the state machines."""
+        self.started_at = 0
         self.outcome: list[object] = []
         """The result or the exception of the first job, once it has ended."""
-        self.started_at: int | None = None
 
-    def submit(self, work: Callable[[], object], done: Callable[[Any], object]) -> None:
+    def submit(
+        self,
+        work: Callable[[], object],
+        done: Callable[[Any], object],
+        *,
+        on_all_servers: bool = False,
+    ) -> None:
         """Queue a job. ``done`` gets its result or its exception, on the node's thread."""
-        self.jobs.append((work, done))
+        self.jobs.append(Job(work, done, on_all_servers))
 
     def start_next(self, now: int) -> None:
-        if self.started_at is None and self.start_thread is not None:
-            self.started_at = now
-            self.start_thread(self._run_first_job)
+        assert self.start_thread is not None
+        self.is_running, self.started_at = True, now
+        self.start_thread(self._run_first_job)
 
     def _run_first_job(self) -> None:
         try:
-            self.outcome.append(self.jobs[0][0]())
+            self.outcome.append(self.jobs[0].work())
         except Exception as error:
             self.outcome.append(error)
+        except BaseException as error:  # without an outcome, the node would wait for ever
+            self.outcome.append(RuntimeError(f"slow work raised {type(error).__name__}"))
 
-    def finish(self, now: int) -> int:
-        """Report the outcome of the first job, and return how many milliseconds it took."""
-        assert self.started_at is not None
-        elapsed, self.started_at = now - self.started_at, None
-        self.jobs.popleft()[1](self.outcome.pop())
-        return elapsed
+    def finish(self) -> Job:
+        """Report the outcome of the first job, and return that job."""
+        job, self.is_running = self.jobs.popleft(), False
+        job.done(self.outcome.pop())
+        return job
+
+
+def unwrap_outcome(outcome: R | Exception) -> R:
+    """Return the result of a job, or raise its exception."""
+    if isinstance(outcome, Exception):
+        raise outcome
+    return outcome

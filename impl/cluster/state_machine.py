@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
-from typing import TypeVar
+from typing import ClassVar, TypeVar
 
 from msgspec import Raw, Struct, field, msgpack
 from msgspec.structs import replace
@@ -33,9 +33,9 @@ from .commands import (
     Renew,
     Revoke,
 )
-from .directory import Announce, Change, Directory, Move
+from .directory import Announce, Directory, Move
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
-from .keys import KeyStore, SavedKeys
+from .keys import KeyStore, SavedKeys, decode_saved_keys
 from .slow_work import SLOW_KEYS, sort_in_slices
 from .spans import ALL, Span, intersect, is_covered, span_of, subtract
 from .transactions import Request, estimate_keys, execute_request, key_span
@@ -50,7 +50,6 @@ __all__ = [
     "Result",
     "StateMachine",
     "announced_disks",
-    "changes_directory",
     "find_commands",
 ]
 
@@ -108,7 +107,7 @@ class GroupState(Struct):
 _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
-_snapshot = msgpack.Decoder(tuple[GroupState, SavedKeys]).decode
+_snapshot = msgpack.Decoder(tuple[GroupState, Raw]).decode
 
 BULK = (b"range_end", *(x.__name__.encode() for x in (Compaction, Revoke, Expire, Release, Drop)))
 """The names that show in an entry if it has a command on many keys."""
@@ -131,11 +130,6 @@ def _decode_commands(data: bytes) -> list[Command]:
     if data[0] == EARLIER or not isinstance(x := _proposal(data).operation, sessions.Perform):
         return []
     return [command for _, command in _commands(x.command)]
-
-
-def changes_directory(data: bytes) -> bool:
-    """Whether an entry has a command on the members or the ranges."""
-    return any(isinstance(x, Change) for x in _decode_commands(data))
 
 
 def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
@@ -162,15 +156,21 @@ def _coalesce_ranges(held: list[HeldRange], compacted: int) -> list[HeldRange]:
 class StateMachine:
     """The state machine of one group. ``index`` is that of the last applied entry."""
 
+    applies_on_any_thread: ClassVar[bool] = True
+
     def __init__(self, group: int, index: int = 0, snapshot: bytes | None = None) -> None:
         self.group, self.index = group, index
         state, saved = GroupState([] if group else [HeldRange(ALL)]), SavedKeys()
         if snapshot is not None:
-            state, saved = _snapshot(snapshot)
+            state, encoded_keys = _snapshot(snapshot)
+            saved = decode_saved_keys(encoded_keys)
         self.state, self.keys = state, KeyStore(saved)
         self.renewed_leases: set[int] = set()
         """The leases that were granted or renewed since the lease timers last looked. This is not
         part of the state."""
+        self.follow_up: Callable[[], None] | None = None
+        """Slow work that :meth:`apply` has left. The caller runs it before the next entry, on any
+        thread."""
 
     @property
     def snapshot_index(self) -> int:
@@ -209,6 +209,10 @@ class StateMachine:
         """Return a function that computes the present :meth:`snapshot`, on any thread."""
         state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
         return lambda: msgpack.encode((state, Raw(encode_keys())))
+
+    def prepare_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+        """Return a function that creates this group's machine from a snapshot, on any thread."""
+        return partial(StateMachine, self.group, index, snapshot)
 
     def earliest_revision(self, span: Span) -> int:
         """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are

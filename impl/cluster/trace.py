@@ -201,6 +201,11 @@ class Tracer:
         self.steps, self.deeds = [], []
         return page
 
+    def extend(self, other: Tracer) -> None:
+        """Append what another tracer has recorded."""
+        self.steps += other.steps
+        self.deeds += other.deeds
+
     def record_start(
         self, group: int, now: int, founders: tuple[NodeId, ...], core: Server
     ) -> None:

@@ -18,7 +18,7 @@ from msgspec import Meta
 from .api import Answer, Int, Key, KeyValue, Message
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .replica import Replica
-from .slow_work import SLOW_KEYS, SlowWork
+from .slow_work import SLOW_KEYS, SlowWork, unwrap_outcome
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
@@ -149,11 +149,9 @@ class Watch:
         machine: StateMachine,
         cursors: list[Cursor],
         changes: list[KeyValue],
-        encoded: EncodedEvents | Exception,
+        outcome: EncodedEvents | Exception,
     ) -> None:
-        if isinstance(encoded, Exception):
-            raise encoded
-        self.is_waiting = False
+        encoded, self.is_waiting = unwrap_outcome(outcome), False
         if self.cursors and not self.stream.closed:
             self._advance(machine, cursors, changes, encoded)
 

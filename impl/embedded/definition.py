@@ -199,10 +199,10 @@ class Definition(Generic[T]):
         declared = sorted({*self._declared, *(n for n in attributes if hasattr(self.kind, n))})
         return EncodedState(self.codec.encode_attributes(attributes), declared)
 
-    def decode_state(self, state: EncodedState) -> T:
-        """Create an instance with the stored attributes. Those that the class has gained since keep
-        their initial values. **Errors** IncompatibleClass."""
-        instance = self.create_instance()
+    def decode_state(self, state: EncodedState, blank: T | None = None) -> T:
+        """Give the stored attributes to ``blank``, or to a new instance. Those that the class has
+        gained since keep their initial values. **Errors** IncompatibleClass."""
+        instance = self.create_instance() if blank is None else blank
         for name in state.declared:
             if name not in state.attributes:  # a command has deleted it
                 with suppress(AttributeError):

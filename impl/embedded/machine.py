@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Sized
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from msgspec import DecodeError, Struct, msgpack
@@ -97,7 +98,14 @@ def check_logged_calls(definition: Definition[Any], disk: Durable, *, changed: b
 
 
 class ObjectMachine(StateMachine):
-    """One replica of the object. **Errors** IncompatibleClass, after which it must stop."""
+    """One replica of the object. **Errors** IncompatibleClass, after which it must stop.
+
+    The constructor, the commands and the queries of the user's class run on the node's thread,
+    because they may use what belongs to it. Only encoding and decoding the state is slow work.
+    ``blank`` is a new instance of the class.
+    """
+
+    applies_on_any_thread = False
 
     def __init__(
         self,
@@ -106,6 +114,7 @@ class ObjectMachine(StateMachine):
         group: int,
         index: int,
         snapshot: bytes | None,
+        blank: object = None,
     ) -> None:
         self.definition, self.observer = definition, observer
         try:
@@ -122,7 +131,7 @@ class ObjectMachine(StateMachine):
             self.instance = (
                 definition.create_instance()
                 if saved is None
-                else definition.decode_state(saved.state)
+                else definition.decode_state(saved.state, blank)
             )
         except IncompatibleClass as error:
             raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
@@ -140,7 +149,8 @@ class ObjectMachine(StateMachine):
         done = super().apply(data, run)
         if self._check is not None:  # only now is the state that of a whole entry
             check, self._check = self._check, None
-            self._start_audit(check)
+            blank = self.definition.create_instance() if self.definition.codec.validates else None
+            self.follow_up = partial(self._start_audit, check, blank)
         return done
 
     def may_be_slow(self, data: bytes) -> bool:
@@ -268,11 +278,11 @@ class ObjectMachine(StateMachine):
         return state
 
     # ---------------------------------------------------------------------------- snapshots
-    def _start_audit(self, check: Check) -> None:
+    def _start_audit(self, check: Check, blank: object) -> None:
         try:
             state = self.definition.encode_state(self.instance)
             if self.definition.codec.validates:  # a snapshot replaces the log, so it must be usable
-                self.definition.decode_state(state)
+                self.definition.decode_state(state, blank)
         except Exception as error:
             self.audit = None
             self.encoding_error = EncodingError(
@@ -284,6 +294,10 @@ class ObjectMachine(StateMachine):
         self.size_bytes, self._logged_bytes = state.size_bytes, 0
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
         self.audit = Audit(self.index, self.commands, check.voters, compute_digests(state), data)
+
+    def prepare_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+        definition, blank = self.definition, self.definition.create_instance()
+        return partial(ObjectMachine, definition, self.observer, self.group, index, snapshot, blank)
 
     def confirm(self, audit: Audit) -> None:
         """Accept the audited state as the snapshot that may replace the log."""

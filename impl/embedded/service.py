@@ -232,6 +232,8 @@ class ObjectService:
         for n in silent:
             why = self.describe_peer(n) or "no answer"
             parts.append(f"{format_server_name(n)} at {node.peers.get(n, '?')}: {why}")
+        if node.slow_work.is_running:
+            parts.append(f"{self.name} is busy with a snapshot of the state")
         return "; ".join(parts)
 
     # ------------------------------------------------------------------------------ members

@@ -11,7 +11,6 @@ from msgspec import Meta
 from ..access import Manage, Password, Permission, Verb, hash_password
 from ..api import ENUMS, Answer, Key, Message, parse_request
 from ..errors import EtcdError, GrpcCode, RequestError
-from ..tasks import Task, suspend
 from .call import RequestContext, Route
 
 __all__ = ["ROUTES"]
@@ -43,14 +42,11 @@ async def hash_in_background(call: RequestContext, password: str, salt: bytes) -
     if service.hashing >= MOST_HASHING:
         raise EtcdError.BUSY()
 
-    def on_hashed(task: Task, digest: bytes) -> None:
+    def on_hashed() -> None:
         service.hashing -= 1
-        task.resume(digest)
 
     service.hashing += 1
-    work = partial(hash_password, password, salt)
-    digest: bytes = await suspend(lambda task: service.aside(work, partial(on_hashed, task)))
-    return digest
+    return await call.run_in_background(partial(hash_password, password, salt), on_hashed)
 
 
 async def handle_management(verb: Verb, call: RequestContext) -> Answer:

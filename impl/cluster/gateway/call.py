@@ -6,6 +6,7 @@ from collections import deque
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Protocol
 
 import msgspec
@@ -20,7 +21,7 @@ from ..maintenance import Maintenance
 from ..node import Node
 from ..replica import Replica
 from ..state_machine import find_commands
-from ..tasks import suspend
+from ..tasks import Task, suspend
 from ..transactions import Request
 from ..watches import Stream
 
@@ -226,9 +227,18 @@ class RequestContext(Struct, eq=False):
         if not self.node.state.access.is_root(user):
             raise EtcdError.DENIED()
 
-    async def run_in_background(self, work: Callable[[], bytes]) -> bytes:
-        result: bytes = await suspend(lambda task: self.service.aside(work, task.resume))
-        if self.node.slow_work.jobs:
+    async def run_in_background(
+        self, work: Callable[[], bytes], ended: Callable[[], None] = lambda: None
+    ) -> bytes:
+        """Run work that does not use the state machines. ``ended`` is called afterwards, even if
+        the request has timed out."""
+
+        def finish(task: Task, result: bytes) -> None:
+            ended()
+            task.resume(result)
+
+        result: bytes = await suspend(lambda task: self.service.aside(work, partial(finish, task)))
+        if self.node.slow_work.is_running:
             await self.node.pause()
         return result
 

@@ -128,7 +128,7 @@ def try_fast_put(call: RequestContext) -> Put | None:
     node, request = call.node, parse_plain_put(call.body)
     if request is None or not (key := request.key) or not call.service.informed:
         return None
-    if node.slow_work.jobs:
+    if node.slow_work.is_running:
         return None
     state = node.first.machine.state
     directory = state.directory

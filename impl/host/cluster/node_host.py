@@ -4,8 +4,8 @@
 replicated Python object.
 
 Input that arrives during a sync forms the next batch (group commit), so a slower disk or a higher
-load makes each sync carry more. Everything runs on one thread, except that under high load
-a second thread syncs while the first keeps serving clients.
+load makes each sync carry more. Everything runs on one thread, except slow work
+(:mod:`ballotproof.impl.cluster.slow_work`) and, under high load, the syncs.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from contextvars import copy_context
 from queue import SimpleQueue
 from threading import Thread
 from typing import BinaryIO
@@ -241,7 +242,8 @@ class NodeHost(ABC):
             self._schedule_wakeup(self.node.due)
 
     def _start_slow_job(self, job: Callable[[], None]) -> None:
-        Thread(target=self._run_slow_job, args=(job,), name="slow work", daemon=True).start()
+        run = copy_context().run  # the context has settings such as the precision of decimals
+        Thread(target=run, args=(self._run_slow_job, job), name="slow work", daemon=True).start()
 
     def _run_slow_job(self, job: Callable[[], None]) -> None:
         job()

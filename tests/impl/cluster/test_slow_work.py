@@ -1,14 +1,24 @@
 """Work that grows with the store leaves the first thread, and heartbeats go on until it ends."""
 
 from base64 import b64decode
+from collections import Counter
 from random import Random
 
 import pytest
 
-from ballotproof.impl.cluster import node, slow_work, state_machine, watches
+from ballotproof.impl.cluster import node, replica, slow_work, state_machine, watches
+from ballotproof.impl.cluster.api import Delete
+from ballotproof.impl.cluster.directory import Readdress, Split
 from ballotproof.impl.cluster.gateway import large_responses
+from ballotproof.impl.cluster.messages import Forward
+from ballotproof.impl.cluster.settings import Limits, Tuning
+from ballotproof.impl.refine.cluster.soak import DURATION_MS, SoakRun
+from ballotproof.impl.refine.cluster.traces import traces_to_logs, validate_logs
+from ballotproof.raft import Simulation
+from tests.impl.embedded.objects import Item, Ledger
 
-from .test_node import ALL, content, started, watching
+from .slow_threads import add_slow_threads, close_waiting_tasks
+from .test_node import ALL, content, isolate, started, watching
 
 KEYS = [b"%02d" % n for n in range(20)]
 EXISTS = ALL | {"target": "VERSION", "result": "GREATER", "version": 0}
@@ -26,8 +36,8 @@ REQUESTS = {
 JOB_MS = 3000
 
 
-def start_filled_cluster():
-    world = started()
+def start_filled_cluster(**options):
+    world = started(**options)
     for lease in range(1, 13):
         world.call(0, "lease/grant", ID=lease, TTL=600)
     for key in KEYS:
@@ -36,38 +46,35 @@ def start_filled_cluster():
     return world
 
 
-def add_slow_threads(world, jobs):
-    """Each job takes three election timeouts. Its state machine is out of reach until it runs."""
-    for server in world.up.values():
+@pytest.fixture(autouse=True)
+def no_tasks_are_left():
+    yield
+    close_waiting_tasks()
 
-        def start_thread(job, server=server):
-            machine = server.node.first.machine
-            versions, machine.keys.versions = machine.keys.versions, None
 
-            def run_job():
-                machine.keys.versions = versions
-                job()
+@pytest.fixture
+def few_keys_are_slow(monkeypatch):
+    monkeypatch.setattr(state_machine, "FEW_KEYS", 0)
+    for module in (node, state_machine):
+        monkeypatch.setattr(module, "SLOW_KEYS", 10)
 
-            jobs.append(job)
-            world.schedule_after(JOB_MS, lambda: world._run_on_server(server, run_job))
 
-        server.node.slow_work.start_thread = start_thread
+def terms(world):
+    return {x.node.first.core.term for x in world.up.values()}
 
 
 def answer_of(reply):
     return {name: x for name, x in reply.parts[0].items() if name != "TTL"}
 
 
+@pytest.mark.usefixtures("few_keys_are_slow")
 @pytest.mark.parametrize("name", REQUESTS)
-def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name, monkeypatch):
+def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name):
     path, request, count = REQUESTS[name]
-    monkeypatch.setattr(state_machine, "FEW_KEYS", 0)
-    for module in (node, state_machine):
-        monkeypatch.setattr(module, "SLOW_KEYS", 10)
-    plain, world, jobs = start_filled_cluster(), start_filled_cluster(), []
+    plain, world = start_filled_cluster(), start_filled_cluster()
     expected = plain.ask(plain.leader(), path, request)
     plain.run(500)
-    add_slow_threads(world, jobs)
+    jobs = add_slow_threads(world, lambda: JOB_MS)
     leader = world.leader()
     slow = world.ask(leader, path, request)
     world.run(JOB_MS // 2)
@@ -77,14 +84,14 @@ def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name, monkeyp
     world.run(3 * JOB_MS)
     assert (len(jobs), read.status, slow.status) == (count, 200, 200)
     assert answer_of(slow) == answer_of(expected)
-    assert {x.node.first.core.term for x in world.up.values()} == {1}
+    assert terms(world) == {1}
     assert [content(world, n) for n in range(3)] == [content(plain, 0)] * 3
 
 
 def test_a_large_revision_is_prepared_for_a_watch_as_slow_work(monkeypatch):
     monkeypatch.setattr(watches, "SLOW_KEYS", 10)
-    world, jobs = start_filled_cluster(), []
-    add_slow_threads(world, jobs)
+    world = start_filled_cluster()
+    jobs = add_slow_threads(world, lambda: JOB_MS)
     watch = watching(world, 0, **ALL, prev_kv=True)
     world.ask(1, "kv/deleterange", ALL)
     world.run(100)
@@ -95,6 +102,178 @@ def test_a_large_revision_is_prepared_for_a_watch_as_slow_work(monkeypatch):
     found = [x for part in watch.parts[1:] for x in part["result"]["events"]]
     assert [b64decode(x["kv"]["key"]) for x in found] == [*KEYS, b"later"]
     assert (len(jobs), sum("prev_kv" in x for x in found)) == (1, len(KEYS))
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_a_traced_entry_that_also_changes_members_and_ranges_is_slow_work():
+    world = start_filled_cluster(traced=True)
+    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.leader()
+    busy, results = world.up[leader].node, []
+    for command in (Split(b"z"), Delete(**ALL), Readdress(0, "moved.invalid:1")):
+        busy.start_task(write(busy.first, command), results.append, 2 * JOB_MS)
+    world.run(JOB_MS // 2)
+    assert (busy.directory.starts, busy.peers[0], results) == ((b"",), "s1.invalid:2380", [])
+    world.run(JOB_MS)
+    assert (busy.directory.starts, busy.peers[0]) == ((b"", b"z"), "moved.invalid:1")
+    assert (len(jobs), results[1]["deleted"], terms(world)) == (3, len(KEYS), {1})
+    assert validate_logs(traces_to_logs(list(world.pages.values())))["execute"] > len(KEYS)
+
+
+async def write(group, command):
+    return await group.write(command)
+
+
+def keep_comparing(world, n, clients):
+    """Let clients send slow reads to a server, each as soon as its last one is answered."""
+
+    def compare(_=None):
+        world.ask(n, "kv/txn", {"compare": [EXISTS]}).then = compare
+
+    for _ in range(clients):
+        compare()
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_a_series_of_slow_reads_starves_neither_writes_nor_snapshots():
+    world = start_filled_cluster(tuning=Tuning(snapshot_entries=50, keep_entries=0))
+    add_slow_threads(world, lambda: 200)
+    keep_comparing(world, leader := world.leader(), 100)
+    for _ in range(40):
+        assert "header" in world.call(leader, "kv/put", key=b"a")
+    assert world.up[leader].node.first.core.snapshot.index >= 50
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_a_lost_write_is_sent_again_between_slow_reads():
+    world = start_filled_cluster()
+    add_slow_threads(world, lambda: 200)
+    keep_comparing(world, follower := (world.leader() + 1) % 3, 5)
+    world.run(300)
+    lost = []
+
+    def lose_first_proposal(_sender, _to, letters):
+        if not lost:
+            lost.extend(x for x in letters if isinstance(x[1], Forward))
+            letters[:] = [x for x in letters if x not in lost]
+
+    world.tap = lose_first_proposal
+    assert "header" in world.call(follower, "kv/put", key=b"a")
+    assert len(lost) == 1
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_during_slow_reads_a_renewed_lease_lasts_and_an_abandoned_one_expires():
+    world = start_filled_cluster()
+    leader, other = world.leader(), (world.leader() + 1) % 3
+    for lease in (21, 22):
+        world.call(leader, "lease/grant", ID=lease, TTL=2)
+    add_slow_threads(world, lambda: JOB_MS)
+    keep_comparing(world, leader, 1)
+
+    def renew():
+        reply = world.ask(leader, "lease/keepalive", {"ID": 21})
+        reply.then = lambda _: world.schedule_after(600, renew)
+
+    renew()
+    world.run(5 * JOB_MS)
+    found = [world.call(other, "lease/timetolive", ID=n).get("grantedTTL") for n in (21, 22)]
+    assert found == ["2", None]
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_during_a_job_requests_time_out_and_a_missing_leader_is_reported():
+    world = start_filled_cluster(limits=Limits(request_ms=1000))
+    add_slow_threads(world, lambda: 10 * JOB_MS)
+    world.ask(leader := world.leader(), "kv/txn", {"compare": [EXISTS]})
+    world.run(100)
+    isolate(world, leader)
+    put, busy = world.ask(leader, "kv/put", {"key": b"a"}), world.up[leader].node
+    world.run(2 * JOB_MS)
+    assert (put.status, busy.slow_work.is_running, busy._sleeping) == (503, True, [])
+    assert [x.kind for x in busy.health.problems] == ["no_leader"]
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_a_password_that_is_hashed_during_a_job_waits_for_its_end():
+    world = start_filled_cluster()
+    add_slow_threads(world, lambda: JOB_MS)
+    leader = world.leader()
+    added = world.ask(leader, "auth/user/add", {"name": "a", "password": "b"})
+    world.ask(leader, "kv/txn", {"compare": [EXISTS]})
+    world.run(JOB_MS // 2)
+    assert (added.status, world.up[leader].gateway.service.hashing) == (0, 0)
+    world.run(JOB_MS)
+    assert added.status == 200
+
+
+def test_a_follower_that_loads_a_snapshot_counts_for_the_quorum(monkeypatch):
+    monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
+    world = started(tuning=Tuning(snapshot_entries=8, keep_entries=0))
+    leader = world.leader()
+    world.crash(late := (leader + 1) % 3)
+    for key in KEYS:
+        world.call(leader, "kv/put", key=key)
+    jobs = add_slow_threads(world, lambda: JOB_MS)
+    world.start(late)
+    world.run_until(lambda: jobs)
+    world.crash((leader + 2) % 3)
+    world.run(JOB_MS // 2)
+    assert "header" in world.call(leader, "kv/put", key=b"new")
+    assert world.up[late].node.slow_work.is_running
+    assert (list(content(world, late)), terms(world), len(jobs)) == ([*KEYS, b"new"], {1}, 1)
+
+
+def run_with_faults(seed, monkeypatch, *, traced):
+    """Make much of the work slow in a run of the soak test, which checks what the clients see."""
+    monkeypatch.setattr(state_machine.StateMachine, "may_be_slow", lambda _, x: sum(x) % 7 == 0)
+    monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
+    monkeypatch.setattr(node, "SLOW_KEYS", 1)
+    run, chance = SoakRun(seed, traced=traced), Random(seed)
+    world = run.world
+    jobs = add_slow_threads(
+        world, lambda: chance.choice((0, 1, 1, 5, 5, 20, 200)) * (world.now < DURATION_MS)
+    )
+    return run.run_and_check() + Counter(jobs=len(jobs))
+
+
+def test_random_runs_with_slow_work_are_linearizable_and_replay(monkeypatch):
+    runs = [run_with_faults(seed, monkeypatch, traced=False) for seed in (0, 1, 2, 3, 0)]
+    assert all(x["jobs"] > 20 and x["answers"] > 20 for x in runs)
+    assert runs[0] == runs[-1]
+
+
+@pytest.mark.slow
+def test_many_random_runs_with_slow_work_are_linearizable_and_conform(monkeypatch):
+    runs = [run_with_faults(seed, monkeypatch, traced=seed % 10 == 0) for seed in range(4, 44)]
+    assert {"jobs", "moves", "joins", "restore"} <= sum(runs, Counter()).keys()
+
+
+def test_a_replicated_object_is_audited_and_loaded_as_slow_work(monkeypatch):
+    monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
+    with Simulation(Ledger, seed=1) as cluster:
+        durations = [JOB_MS // 2]
+        jobs = add_slow_threads(cluster._cluster, lambda: durations[-1])
+        leader = cluster.leader()
+        cluster.crash(late := min(set(cluster.names) - {leader}))
+        assert [cluster.call(leader, Ledger.append, Item(n)) for n in range(40)] == [*range(1, 41)]
+        cluster.run(5)
+        audits = len(jobs)
+        cluster.restart(late)
+        assert cluster.call(late, Ledger.read) == list(map(Item, range(40)))
+        assert (audits > 2, len(jobs) - audits, cluster.leader()) == (True, 1, leader)
+        durations.append(0)
+
+
+def test_a_job_that_raises_system_exit_has_an_outcome():
+    def leave():
+        raise SystemExit
+
+    work = slow_work.SlowWork()
+    work.start_thread = lambda job: job()
+    work.submit(leave, slow_work.unwrap_outcome)
+    work.start_next(0)
+    with pytest.raises(RuntimeError, match="slow work raised SystemExit"):
+        work.finish()
 
 
 def test_sorting_in_slices_is_sorting(monkeypatch):

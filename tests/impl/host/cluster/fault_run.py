@@ -22,6 +22,7 @@ from contextlib import ExitStack, suppress
 from random import Random
 
 from ballotproof.cluster_commands import read_config
+from ballotproof.impl.cluster import replica
 from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.host.cluster import disk, node_host, peers, server, serving
 from ballotproof.impl.host.cluster.client import RequestFailed
@@ -81,7 +82,8 @@ def serve(namespace, file, log, new, crowd):
     quick_handshakes(setattr)
     if read_config(file).trace is None:
         write_all_snapshots_in_background(file.with_name("snapshots"))
-        StateMachine.may_be_slow = lambda machine, _: machine.index % 5 == 0
+    StateMachine.may_be_slow = lambda machine, _: machine.index % 5 == 0
+    replica.SLOW_SNAPSHOT_BYTES = 0
     try:
         serving.run(read_config(file), new=new)
     except DiskFull:

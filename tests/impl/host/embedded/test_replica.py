@@ -8,16 +8,21 @@ import os
 import shutil
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
+from decimal import Decimal, localcontext
 from pathlib import Path
 from random import Random
 from typing import Any
 
 import pytest
+from msgspec import Struct
 
+from ballotproof.impl.embedded.audit import Check
+from ballotproof.impl.embedded.machine import encode_operation
 from ballotproof.impl.host.cluster import disk
 from ballotproof.impl.host.cluster.config import Misconfigured
 from ballotproof.impl.host.storage.failures import StorageFailure
@@ -82,6 +87,47 @@ def test_threads_call_all_replicas_and_the_state_survives_a_restart(tmp_path: Pa
         assert len(items) == 90
         with pytest.raises(InvalidClass, match="read_stale takes a query"):
             replicas[0].read_stale(Ledger.append, Item(0))
+
+
+THREADS: set[int] = set()
+
+
+class Price(Struct):
+    value: Decimal
+
+    def __post_init__(self) -> None:
+        if self.value != Decimal(1) / 3:
+            raise ValueError("it has another precision")
+
+
+class Shop:
+    """Notes the threads that run it, as a class with an SQLite connection would."""
+
+    prices: list[Price]
+
+    def __init__(self) -> None:
+        THREADS.add(threading.get_ident())
+        self.prices = []
+
+    @command
+    def add_price(self, _note: bytes) -> None:
+        THREADS.add(threading.get_ident())
+        self.prices.append(Price(Decimal(1) / 3))
+
+
+def test_an_audit_moves_no_method_to_another_thread_and_keeps_the_context(tmp_path: Path) -> None:
+    async def call_and_close(replica: AsyncReplica[Shop]) -> None:
+        async with replica:
+            await replica.call(Shop.add_price, encode_operation(Check(())).call)  # like an audit
+            while not (replica.status().snapshot_commands or replica.status().problem):
+                await replica.call(Shop.add_price, b"")
+            assert replica.status().problem is None
+
+    peers = Cluster(tmp_path, 1).peers
+    with localcontext(prec=5):
+        replica = AsyncReplica(Shop, "s1", peers, tmp_path / "s1", insecure=True, tuning=QUICK)
+        asyncio.run(asyncio.wait_for(call_and_close(replica), 60))
+    assert {threading.get_ident()} == THREADS
 
 
 def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:

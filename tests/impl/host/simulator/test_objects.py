@@ -266,10 +266,10 @@ def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.Monkey
         for _, message in letters if sender == leader else ():
             told[to] = max(told.get(to, 0), getattr(message, "commit", 0))
 
-    def record_audit(self: ObjectMachine, check: Any) -> None:
+    def record_audit(self: ObjectMachine, *given: Any) -> None:
         if self is cluster.services[leader].machine:
             announced.append(min(told.values()) >= self.index)
-        start_audit(self, check)
+        start_audit(self, *given)
 
     cluster.tap, cluster.delay, cluster.sync = record_commits, (1, 1), (1, 1)
     monkeypatch.setattr(ObjectMachine, "_start_audit", record_audit)
