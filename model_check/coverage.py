@@ -17,7 +17,7 @@ from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import BallotproofError, Span, shown_path
 from ..spec.lang.execute import Snapshot
 from ..spec.lang.model import Model, constants_of
-from ..spec.lang.protocol import fields_of, persistence
+from ..spec.lang.protocol import can_restart
 from ..spec.lang.source import class_ast, text_of
 from ..spec.lang.values import SubsetOf
 from .backends.instrumented import CoveragePoint, InstrumentedInterpreter
@@ -199,8 +199,7 @@ def _larger_instances(model: Model) -> Iterator[tuple[str, Model]]:
         for name, const in constants_of(model.protocol).items()
         if const.annotation() is int and name in model.constants
     ]
-    kept = (persistence(annotation)[1] for annotation in fields_of(model.protocol).values())
-    restarts = ["restarts"] if "volatile" in kept else []
+    restarts = ["restarts"] if can_restart(model.protocol) else []
     for count in (1, 2):
         for names in combinations_with_replacement([*sizes, *constants, *restarts], count):
             more: Mapping[str, int] = {name: names.count(name) for name in names}

@@ -18,7 +18,7 @@ from typing import Any, TypeVar
 
 from ...spec.lang.execute import Execution, map_keys, node_sort
 from ...spec.lang.network import Network, SetNetwork
-from ...spec.lang.protocol import Disabled
+from ...spec.lang.protocol import Disabled, restart_hook
 from ...spec.lang.values import Map, Set, elements
 from .specification import Action
 
@@ -160,7 +160,8 @@ class LocalSteps:
                     self.usable = False
             if self.usable and self.networks:
                 self.servers = tuple(elements(node_sort(execution.protocol)))
-            self.usable = self.usable and bool(self.servers)
+            has_hook = restart_hook(execution.protocol) is not None
+            self.usable = self.usable and bool(self.servers) and not has_hook
         self.blank = blank
 
     def local_state(

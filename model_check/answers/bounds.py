@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
-from ...spec.lang.protocol import fields_of, methods_of, persistence
+from ...spec.lang.protocol import can_restart, fields_of, methods_of
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import TemporalOperator
@@ -107,8 +107,7 @@ def bounds_of(model: Model, universe: Universe, ignored: Sequence[str] = ()) -> 
         ignored=tuple(ignored),
         fairness=tuple(map(str, model.fairness)) if liveness_property_names(model) else (),
         only=None if model.properties is None else tuple(model.properties),
-        never_restarted=not model.restarts
-        and any(persistence(x)[1] == "volatile" for x in declared),
+        never_restarted=not model.restarts and can_restart(model.protocol),
         restrictions=(*(f"{name} has size {size}" for name, size in fixed.items()), *conditions),
         deadlock=model.deadlock,
     )

@@ -63,7 +63,7 @@ class InstrumentedInterpreter:
         spec = of.read
         called: dict[str, n.Function] = {}
         written = [a for a in spec.actions if not a.added]  # without the model's fault actions
-        bodies = [spec.init.body, *(a.body for a in written)]
+        bodies = [spec.init.body, *(a.body for a in spec.actions)]  # a restart calls on_restart
         for body in bodies:  # the list grows during iteration
             names = [e.function for e in subexpressions(body) if isinstance(e, n.Call)]
             names += [s.function for s in statements_in(body) if isinstance(s, n.Perform)]

@@ -21,7 +21,7 @@ from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import annotated_names, show_type, suggest_import, text_of
 from ...spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ..ir import sorts as ir
-from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort
+from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort, inner_sorts
 
 __all__ = [
     "advise_on_decorator",
@@ -68,6 +68,23 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
     if suggest_import(name) and text_of(span) == f"{name}()":
         return f"write `@{name}`, without brackets"
     return None
+
+
+# ---------------------------------------------------------------------------------- parameters
+def sends_parameter(action: ast.AST, field: str, name: str) -> bool:
+    """Return whether an action puts a parameter into a field, which is then not its source."""
+    sending = (f"{field}.add({name})", f"{field}.send({name})")
+    return any(isinstance(x, ast.Call) and ast.unparse(x) in sending for x in ast.walk(action))
+
+
+def suggest_all_values(sort: ir.Sort) -> str:
+    """Write the call of ``all_values`` for a record or a union, with the bounds that it needs."""
+    parts: list[ir.Sort] = list(ir.records_of(sort))
+    for part in parts:  # the list grows during iteration
+        parts += inner_sorts(part)
+    bounds = ", ints=range(3)" * (ir.INT in parts)
+    bounds += ", max_length=1" * any(isinstance(x, ir.SeqSort) for x in parts)
+    return f"all_values({' | '.join(x.name for x in ir.records_of(sort))}{bounds})"
 
 
 # --------------------------------------------------------------------------------------- types

@@ -7,6 +7,7 @@ import builtins
 from collections.abc import Callable, Iterable
 from dataclasses import field
 from enum import Enum
+from functools import partial
 from typing import Any, NamedTuple, TypeGuard, get_args
 
 from ...spec.lang.classes import dataclass
@@ -33,7 +34,7 @@ from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, is_subsort
-from .advice import advise_on_diagnostic
+from .advice import advise_on_diagnostic, sends_parameter, suggest_all_values
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
 from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_parts
@@ -254,7 +255,16 @@ class MethodContext:
     def missing_domain_error(self, name: str, sort: ir.Sort, at: Span) -> SpecError:
         """Build error BP109, for a parameter without a domain."""
         domain = "range(...)" if sort == ir.INT else self._suggest_domain(sort)
-        return Diagnostic.PARAMETER_WITHOUT_DOMAIN.error(at, name=name, type=sort, domain=domain)
+        error = partial(Diagnostic.PARAMETER_WITHOUT_DOMAIN.error, at, name=name, type=sort)
+        if not ir.records_of(sort):
+            return error(domain=domain)
+        anything = suggest_all_values(sort)
+        if domain == "..." or sends_parameter(self.node, domain, name):
+            return error(domain=anything)
+        usual = error(domain=domain)
+        return usual.advised(
+            f"{usual.advice}; for any well-typed value, the domain is `{anything}`"
+        )
 
     def _suggest_domain(self, sort: ir.Sort) -> str:
         """Suggest a field whose elements have this sort, as the domain of a parameter."""

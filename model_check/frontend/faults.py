@@ -6,13 +6,13 @@ They become ordinary IR actions here, so no later stage has to know about faults
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import Span
 from ...spec.lang.execute import node_sort
 from ...spec.lang.network import BagNetwork, FifoNetwork
-from ...spec.lang.protocol import methods_of
-from ...spec.lang.source import class_span, member_span, span_of
+from ...spec.lang.protocol import methods_of, restart_hook
+from ...spec.lang.source import member_span, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import (
@@ -26,6 +26,7 @@ from ..ir.walk import (
 )
 from .constructs.networks import deliverable_messages, remove_message, translate_send
 from .context import MethodContext, ProtocolContext
+from .functions import translate_helper
 from .scope import NameAllocator, Scope
 
 __all__ = ["make_network_fault_actions", "make_restart_action"]
@@ -68,21 +69,15 @@ def make_restart_action(
     d: ProtocolContext, init: n.Action, actions: list[n.Action]
 ) -> tuple[n.Action, n.Action]:
     """Add a restart counter to the fields. Return ``init`` extended to set it, and the action
-    ``restart``, which resets one node's volatile state."""
+    ``restart``, which resets one node's volatile state and then runs ``on_restart``."""
     span, name = init.span, d.protocol.__name__
-    taken: tuple[str, Span | None] | None = None
+    taken = partial(Diagnostic.RESTART_DEFINED.error, protocol=name, restarts=d.model.restarts)
     if any(a.name == "restart" for a in actions):
-        taken = "action restart", span_of(methods_of(d.protocol, "action")["restart"])
-    elif "restarts" in d.fields:
-        taken = "field restarts", member_span(d.protocol, "restarts")
-    if taken is not None:
-        what, at = taken
-        raise Diagnostic.RESTART_DEFINED.error(
-            at, protocol=name, what=what, restarts=d.model.restarts
-        )
+        raise taken(span_of(methods_of(d.protocol, "action")["restart"]), what="action restart")
+    if "restarts" in d.fields:
+        error = taken(member_span(d.protocol, "restarts"), what="field restarts")
+        raise error.advised("rename the field, or remove restarts from the model")
     volatile = [f for f in d.declarations if f.persistence is n.Persistence.VOLATILE]
-    if not volatile:
-        raise Diagnostic.NOTHING_VOLATILE.error(class_span(d.protocol), protocol=name)
     sort = d.annotations.element_sort(node_sort(d.protocol))
     counter, node = n.Field("restarts", ir.INT, span=span), n.Var("node", sort, span=span)
     zero, one, limit = (n.Literal(i, ir.INT, span=span) for i in (0, 1, d.model.restarts))
@@ -91,6 +86,8 @@ def make_restart_action(
         *(n.Assign(f.name, _reset_node_entries(d, f, node, init), span=f.span) for f in volatile),
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
+    if (hook := restart_hook(d.protocol)) is not None:
+        body += (n.Perform(translate_helper(d, hook).name, (node,), span=span_of(hook)),)
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
     start = replace(init, body=_add_on_every_path(init.body, n.Assign("restarts", zero, span=span)))
     doc = "A node crashes, loses what is volatile, and starts again."

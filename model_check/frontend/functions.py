@@ -5,11 +5,12 @@ from __future__ import annotations
 import ast
 import inspect
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.early_domains import find_early_domain
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
 from ...spec.lang.source import span_of, statements_in, valid_hints_and_errors
@@ -32,6 +33,7 @@ from .scope import LocalBinding, NameAllocator, Scope
 from .truthiness import is_used_only_as_condition
 
 __all__ = [
+    "EarlyDraw",
     "check_function",
     "has_effects",
     "is_enumerable",
@@ -47,6 +49,14 @@ __all__ = [
 
 Function = Callable[..., Any]
 ENUMERABLE_SORTS = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
+
+
+class EarlyDraw(ast.stmt):
+    """A statement that the source does not have: ``require(name in domain)``."""
+
+    def __init__(self, name: str, domain: ast.expr) -> None:
+        super().__init__()
+        self.name, self.domain = name, domain
 
 
 # ------------------------------------------------------------------------------------- calls
@@ -255,7 +265,7 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         m.result = _result_sort(m)
     given = translate_parameters(m, scope, draws=is_action)
     _raise_signature_errors(m)
-    statements = translate_block(m, m.node.body, scope)
+    statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
         m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
@@ -312,12 +322,19 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     given = translate_parameters(m, scope, draws=True)
     m.choices = []
     scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
-    statements = translate_block(m, m.node.body, scope)
+    statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)
     doc = inspect.getdoc(method) or ""
     return n.Action(name, (*given, *m.choices), statements, doc=doc, span=span_of(method))
+
+
+def _early_guards(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
+    """Yield a draw for each parameter that is used before the statement that gives its domain."""
+    for p in given:
+        if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name)):
+            yield ast.copy_location(EarlyDraw(p.name, source.domain), source.domain)
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:

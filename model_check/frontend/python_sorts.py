@@ -17,8 +17,8 @@ from ..ir import sorts as ir
 
 __all__ = [
     "CONTAINERS", "DictSort", "ListSort", "MutableRecordSort", "MutableSetSort", "NamedTupleSort",
-    "NestedSetSort", "UnorderedListSort", "erase_sorts", "is_hashable", "is_mutable",
-    "mutable_parts", "retag",
+    "NestedSetSort", "UnorderedListSort", "erase_sorts", "inner_sorts", "is_hashable",
+    "is_mutable", "mutable_parts", "retag",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -103,7 +103,7 @@ def is_hashable(sort: ir.Sort) -> bool:
     """Return whether a value can be an element of a set. A frozen dataclass always can."""
     if is_mutable(sort) or isinstance(sort, UnorderedListSort):
         return False
-    return type(sort) is ir.RecordSort or all(map(is_hashable, _inner_sorts(sort)))
+    return type(sort) is ir.RecordSort or all(map(is_hashable, inner_sorts(sort)))
 
 
 @lru_cache(maxsize=1024)
@@ -114,10 +114,11 @@ def mutable_parts(sort: ir.Sort) -> frozenset[ir.Sort]:
             mutable_parts(sort.value) | mutable_parts(sort.key) | {DictSort(sort.key, sort.value)}
         )
     own = frozenset({sort} if is_mutable(sort) else ())
-    return own.union(*map(mutable_parts, _inner_sorts(sort)))
+    return own.union(*map(mutable_parts, inner_sorts(sort)))
 
 
-def _inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:
+def inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:
+    """Return the sorts of the elements, items or fields of a value that is not a dict."""
     match sort:
         case ir.OptionSort() | ir.SeqSort() | ir.SetSort() | ir.BagSort() | UnorderedListSort():
             return (sort.of,)

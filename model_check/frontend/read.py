@@ -135,17 +135,18 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
     d.errors.raise_if_any()
     assert init is not None
-    if d.annotations.has_python_sorts:
-        mappings = [
-            (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
-        ]
-        steps = [x.body for x in (init, *actions)]
-        check_sharing(d, [*steps, *(x.body for x in properties), *mappings])
-        d.errors.raise_if_any()
+    steps = [x.body for x in (init, *actions)]
     actions += make_network_fault_actions(d, actions)
     if d.model.restarts:
         init, crash = make_restart_action(d, init, actions)
         actions.append(crash)
+        steps.append(tuple(s for s in crash.body if isinstance(s, n.Perform)))  # on_restart
+    if d.annotations.has_python_sorts and not d.errors:
+        mappings = [
+            (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
+        ]
+        check_sharing(d, [*steps, *(x.body for x in properties), *mappings])
+    d.errors.raise_if_any()
     return n.Spec(
         protocol.__name__,
         tuple(d.declarations),

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ...spec.lang.model import Model, constants_of, sorts_of
-from ...spec.lang.protocol import Protocol, field_names
+from ...spec.lang.protocol import RESTART_HOOK, Protocol, field_names
 from ...spec.lang.source import (
     annotated_names,
     class_ast,
@@ -148,7 +148,7 @@ def _warn_of_uncalled_helpers(
 
 def _is_helper(name: str, member: object) -> bool:
     unmarked = inspect.isfunction(member) and getattr(member, "__kind__", None) is None
-    return unmarked and name != "init"
+    return unmarked and name not in ("init", RESTART_HOOK)
 
 
 def _reachable_attributes(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:

@@ -12,7 +12,7 @@ from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.fairness import Strength
 from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
-from ...spec.lang.protocol import fields_of, methods_of, persistence
+from ...spec.lang.protocol import can_restart, fields_of, methods_of, persistence
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
@@ -114,7 +114,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         restrictions=restrictions,
         assumptions=(*axioms, *declared),
         limits=_size_limits(conditions, declared) | _size_limits_by_solver(conditions),
-        crashes=proof.restarts if kept or proof.restarts else None,
+        crashes=proof.restarts if kept or proof.restarts or can_restart(proof.of) else None,
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,

@@ -11,7 +11,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
 from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
-from ...spec.lang.protocol import methods_of
+from ...spec.lang.protocol import can_restart, methods_of
 from ...spec.lang.values import SubsetOf
 from ..answers.bounds import liveness_property_names
 from ..frontend.overrides import Overrides, apply_overrides, format_network
@@ -128,8 +128,7 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
         for name, value in model.constants.items()
         if type(value) is int and (name in bounds or name.startswith("max_"))
     ]
-    forgets = any(f.persistence is n.Persistence.VOLATILE for f in spec.fields)
-    if forgets and "restart" not in methods_of(model.protocol, "action"):
+    if can_restart(model.protocol) and "restart" not in methods_of(model.protocol, "action"):
         axes.append(Axis("restarts", "restarts", 0))
     if not networks and any(f.network for f in spec.fields):
         own = [format_network(m.network or SetNetwork()) for m in models]

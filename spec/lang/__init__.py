@@ -9,7 +9,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .choices import functions, sequences, subsets, the
+    from .choices import all_values, functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
@@ -58,6 +58,7 @@ __all__ = [
     "Violated",
     "Volatile",
     "action",
+    "all_values",
     "always_eventually",
     "any_set",
     "assumption",

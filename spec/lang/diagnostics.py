@@ -129,12 +129,14 @@ class Diagnostic(Enum):
     RESTART_DEFINED = (
         "BP121",
         "{protocol} has its own {what}, and the model asks for restarts={restarts}",
-        "remove restarts from the model, or remove this and mark fields Volatile",
+        "remove restarts from the model; or remove `@action` and rename the method to "
+        "`on_restart`, which each restart runs after it has reset the node's Volatile fields",
     )
     NOTHING_VOLATILE = (
         "BP122",
         "a restart would change nothing: no field of {protocol} is volatile",
-        "mark what a crash loses: `role: Volatile[Map[Server, Role]]`",
+        "mark what a crash loses, as in `role: Volatile[Map[Server, Role]]`, or define "
+        "`on_restart(self, s: Server) -> None`",
     )
     ASYNC_OR_GENERATOR = (
         "BP123",
@@ -244,6 +246,11 @@ class Diagnostic(Enum):
         "BP142",
         "init() may read self.{name} before it has a value",
         "assign `self.{name}` first, on every path",
+    )
+    RESTART_HOOK_SIGNATURE = (
+        "BP143",
+        "on_restart() must take the node that restarts, and return nothing",
+        "write `def on_restart(self, node: {sort}) -> None`",
     )
     # -------------------------------------------------------------------- BP2xx statements
     STATEMENT = (
@@ -598,6 +605,11 @@ class Diagnostic(Enum):
         "BP340",
         "{type} is mutable, so it cannot be an element of a set or a key",
         "use a tuple, a frozenset or `@dataclass(frozen=True)` instead",
+    )
+    UNBOUNDED_TYPE = (
+        "BP341",
+        "all_values() cannot list the values of {type}",
+        "write a `Literal[...]` for a string, and a frozenset for a set or a dict",
     )
     # ------------------------------------------------------------------------- BP4xx sorts
     NO_ORDER = (

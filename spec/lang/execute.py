@@ -16,6 +16,7 @@ from typing import Any, Union, get_args, get_origin
 
 from .classes import dataclass
 from .diagnostics import Diagnostic
+from .early_domains import find_early_domain
 from .errors import BallotproofError, SpecError
 from .instrumentation import (
     instrument_class,
@@ -33,7 +34,7 @@ from .parameter_domains import (
     parameter_names,
     tie_source,
 )
-from .protocol import Disabled, Protocol, fields_of, methods_of, persistence
+from .protocol import Disabled, Protocol, fields_of, methods_of, persistence, restart_hook
 from .source import class_span, hints_of, member_span, show_type, span_in, span_of
 from .ties import CHOSEN, TieChoice, tie_choices
 from .values import Bag, Map, Set, Sort, Universe, elements
@@ -403,7 +404,7 @@ class Execution:
                         yield Step(f"duplicate{of}", (m,), self.freeze(state, restarts))
 
     def _restart_steps(self, snapshot: Snapshot, restarts: int) -> Iterator[Step]:
-        fresh = self.thaw(next(iter(self.initial())))
+        fresh, hook = self.thaw(next(iter(self.initial()))), restart_hook(self.protocol)
         for node in elements(node_sort(self.protocol)):
             state = self.thaw(snapshot)
             for name, (_, persists) in self.fields.items():
@@ -412,7 +413,11 @@ class Execution:
                     for key in self._keys[name]:
                         if key is node or (isinstance(key, tuple) and key[0] is node):
                             entries[key] = initial[key]
-            yield Step("restart", (node,), self.freeze(state, restarts + 1))
+            if hook is None:
+                yield Step("restart", (node,), self.freeze(state, restarts + 1))
+            elif self._run_if_enabled(partial(self.call, hook, state, node)):
+                after = self._freeze_successor(hook, state, snapshot)
+                yield Step("restart", (node,), (*after[:-1], restarts + 1))
 
     # ----------------------------------------------------------------------------- choices
     def choices(
@@ -475,7 +480,7 @@ class Execution:
     def _require_domain_source(
         self, method: Callable[..., Any], name: str, annotation: Any
     ) -> DomainSource:
-        source = find_domain_source(method, name)
+        source = find_early_domain(self.protocol, method, name) or find_domain_source(method, name)
         if source is None:
             raise Diagnostic.PARAMETER_WITHOUT_DOMAIN.error(
                 span_of(method),
@@ -490,6 +495,8 @@ class Execution:
     ) -> tuple[int, ...]:
         """Return the position at which a parameter is drawn: the index of the statement in this
         method, followed by its position in the callee if that draws it."""
+        if find_early_domain(self.protocol, method, name):
+            return (-1,)
         source = self._require_domain_source(method, name, annotation)
         if source.parent is None:
             return (source.statement_index,)
@@ -606,7 +613,8 @@ def has_type(value: Any, annotation: Any) -> bool:
 
 
 def node_sort(protocol: type[Protocol]) -> type[Sort]:
-    """Return the sort that indexes all volatile fields. A restart resets one of its elements."""
+    """Return the sort whose elements restart: it indexes all volatile fields, and ``on_restart``
+    takes one. **Errors** BP120, BP122, BP143."""
     found: type[Sort] | None = None
     for name, annotation in fields_of(protocol).items():
         inner, persists = persistence(annotation)
@@ -617,6 +625,14 @@ def node_sort(protocol: type[Protocol]) -> type[Sort]:
             key = get_args(key)[0]
         if not (isinstance(key, type) and issubclass(key, Sort)) or found not in (None, key):
             raise Diagnostic.VOLATILE_KEY.error(member_span(protocol, name), name=name)
+        found = key
+    if (hook := restart_hook(protocol)) is not None:
+        hints = hints_of(hook)
+        key, *others = [hints.get(name) for name in parameter_names(hook)] or [None]
+        is_node = isinstance(key, type) and issubclass(key, Sort) and found in (None, key)
+        if others or not is_node or hints.get("return") is not type(None):
+            shown = "Node" if found is None else found.__name__
+            raise Diagnostic.RESTART_HOOK_SIGNATURE.error(span_of(hook), sort=shown)
         found = key
     if found is None:
         raise Diagnostic.NOTHING_VOLATILE.error(class_span(protocol), protocol=protocol.__name__)

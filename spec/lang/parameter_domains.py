@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import field
 from functools import lru_cache
 from typing import Any
@@ -28,6 +28,7 @@ __all__ = [
     "DomainSource",
     "action_parameters",
     "find_domain_source",
+    "list_domain_sources",
     "find_super_method",
     "parameter_names",
     "tie_source",
@@ -134,11 +135,12 @@ def find_domain_source(method: Callable[..., Any], parameter: str) -> DomainSour
     action."""
     key = (method, parameter)
     if key not in _sources:
-        _sources[key] = _scan_for_domain_source(method, parameter)
+        _sources[key] = next(list_domain_sources(method, parameter), None)
     return _sources[key]
 
 
-def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> DomainSource | None:
+def list_domain_sources(method: Callable[..., Any], parameter: str) -> Iterator[DomainSource]:
+    """Yield each statement that could give a parameter its domain, in order."""
     body = [x for s in method_ast(method).body for x in _split_guard(method, s)]
     self_name = method.__code__.co_varnames[0]
     for i, statement in enumerate(body):
@@ -151,11 +153,11 @@ def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> Domai
                 and found[0] == parameter
                 and resolve_expression(method, func) is require
             ):
-                if not isinstance(domain := found[1], Interval):
-                    return DomainSource(before, domain)
-                bounds = [x if isinstance(x, ast.expr) else ast.Constant(x) for x in domain]
-                interval = ast.Call(ast.Name(INTERVAL, ast.Load()), bounds, [])
-                return DomainSource(before, ast.copy_location(interval, guard))
+                if isinstance(domain := found[1], Interval):
+                    bounds = [x if isinstance(x, ast.expr) else ast.Constant(x) for x in domain]
+                    interval = ast.Call(ast.Name(INTERVAL, ast.Load()), bounds, [])
+                    domain = ast.copy_location(interval, guard)
+                yield DomainSource(before, domain)
             case ast.Attribute(value=of, attr=callee), _ if (
                 on_self := isinstance(of, ast.Name) and of.id == self_name
             ) or (isinstance(of, ast.Call) and resolve_expression(method, of.func) is super):
@@ -165,14 +167,13 @@ def _scan_for_domain_source(method: Callable[..., Any], parameter: str) -> Domai
                     if isinstance(argument, ast.Name) and argument.id == parameter:
                         places: list[ast.expr | None] = [ast.Constant(k) for k in given]
                         values = ast.Dict(places, [*given.values()])
-                        return DomainSource(before, values, callee, place, on_self)
+                        yield DomainSource(before, values, callee, place, on_self)
             case ast.Attribute(value=network, attr="receive"), [ast.Name(name)] if (
                 name == parameter
             ):
-                return DomainSource(before, network)
+                yield DomainSource(before, network)
             case _:
                 pass
-    return None
 
 
 def _split_guard(method: Callable[..., Any], statement: ast.stmt) -> list[ast.stmt]:

@@ -150,6 +150,22 @@ def persistence(annotation: Any) -> tuple[Any, str | None]:
     return annotation, None
 
 
+RESTART_HOOK = "on_restart"
+
+
+def restart_hook(protocol: type[Protocol]) -> Callable[..., Any] | None:
+    """Return the method ``on_restart(node)``, which a restart runs after it has reset the node's
+    volatile fields; or None if the protocol has no such helper."""
+    found = getattr(protocol, RESTART_HOOK, None)
+    return found if isinstance(found, FunctionType) and not hasattr(found, "__kind__") else None
+
+
+def can_restart(protocol: type[Protocol]) -> bool:
+    """Return whether the protocol says what a restart changes."""
+    marks = (persistence(annotation)[1] for annotation in fields_of(protocol).values())
+    return "volatile" in marks or restart_hook(protocol) is not None
+
+
 def methods_of(protocol: type[Protocol], kind: str) -> dict[str, Callable[..., Any]]:
     """Return the methods marked ``kind``, base class first. An override keeps its position."""
     names: dict[str, Any] = {}

@@ -63,6 +63,9 @@ class Universe:
     elements: dict[type[Any], tuple[Any, ...]]
     constants: dict[str, Any] = field(default_factory=dict)
     network: Any = None
+    values_of_types: dict[Any, frozenset[Any]] = field(  # the results of `all_values`
+        default_factory=dict, repr=False, compare=False
+    )
     _tokens: list[Token[Universe]] = field(default_factory=list, repr=False, compare=False)
 
     def __enter__(self) -> Universe:

@@ -146,7 +146,10 @@ ACTION_STATEMENTS = """
 
 PARAMETERS = {
     "I": "require(<x> in <G>); require(<C> and <x> in <X> and <C x=I>); require(0 <= <x> < 2); require(<I> % 2 < <x> <= 2 and <C x=I>)",
-    "J": "require(<x> in self.notes); require(<x> in [<J>] and <C x=J>)",
+    "A": "require(<x> in all_values(Ask, ints=range(2))); require(<C x=A>)$require(<x> in self.sent); <let y=I> = <x>.number$if <C x=A>:$<block x=A>$self.net.receive(<x>)",
+    "Q": "require(<x> in all_values(Ask | Tell, ints=<Z>))",
+    "K": "require(<x> in all_values(Pair, ints=(0, <I>)))",
+    "J": "require(<x> in all_values(Note, ints=[1], max_length=<I> % 3)); require(<C x=J> and <x> in self.notes); ?require(<x> in all_values(Note)); require(<x> in self.notes); require(<x> in [<J>] and <C x=J>)",
     "H": "require(<x> in ('idle', 'busy'))",
 }  # fmt: skip
 

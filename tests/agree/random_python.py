@@ -280,6 +280,10 @@ class _Writer:
                 pass
         self.members.append(text + guard)
 
+    def restart_hook(self) -> None:
+        body = self.body(Context({"crashed": "N"}, set()))
+        self.members.append(f"def on_restart(self, crashed: Node) -> None:\n{indent(body, '    ')}")
+
     def init(self) -> None:
         c, head = Context({}, set(), depth=1, stateless=True), "def init(self) -> None:\n"
         if self.chance.random() < 0.15:
@@ -327,6 +331,8 @@ class _Writer:
         guard = self.properties()
         for name in ("step", "other")[: self.chance.choice((1, 1, 2))]:
             self.action(name, guard)
+        if self.idioms and self.chance.random() < 0.15:
+            self.restart_hook()
         self.init()
         methods = "\n".join([*self.members, *self.inherited, *self.factories])
         for name, table in self.grammar.CLASS_EXTRAS.items():
@@ -371,6 +377,7 @@ class _Writer:
             said.append(f"constants={{'bound': 1{more}}}")
         if "net" in self.fields and not self.provable:
             said.append(f"network={self.chance.choice(NETWORKS)}")
-        if {"on", "link"} & {*self.fields} and self.chance.random() < 0.4:
+        is_volatile = bool({"on", "link"} & {*self.fields})
+        if "on_restart" in words or (is_volatile and self.chance.random() < 0.4):
             said.append("restarts=1")
         return ", ".join(said)

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ....spec.lang.callees import is_user_function
+from ....spec.lang.choices import all_values
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.network import Network
 from ....spec.lang.protocol import implies, require
@@ -35,6 +36,7 @@ from ..narrowing import narrow_if_true
 from ..python_sorts import DictSort, ListSort, MutableSetSort, NamedTupleSort, NestedSetSort, retag
 from ..scope import Scope
 from ..strictness import make_test_strict
+from .all_values import translate_all_values
 from .builtins import translate_as_set
 from .choices import READERS, replace_fields
 from .collections import translate_generators
@@ -102,7 +104,7 @@ def _translate_global_call(
         return result
     if is_record_class(value):
         return _translate_record_constructor(m, value, node, scope)
-    for function, reader in READERS:
+    for function, reader in (*READERS, (all_values, translate_all_values)):
         if value is function:
             return reader(m, node, scope)
     if is_user_function(value) and not hasattr(value, "__kind__"):

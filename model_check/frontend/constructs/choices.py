@@ -23,7 +23,7 @@ from ..scope import Scope
 from .builtins import translate_as_set
 from .collections import require_element_sort
 
-__all__ = ["READERS", "replace_fields"]
+__all__ = ["READERS", "build_sequences", "build_subsets", "replace_fields"]
 
 
 def _translate_set_argument(
@@ -90,6 +90,11 @@ def translate_the(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
 
 def translate_subsets(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     e, of = _translate_set_argument(m, m.expect_arguments(node, 1, "subsets")[0], scope)
+    return build_subsets(m, node, e, of)
+
+
+def build_subsets(m: MethodContext, node: ast.Call, e: n.Expr, of: ir.Sort) -> n.Expr:
+    """Build the power set of the set ``e``, whose elements have the sort ``of``."""
     values, x, part = n.Var("values", e.sort), n.Var("x", of), n.Var("part", e.sort)
     result = n.Var("made", ir.SetSort(e.sort))
     larger = n.Fold(
@@ -103,8 +108,17 @@ def translate_subsets(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
 def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     left, right = m.expect_arguments(node, 2, "sequences")
     e, of = _translate_set_argument(m, left, scope)
-    values, length, x = n.Var("values", e.sort), n.Var("length", ir.INT), n.Var("x", of)
-    part = n.Var("part", ir.SeqSort(of))
+    return build_sequences(
+        m, node, e, ir.SeqSort(of), translate_expression(m, right, scope, ir.INT)
+    )
+
+
+def build_sequences(
+    m: MethodContext, node: ast.Call, e: n.Expr, sort: ir.SeqSort, count: n.Expr
+) -> n.Expr:
+    """Build the set of all sequences of ``count`` elements of the set ``e``."""
+    values, length, x = n.Var("values", e.sort), n.Var("length", ir.INT), n.Var("x", sort.of)
+    part = n.Var("part", sort)
     result = n.Var("made", ir.SetSort(part.sort))
     longer = n.Concat(part, n.Seq((x,), part.sort), part.sort)
     places = _make_generator(
@@ -119,7 +133,7 @@ def translate_sequences(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
             result.sort,
         ),
     )
-    given = {values: e, length: translate_expression(m, right, scope, ir.INT)}
+    given = {values: e, length: count}
     return _generate_loop_helper(
         m, node, given, n.SetOf((n.Seq((), part.sort),), result.sort), loop, result
     )

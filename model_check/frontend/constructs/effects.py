@@ -22,7 +22,7 @@ from ..dispatch import (
     translate_expression,
     translate_immutable_value,
 )
-from ..functions import resolve_super_method, translate_effect_call
+from ..functions import EarlyDraw, resolve_super_method, translate_effect_call
 from ..narrowing import narrow_if_true
 from ..scope import LocalBinding, Scope
 from ..strictness import make_test_strict
@@ -92,6 +92,12 @@ def _translate_guard(m: MethodContext, condition: ast.expr, scope: Scope, at: Sp
     low, high = translate_bound(*written[:2]), translate_bound(*written[2:])
     domain = n.Range(low, high, ir.SeqSort(ir.INT), span=at)
     return _choose_parameter(m, name, scope.locals[name], domain, scope, condition, at)
+
+
+@statement(EarlyDraw)
+def translate_early_draw(m: MethodContext, node: EarlyDraw, scope: Scope) -> list[n.Stmt]:
+    domain, local = translate_iterable(m, node.domain, scope), scope.locals[node.name]
+    return [_choose_parameter(m, node.name, local, domain, scope, node, m.span(node))]
 
 
 @statement(ast.Assert)

@@ -44,7 +44,6 @@ class Promises(Protocol):
     @action
     def promise(self, a: Acceptor, m: Prepare) -> None:
         require(m.ballot > self.promised[a])
-        require(m in self.sent)
         self.promised[a] = m.ballot
 
 
