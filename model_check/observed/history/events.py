@@ -44,8 +44,10 @@ CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(
 
 
 class _CaseCheckedEvent(Event, frozen=True):
-    """An event that rejects wrongly capitalised keys when it is decoded."""
+    """An event that rejects wrongly capitalised keys when it is decoded. A transaction may omit
+    ``f``, as Elle's histories do."""
 
+    f: str = ""
     Key: object = None
     KEY: object = None
     Value: object = None
@@ -54,11 +56,20 @@ class _CaseCheckedEvent(Event, frozen=True):
     RESULT: object = None
 
     def __post_init__(self) -> None:
+        if not self.f:
+            if not _is_transaction(self.value):
+                raise ValueError("it has no `f`, the name of its operation")
+            msgspec.structs.force_setattr(self, "f", "txn")
         if self.Key is self.KEY is self.Value is self.VALUE is self.Result is self.RESULT is None:
             return
         for spelt, name in CAPITALS.items():
             if getattr(self, spelt) is not None and getattr(self, name) is msgspec.UNSET:
                 raise ValueError(f"it has `{spelt}`; write `{name}`")
+
+
+def _is_transaction(value: object) -> bool:
+    steps = to_hashable_value(value)
+    return isinstance(steps, tuple) and all(isinstance(x, tuple) and len(x) == 3 for x in steps)
 
 
 @dataclass(slots=True)
@@ -105,18 +116,23 @@ class _EdnEventReader:
     def __iter__(self) -> Iterator[tuple[int, Event]]:
         try:
             for number, inside in self.maps:
-                yield number, self._decode_event(number, inside)
+                if (event := self._decode_event(number, inside)) is not None:
+                    yield number, event
         except edn.EdnSyntaxError as error:
             raise UsageError(f"{self.path}:{error.line}: invalid EDN: {error}") from None
         self.cut = self.maps.cut
 
-    def _decode_event(self, number: int, inside: list[Value]) -> Event:
+    def _decode_event(self, number: int, inside: list[Value]) -> Event | None:
+        """Return None for an event of the nemesis, which may have any type and operation."""
         given: dict[str, Any] = {}
         for name, value in zip(inside[::2], inside[1::2], strict=True):
             field = FIELDS.get(name)
             if field is not None:
                 given[field] = value
-        for field in ("process", "type", "f"):
+        if given.get("process") == NEMESIS:
+            return None
+        is_elle = "f" not in given and _is_transaction(given.get("value"))
+        for field in ("process", "type") if is_elle else ("process", "type", "f"):
             value = given.get(field)
             if isinstance(value, Symbol) and value.text.startswith(":"):
                 given[field] = value.text[1:]
@@ -138,6 +154,7 @@ class _EdnEventReader:
             raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {error}") from None
 
 
+NEMESIS = Symbol(":nemesis")
 KINDS = ("invoke", "ok", "fail", "info")
 FIELDS: dict[Value, str] = {
     name: field.name

@@ -44,7 +44,7 @@ from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
 from .objects import SharedObject, UnknownOperation, detect_object
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
 from .transactions import parse_transaction
-from .values import MapValue, SetValue, format_value, values_equal
+from .values import PLAIN, MapValue, SetValue, format_value, values_equal
 
 __all__ = ["MOST_EVENTS", "Event", "HistoryFile", "read_history", "read_history_file"]
 
@@ -86,6 +86,23 @@ class HistoryFile:
         except UnknownOperation as error:
             raise UsageError(f"{path}:{line}: {error}") from None
         return shared
+
+    def refuse_other_workloads(self, path: Path) -> None:
+        """Refuse reads that are not of a register, although their names fit one, such as those of
+        a bank's accounts. **Errors** UsageError."""
+        writes = [op.argument for op in self.history if op.name != "read"]
+        if self.names.keys() == {"read"}:
+            foreign: tuple[type, ...] = (tuple, MapValue, SetValue)
+        elif writes and all(type(x) in PLAIN for x in writes):
+            foreign = (SetValue,)
+        else:
+            return
+        for op in self.history:
+            if isinstance(op.result, foreign):
+                raise UsageError(
+                    f"{path}:{op.called}: unknown workload: this read returns a collection, and "
+                    "nothing writes one; name the object with --of, as in `--of kv`"
+                )
 
 
 def read_history(path: Path) -> History:
@@ -344,6 +361,8 @@ class _HistoryBuilder:
                     line, f"{what} is answered without a value; if {nothing}, it is null"
                 )
             return value
+        if what in LOCKING and value is False:
+            raise self.error_at(line, f"{what} is answered with false; its type must then be fail")
         if what != "cas" and result is not msgspec.UNSET:
             raise self.error_at(line, f"{what} returns nothing, so it has no result")
         if what == "cas" and result is not msgspec.UNSET and not isinstance(result, bool):

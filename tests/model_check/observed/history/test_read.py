@@ -341,3 +341,47 @@ def test_a_long_history_is_refused(written: Written, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(read, "MOST_EVENTS", 5)
     with pytest.raises(UsageError, match=r"\D: a history has 10,000,000 events at most"):
         read_history(written(STALE))
+
+
+def linearize_edn(written: Written, *events: str, options: str = "") -> tuple[int, str]:
+    """Check events that are written as `PROCESS TYPE KEYS...`."""
+    maps = "".join("{{:process {} :type :{} {}}}\n".format(*x.split(" ", 2)) for x in events)
+    result = CliRunner().invoke(main, ["linearize", str(written(maps)), *options.split()])
+    return result.exit_code, result.output
+
+
+def test_the_nemesis_may_have_any_type_and_operation(written: Written) -> None:
+    nemesis = [f":nemesis {x} :f [:kill :primary]" for x in ("invoke", "info", "invoke", "ok")]
+    write = ["0 invoke :f :write :value 1", "0 ok :f :write :value 1"]
+    for value, code in ((1, 0), (2, 12)):
+        reads = ["0 invoke :f :read", f"0 ok :f :read :value {value}"]
+        assert linearize_edn(written, *write, *nemesis, *reads)[0] == code
+
+
+def test_a_transaction_may_omit_its_name_as_in_elle(written: Written) -> None:
+    append = [f"0 {x} :value [[:append 1 5]]" for x in ("invoke", "ok")]
+    for value, code in (("[5]", 0), ("[]", 12)):
+        reads = ["1 invoke :value [[:r 1 nil]]", f"1 ok :value [[:r 1 {value}]]"]
+        assert linearize_edn(written, *append, *reads)[0] == code
+    assert linearize_edn(written, "0 invoke :value 1")[0] == 64
+    path = written('{"process": 0, "type": "invoke", "value": [["w", 1, 2]]}\n')
+    assert [op.name for op in read_history(path)] == ["txn"]
+
+
+@pytest.mark.parametrize(
+    ("before", "value"),
+    [([], "{0 5, 1 5}"), ([f"0 {x} :f :write :value 1" for x in ("invoke", "ok")], "#{1}")],
+    ids=["bank", "set of written values"],
+)
+def test_reads_of_another_workload_are_not_checked_as_a_register(
+    written: Written, before: list[str], value: str
+) -> None:
+    events = [*before, "1 invoke :f :read", f"1 ok :f :read :value {value}"]
+    code, output = linearize_edn(written, *events)
+    assert (code, "unknown workload" in output) == (64, True)
+    assert linearize_edn(written, *events, options="--of kv")[0] == 12
+
+
+def test_a_lock_that_was_refused_is_not_taken_as_acquired(written: Written) -> None:
+    code, output = linearize_edn(written, "0 invoke :f :acquire", "0 ok :f :acquire :value false")
+    assert (code, "its type must then be fail" in output) == (64, True)
