@@ -5,44 +5,59 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any, get_args
 
+from ....spec.lang.model import sorts_of
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
+from ....spec.lang.values import SubsetOf
 from .json_values import elements_by_name, strings_in, type_origin_and_args
 from .line_matching import TraceValidator
 from .read import LogLine
 
 __all__ = ["find_silent_server", "has_message_parameter"]
 
+SOURCE_FIELDS = ("source", "src", "sender")
+DESTINATION_FIELDS = ("dest", "dst", "destination", "to", "receiver", "target")
+
 
 def find_silent_server(
     search: TraceValidator, lines: Sequence[LogLine], line: LogLine
 ) -> str | None:
-    """Return a server that no line is from, if this line may receive a message from it.
+    """Return a server that no line is from, if this line, or an unlogged step before it, may
+    receive a message from it.
 
-    Servers are the elements of the sorts of the messages' ``source`` fields.
+    Servers are the elements of the sorts that messages name as their sources, or else of the sorts
+    with quorums. Without a ``Network``, any step may read what was sent.
     """
-    sorts = {
-        hints_of(message)["source"]
-        for annotation, _ in search.execution.fields.values()
-        if type_origin_and_args(annotation)[0] is Network
-        for message in _record_types(get_args(annotation)[0])
-        if "source" in hints_of(message)
-    }
+    fields = [annotation for annotation, _ in search.execution.fields.values()]
+    messages = [x for field in fields for kind in get_args(field) for x in _record_types(kind)]
+    sorts = {hints_of(x)[name] for x in messages for name in SOURCE_FIELDS if name in hints_of(x)}
+    if messages and not sorts:
+        sorts = {x.base() for x in sorts_of(search.model.protocol) if issubclass(x, SubsetOf)}
     with search.execution.universe:
         servers = [x for sort in sorts & search.model.sizes.keys() for x in elements_by_name(sort)]
     authors = {name for one in lines for name in _possible_authors(search, one)}
-    silent = sorted(set(servers) - authors)
-    for said in _received_messages(search, line):
-        for server in silent:
-            if said.get("source", server) == server != said.get("dest"):
+    received = list(_received_messages(search, line))
+    has_network = any(type_origin_and_args(field)[0] is Network for field in fields)
+    unseen = set(search.unseen or ())
+    if not unseen.issuperset(search.names) and (  # or else the silent servers' steps were tried
+        any(has_message_parameter(search, name) for name in unseen) or not (has_network or received)
+    ):
+        received.append({})
+    for said in received:
+        for server in sorted(set(servers) - authors):
+            if all(said.get(name, server) == server for name in SOURCE_FIELDS):
                 return server
     return None
 
 
 def has_message_parameter(search: TraceValidator, action: str) -> bool:
     """Return whether an action has a parameter that is a record, as a message is."""
+    return any(map(_record_types, _parameter_types(search, action).values()))
+
+
+def _parameter_types(search: TraceValidator, action: str) -> dict[str, Any]:
     method = search.execution.actions.get(action)
-    return method is not None and any(map(_record_types, hints_of(method).values()))
+    return {} if method is None else {x: hints_of(method)[x] for x in search.names[action]}
 
 
 def _record_types(annotation: Any) -> list[Any]:
@@ -52,11 +67,10 @@ def _record_types(annotation: Any) -> list[Any]:
 def _received_messages(search: TraceValidator, line: LogLine) -> Iterator[dict[str, Any]]:
     """Yield what a line says about each parameter of its actions that is a message."""
     for action in line.steps:
-        if action in search.execution.actions:
-            hints = hints_of(search.execution.actions[action])
-            for name in search.names[action]:
-                if any("source" in hints_of(kind) for kind in _record_types(hints[name])):
-                    yield line.arguments.get(name) or {}
+        for name, annotation in _parameter_types(search, action).items():
+            if _record_types(annotation):
+                said = line.arguments.get(name)
+                yield said if isinstance(said, dict) else {}
 
 
 def _possible_authors(search: TraceValidator, line: LogLine) -> Iterator[str]:
@@ -70,4 +84,4 @@ def _possible_authors(search: TraceValidator, line: LogLine) -> Iterator[str]:
             if isinstance(first := line.arguments.get(name), str):
                 yield first
     for said in _received_messages(search, line):
-        yield from strings_in(said.get("dest"))
+        yield from strings_in([said.get(name) for name in DESTINATION_FIELDS])

@@ -8,7 +8,8 @@ that satisfy them count.
 That pass is fast but incomplete, so when no state remains, :mod:`.backtracking` searches again. The
 log is a violation if that search is exhaustive, or if the log is complete: it has steps, and its
 header lists as unseen only local actions, which receive no message. Otherwise the result is
-inconclusive, as it is when the line receives a message from a server that logged nothing.
+inconclusive, as it is when the line receives a message from a server that logged nothing, or when a
+log of states only needs actions that its header does not list as unseen.
 
 **Cost** The cost of a line does not depend on the length of the log, provided that the line
 identifies its message and the specification does not scan all sent messages. It grows with the
@@ -140,6 +141,12 @@ def validate_trace(
     if isinstance(found, TraceRejected) and not found.violated:
         if silent := find_silent_server(search, log, found.line):
             reason = f"this line may depend on {silent}, which logged nothing; add its log"
+            return replace(found, inconclusive=reason)
+    is_restricted = not set(search.unseen or ()).issuperset(search.names)
+    if isinstance(found, TraceRejected) and is_restricted and not logged:
+        freely = validate_trace(model, log[: found.number], hidden, invariants=invariants)
+        if isinstance(freely, TraceAccepted) or freely.inconclusive:
+            reason = "this log has no steps, so remove `unseen` from its header"
             return replace(found, inconclusive=reason)
     return found
 

@@ -88,3 +88,65 @@ def test_a_candidate_of_a_library_may_give_up(tmp_path: Path) -> None:
     ]
     assert told(tmp_path, {**HEAD, "spec": "raft.libraries"}, *lines)[0] == 0
     assert told(tmp_path, HEAD, *lines)[0] == 12
+
+
+def test_an_unlogged_step_may_need_a_server_without_a_log(tmp_path: Path) -> None:
+    head = HEAD | {"unseen": ["handle_vote", "become_leader"]}
+    code, output = told(tmp_path, head, *ELECTION[:2], {"state": {"role": {"s1": "LEADER"}}})
+    assert (code, "may depend on s2, which logged nothing" in output) == (14, True), output
+
+
+def test_the_log_of_one_acceptor_is_inconclusive(tmp_path: Path) -> None:
+    head = {"spec": "paxos.single_decree", "sizes": {"Acceptor": 3, "Ballot": 2, "Value": 2}}
+    head["unseen"] = ["prepare"]
+    promises = [{"step": "promise", "with": {"a": a}} for a in ("a1", "a2", "a3")]
+    for step in ({"step": "propose"}, {"step": "accept", "with": {"a": "a1"}}):
+        code, output = told(tmp_path, head, promises[0], step)
+        assert (code, "may depend on a2, which logged nothing" in output) == (14, True), output
+    assert told(tmp_path, head, *promises, {"step": "accept", "with": {"a": "a1"}})[0] == 12
+
+
+PING = """\
+from ballotproof import *
+
+class Node(Sort): ...
+
+@record
+class Ping:
+    src: Node
+    dst: Node
+
+class Pings(Protocol):
+    network: Network[Ping]
+
+    def init(self) -> None:
+        self.network = Network()
+
+    @action
+    def ping(self, n: Node, r: Node) -> None:
+        self.network.send(Ping(n, r))
+
+    @action
+    def hear(self, m: Ping) -> None:
+        self.network.receive(m)
+
+MODELS = [Model(name="two", protocol=Pings, sizes={Node: 2})]
+"""
+
+
+def test_messages_may_name_their_ends_otherwise(tmp_path: Path) -> None:
+    (spec := tmp_path / "pings.py").write_text(PING)
+    head = {"spec": str(spec), "unseen": []}
+    hear = {"step": "hear", "with": {"m": {"src": "n2", "dst": "n1"}}}
+    assert told(tmp_path, head, hear)[0] == 14
+    assert told(tmp_path, head, {"step": "ping", "with": {"n": "n2", "r": "n2"}}, hear)[0] == 12
+
+
+def test_states_that_need_an_action_which_is_not_listed_as_unseen(tmp_path: Path) -> None:
+    (spec := tmp_path / "listed.py").write_text(COIN)
+    head, heads = {"spec": str(spec), "unseen": ["seal"]}, {"state": {"heads": True}}
+    code, output = told(tmp_path, head, heads)
+    assert (code, "remove `unseen` from its header" in output) == (14, True), output
+    assert told(tmp_path, {"spec": str(spec)}, heads)[0] == 0
+    head["unseen"] = ["turn"]
+    assert told(tmp_path, head, heads, {"state": {"heads": False}})[0] == 12

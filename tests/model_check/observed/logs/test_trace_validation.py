@@ -243,7 +243,7 @@ def test_a_violation_before_it_does_not_hide_it(tmp_path: Path) -> None:
     code, output = told(tmp_path, HEAD, *lines)
     assert code == 64
     assert "trace.ndjson:3: term[s1] is a Term, not t9" in output
-    assert told(tmp_path, HEAD, lines[0])[0] == 12
+    assert told(tmp_path, HEAD, ELECTION[0], lines[0])[0] == 12
 
 
 @pytest.mark.parametrize(
