@@ -16,6 +16,7 @@ from ..spec.lang.source import span_of
 from .answers.phrases import count
 from .compare import ProtocolPair, base_protocol_of, with_protocol
 from .explore.system import UnusedCodeWarning
+from .frontend.discover import SPEC
 
 __all__ = ["warn_of_unaltered_steps"]
 
@@ -25,16 +26,16 @@ def warn_of_unaltered_steps(
 ) -> UnusedCodeWarning | None:
     """Compare a variant with its base in its ``models``, in turn, until they differ in a step.
 
-    Return a warning if they never do within ``seconds``. A protocol that overrides no rule, or that
-    has fields of its own, gets none: it may be meant to observe its base without changing it.
+    Return a warning if they never do within ``seconds``. A protocol that changes no rule, or that
+    has both fields and properties of its own, gets none: it may be meant only to observe its base.
     """
     protocol, until_s = models[0].protocol, time.monotonic() + seconds
     base = base_protocol_of(protocol)
-    if base is None or fields_of(base).keys() != fields_of(protocol).keys():
+    while base is not None and not _changed_rules(protocol, base):  # the change may be inherited
+        base = base_protocol_of(base)
+    if base is None or _is_observer(protocol, base):
         return None
-    rules = _overridden_rules(protocol, base)
-    if not rules:
-        return None
+    rules = _changed_rules(protocol, base)
     complete = True
     for model in models:
         try:
@@ -50,20 +51,40 @@ def warn_of_unaltered_steps(
     where = f"in {count(len(models), 'model')}" + ("" if complete else ", as far as compared")
     return UnusedCodeWarning(
         f"the change to {', '.join(rules)} altered no step of {base.__name__} {where}",
-        span_of(vars(protocol)[rules[0]]),
+        span_of(getattr(protocol, rules[0])),
         f"so it was not tested; `ballotproof sweep {target}` tries larger instances",
     )
 
 
-def _overridden_rules(protocol: type[Protocol], base: type[Protocol]) -> list[str]:
-    """Return the actions and helpers of the base that the protocol's own class defines again."""
+def _own_methods(protocol: type[Protocol], base: type[Protocol]) -> dict[str, object]:
+    """Return the methods that the user has written for the protocol, and not for its base."""
+    return {
+        name: member
+        for cls in protocol.__mro__
+        if cls not in base.__mro__ and not cls.__module__.startswith(f"{SPEC}.")
+        for name, member in vars(cls).items()
+        if inspect.isfunction(member) and not name.startswith("__")
+    }
+
+
+def _changed_rules(protocol: type[Protocol], base: type[Protocol]) -> list[str]:
+    """Return the new actions, and the actions and helpers of the base that are defined again."""
     actions = methods_of(protocol, "action")
     return [
         name
-        for name, member in vars(protocol).items()
-        if inspect.isfunction(member) and hasattr(base, name) and not name.startswith("__")
-        if name in actions or not hasattr(member, "__kind__")
+        for name, member in _own_methods(protocol, base).items()
+        if name in actions or (hasattr(base, name) and not hasattr(member, "__kind__"))
+        if inspect.isfunction(getattr(protocol, name))
     ]
+
+
+def _is_observer(protocol: type[Protocol], base: type[Protocol]) -> bool:
+    """Whether the protocol adds fields, and properties that may read them (history variables)."""
+    actions = methods_of(protocol, "action")
+    return fields_of(base).keys() != fields_of(protocol).keys() and any(
+        hasattr(member, "__kind__") and name not in actions
+        for name, member in _own_methods(protocol, base).items()
+    )
 
 
 def _has_identical_rules(pair: ProtocolPair) -> bool:

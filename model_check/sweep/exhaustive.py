@@ -47,13 +47,16 @@ def is_instructive_failure(model: Model, first: Model) -> bool:
 
 
 class WrittenModels(Strategy):
-    """Checks models exactly as ``check`` does, so that a sweep finds whatever that finds."""
+    """Checks models exactly as ``check`` does, so that a sweep finds whatever that finds.
+
+    ``completion`` has the sizes and constants that the models got from the command line.
+    """
 
     name = "models"
 
-    def __init__(self, models: Sequence[FoundModel], first: Model) -> None:
+    def __init__(self, models: Sequence[FoundModel], first: Model, completion: Overrides) -> None:
         super().__init__()
-        self._first = first
+        self._first, self._completion = first, completion
         self._waiting = deque((found, FIRST_TURN_S) for found in models)
 
     @property
@@ -74,7 +77,7 @@ class WrittenModels(Strategy):
         if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
             self._waiting.append((found, turn_s * TURN_GROWTH))
         note = ", as expected" if outcome.as_expected and not isinstance(verdict, Holds) else ""
-        attempt = Attempt(self.name, found, Overrides(), model, verdict, failed, note)
+        attempt = Attempt(self.name, found, self._completion, model, verdict, failed, note)
         self.attempts[id(found)] = attempt
         return attempt
 

@@ -10,13 +10,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, constants_of, sorts_of
 from ..answers.bounds import liveness_property_names
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import format_network
+from ..frontend.overrides import Overrides, apply_overrides, format_network
 from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
 from .grid import Axis, Grid, build_grid, build_liveness_grid, safety_property_names
 from .large_instances import large_instances
@@ -56,6 +57,8 @@ class Portfolio:
         requires_liveness: bool = False,
         seed: int = 0,
     ) -> None:
+        completion = _missing_parameters(models[0].model, given)
+        models, written = ([_complete(x, given) for x in xs] for xs in (models, written))
         first = models[0]
         own = [found for found in models if found.model.protocol is first.model.protocol]
         self.grid = grid = build_grid([found.model for found in own], given, networks)
@@ -66,6 +69,13 @@ class Portfolio:
             for other in own
             if _fixed_parts(other.model, grid) != _fixed_parts(first.model, grid)
         ][:1]
+        self._notes += [
+            f"The ranges vary {first.model.protocol.__name__}, not "
+            f"{other.model.protocol.__name__}; name {other.identity} to sweep that."
+            for other in models
+            if other.model.protocol is not first.model.protocol
+            and not is_instructive_failure(other.model, first.model)
+        ][:1]
         self.failure: Attempt | None = None
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
@@ -73,7 +83,7 @@ class Portfolio:
         self.safety = GridSearch("exhaustive", first, grid)
         if given or networks:
             written = [f for f in written if f in own and _lies_within(f.model, given, networks)]
-        self._written = WrittenModels(written, first.model)
+        self._written = WrittenModels(written, first.model, completion)
         self._has_safety = bool(grid.model.properties or grid.model.deadlock)
         self._required = [self.safety] * self._has_safety
         self._strategies: list[Strategy] = [self._written, *self._required]
@@ -167,6 +177,26 @@ class Portfolio:
         if not self.verified_models():
             codes = codes or [ExitCode.INCONCLUSIVE]
         return worst_exit_code(codes)
+
+
+def _missing_parameters(model: Model, given: Sequence[Axis]) -> Overrides:
+    """Return the start of each range for which a model has no value, as in a file without
+    ``MODELS``."""
+    sizes = {x.__name__ for x in sorts_of(model.protocol) if x not in model.sizes}
+    constants = constants_of(model.protocol).keys() - model.constants.keys()
+    return Overrides(
+        sizes=[f"{a.name}={a.low}" for a in given if a.kind == "size" and a.name in sizes],
+        constants=[f"{a.name}={a.low}" for a in given if a.kind == "const" and a.name in constants],
+    )
+
+
+def _complete(found: FoundModel, given: Sequence[Axis]) -> FoundModel:
+    missing = _missing_parameters(found.model, given)
+    if not (missing.sizes or missing.constants):
+        return found
+    return replace(
+        found, model=replace(apply_overrides(found.model, missing), name=found.model.name)
+    )
 
 
 def _fixed_parts(model: Model, grid: Grid) -> tuple[object, ...]:

@@ -206,6 +206,63 @@ def test_check_says_when_a_change_altered_no_step(tmp_path):
     assert "altered no step" not in run("check crowded.py --size Guest=2").output
 
 
+COUNTED = """\
+    rounds: int
+
+    def init(self) -> None:
+        super().init()
+        self.rounds = 0
+
+"""
+PROPERTY = """\
+    @invariant
+    def few(self) -> bool:
+        return len(self.seated) < 9
+
+"""
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "warns"),
+    [
+        ("own_field", "(Seats):\n", f"(Seats):\n{COUNTED}", True),
+        ("observer", "(Seats):\n", f"(Seats):\n{COUNTED}{PROPERTY}", False),
+        ("inherited", "MODELS", f"class Last(Crowded):\n{PROPERTY}MODELS", True),
+        ("combined", "MODELS", "class A(Seats): ...\nclass Last(A, Crowded): ...\nMODELS", True),
+        (
+            "new_action",
+            "(Seats):\n    @action\n    def sit",
+            "(Seats):\n    @action\n    def go",
+            True,
+        ),
+    ],
+)
+def test_the_change_is_found_wherever_it_is_written(tmp_path, name, old, new, warns):
+    text = CROWDED.replace(old, new)
+    if "class Last" in text:
+        text = text.replace("protocol=Crowded", "protocol=Last")
+    (tmp_path / f"{name}.py").write_text(text)
+    checked = run(f"check {name}.py")
+    assert (checked.exit_code, "altered no step" in checked.output) == (0, warns), checked.output
+
+
+def test_a_file_without_models_gets_its_sizes_from_the_ranges(tmp_path):
+    (tmp_path / "bare.py").write_text(SEATS.partition("MODELS")[0])
+    assert run("sweep bare.py --size Guest=1..3 --time 1h").exit_code == 0
+    for sizes in ("4", "3..4"):
+        swept = run(f"sweep bare.py --size Guest={sizes} --time 1h")
+        assert swept.exit_code == 12, swept.output
+        assert run(swept.output.rpartition("again: ballotproof ")[2]).exit_code == 12
+
+
+def test_a_protocol_that_is_not_swept_is_named(tmp_path):
+    other = 'MODELS += [Model(name="other", protocol=Seats, sizes={Guest: 1})]\n'
+    (tmp_path / "both.py").write_text(CROWDED + other)
+    swept = run("sweep both.py --size Guest=1 --time 1h")
+    assert "The ranges vary Crowded, not Seats; name " in swept.output
+    assert "/other to sweep that." in swept.output
+
+
 def test_the_axis_that_a_changed_line_needs_is_found(tmp_path):
     (tmp_path / "needs.py").write_text(CROWDED)
     grid = build_grid([find_models("needs.py")[0].model], [Axis("restarts", "restarts", 0)], [])
