@@ -43,6 +43,9 @@ __all__ = [
 FEW_ELEMENTS = 8
 """A larger set is summarised before its elements are compared one by one."""
 
+SCALARS = frozenset({int, str, bool})
+"""Two values of one of these classes never clash."""
+
 Clash = tuple[Value, Value] | None
 Summary = frozenset[tuple[tuple[object, ...], object]]
 
@@ -79,6 +82,8 @@ def has_kind(x: Value, kind: type, s: object) -> bool:
 
 def equal(a: Value, b: Value) -> bool:
     """Evaluate ``a = b``. **Errors** KindError."""
+    if a.__class__ is b.__class__ and a.__class__ in SCALARS:
+        return bool(a == b)
     if values_equal(a, b):
         return True
     _refuse(_find_clash(a, b))
@@ -137,6 +142,9 @@ def _refuse(clash: Clash) -> None:
 
 def _find_clash(a: Value, b: Value) -> Clash:
     """Given two unequal values, return parts of them that clash, unless some certainly differ."""
+    own = a.__class__
+    if own is b.__class__ and (own in SCALARS or (own is Function and _differ_in_a_field(a, b))):
+        return None
     kind, other = kind_of(a), kind_of(b)
     if kind != other:
         return None if kind is None or other is None else (a, b)
@@ -157,6 +165,16 @@ def _find_clash(a: Value, b: Value) -> Clash:
     else:
         return _find_clash(domain(a), domain(b))
     return _first_if_all(_find_clash(x, y) for x, y in pairs if not values_equal(x, y))
+
+
+def _differ_in_a_field(a: Function, b: Function) -> bool:
+    """Whether two records certainly differ, by a quick look at their scalar fields."""
+    for name, x in a.items():
+        if name.__class__ is str and x.__class__ in SCALARS:
+            y = b.get(name)
+            if y.__class__ is x.__class__ and x != y:
+                return True
+    return False
 
 
 def _first_if_all(clashes: Iterable[Clash]) -> Clash:

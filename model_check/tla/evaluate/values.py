@@ -155,7 +155,12 @@ def same_kinds(a: Value, b: Value) -> bool:
     if isinstance(a, tuple):
         return all(map(same_kinds, a, b))
     if isinstance(a, dict):
-        return all(same_kinds(v, b[k]) and contains(b, k) for k, v in a.items())
+        for key, x in a.items():
+            if not (x is b[key] or same_kinds(x, b[key])):
+                return False
+            if not (key.__class__ is str or key.__class__ is ModelValue or contains(b, key)):
+                return False
+        return True
     return not isinstance(a, frozenset) or all(contains(b, x) for x in a)
 
 
@@ -175,7 +180,7 @@ class _ExactKey:
         return hash(self.value)
 
     def __eq__(self, other: object) -> bool:
-        return values_equal(self.value, other)
+        return self.value is other or values_equal(self.value, other)
 
 
 def contains(s: Any, x: Value) -> bool:

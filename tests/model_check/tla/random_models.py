@@ -75,6 +75,9 @@ TEMPORAL = r"""[]<>`T`; <>[]`T`; <>`T`; `T` ~> `T`; `T` ~> `T`; [](`T` => <>`T`)
 FAIRNESS = r"""WF_vars(`A`); WF_vars(`A`); SF_vars(`A`); SF_vars(`A`); WF_x(`A`); SF_<<y, s>>(`A`);
     WF_vars(Next); WF_vars(Next); \A $ \in Proc : WF_vars(C($)); \A $ \in Proc : SF_f(C($));
     WF_Total(`A`)"""
+CONDITIONAL_FAIRNESS = r"""[]<>`T`; (`F` \/ `F`); (<>[]`T` => []<>`T`); <>`T`; ([]<>`T` => []<>`T`);
+    ([]<>`T` => []<><<`A`>>_vars); ([]<><<`A`>>_vars => []<>`T`); (<>[]`T` => `F`);
+    (<>[]`T` \/ []<>`T` \/ []<>`T`); (`F` => `F`)"""
 ACTIONS = r"A; B; A; B; Next; A \/ B; \E $ \in Proc : C($); A /\ `t`; `b` /\ B"
 STATE = r"""`b`; `b`; `b`; x = 0; x = 1; y # 2; ENABLED (`A`); ~ENABLED <<`A`>>_x"""
 VIEWS = r"""vars; <<x, y, s, f>>; <<x, s, f>>; <<y, f>>; <<x + y, s, f>>; <<x, y, s = {}, f>>;
@@ -131,8 +134,8 @@ class Generator:
 
     def base(self) -> str:
         fairness = [self.pick("`F`") for _ in range(self.random.choice([0, 1, 2, 2, 3]))]
-        if self.chance(0.08):
-            fairness.append(self.pick(r"[]<>`T`; (`F` \/ `F`); (<>[]`T` => []<>`T`); <>`T`"))
+        if self.chance(0.15):
+            fairness.append(self.pick(CONDITIONAL_FAIRNESS))
         extra = r"; ; ; ; ; \/ (~ENABLED A /\ x' = 0 /\ UNCHANGED <<y, s, f>>); \/ UNCHANGED vars"
         lines = [
             BASE,
