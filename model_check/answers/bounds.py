@@ -79,7 +79,10 @@ class Bounds:
         return said
 
     def __str__(self) -> str:
-        said = "; ".join(self.phrases()) or "the one instance there is"
+        phrases = self.phrases()
+        if not (self.sizes or self.quorums or self.constants):
+            phrases.insert(0, "this model")
+        said = "; ".join(phrases)
         return f"{said}, where {' and '.join(self.restrictions)}" if self.restrictions else said
 
 

@@ -225,4 +225,4 @@ def test_bounds_name_all_that_a_model_fixes() -> None:
 def test_bounds_name_limits_of_the_check() -> None:
     bounds = Bounds(sizes=(("A", 1),), restarts=2, constraints=("short_logs",), only=("agreement",))
     assert str(bounds) == "A=1; at most 2 restarts; within short_logs; only agreement"
-    assert str(Bounds(sizes=())) == "the one instance there is"
+    assert str(Bounds(sizes=())) == "this model"

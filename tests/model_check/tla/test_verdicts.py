@@ -125,7 +125,7 @@ def test_a_file_with_another_name_than_its_module_is_a_warning(tmp_path):
 
 def test_the_headline_names_an_action_constraint(tmp_path):
     case = Case("holds", "Inv == n < 3\nLow == n' < 2", INV + "ACTION_CONSTRAINT Low")
-    assert "holds for within Low" in run("check", str(written(case, tmp_path))).output
+    assert "holds for this model; within Low" in run("check", str(written(case, tmp_path))).output
 
 
 @pytest.mark.parametrize(("value", "test"), [("Nat", "0 \\in K"), (r'"a\\b"', "Len(K) = 3")])

@@ -1,0 +1,40 @@
+"""The quick comparisons of the evaluator agree with the general ones."""
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ballotproof.model_check.tla.evaluate import kinds
+from ballotproof.model_check.tla.evaluate.values import Function, ModelValue, values_equal
+
+MODEL_VALUES = [ModelValue(name, 0) for name in ("m", "A_1", "B_1")]
+SCALARS = st.sampled_from([0, 1, 2, True, False, "a", "b", *MODEL_VALUES])
+RECORDS = st.recursive(
+    SCALARS,
+    lambda inner: (
+        st.tuples(inner, inner) | st.fixed_dictionaries({"a": inner, "b": inner}).map(Function)
+    ),
+    max_leaves=4,
+)
+
+
+def compare(a, b):
+    try:
+        return kinds.equal(a, b)
+    except kinds.KindError as error:
+        return error.message
+
+
+@given(RECORDS, RECORDS, RECORDS, RECORDS)
+def test_the_shortcut_for_scalars_changes_no_answer(a, b, c, d):
+    pairs = [(a, b), (Function(a=a, b=c), Function(a=b, b=d))]
+    quick = [compare(*pair) for pair in pairs]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(kinds, "SCALARS", frozenset())
+        assert quick == [compare(*pair) for pair in pairs]
+
+
+def test_true_is_not_one_in_a_key_or_a_value():
+    assert not values_equal(Function({True: "a", 5: "b"}), Function({1: "a", 5: "b"}))
+    assert not values_equal(Function(a=(True,)), Function(a=(1,)))
+    assert values_equal(Function(a=(1,)), Function(a=(1,)))
