@@ -168,7 +168,12 @@ class _Run:
             if (
                 violation := replay_violation(self.shrink(found)) or replay_violation(found)
             ) is None:
-                return self.give_up(f"{found.claim} fails if two quorums have the same members")
+                sorts = " or ".join(sort.name for sort in found.instance.subsets)
+                return self.give_up(
+                    f"{found.claim} fails if two elements of {sorts} have the same members"
+                    if sorts
+                    else f"a random walk violates {found.claim}, but could not be replayed"
+                )
             if self.has_fixed_quorums and found.instance.subsets:
                 return self.retry_with_own_quorums(violation)
             return self.refuted(violation)

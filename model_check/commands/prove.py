@@ -230,6 +230,12 @@ def format_proof_report(
     if inference is None or p.unproved or options.details:
         yield from ("", *format_obligation_matrix(p, paint), "")
     yield from format_statistics(p)
+    states, configurations = one.import_cross_checked
+    if states:
+        yield (
+            f"  {count(states, 'state')} in {count(configurations, 'configuration')} "
+            "cross-checked against the TLA+ evaluator"
+        )
     yield from format_open_obligations(p, paint, is_inferred=inference is not None)
     if options.details:
         yield ""
@@ -615,6 +621,10 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """Null without ``--certify``."""
     inference: InferenceAnswer | None = None
     """Null unless lemmas were to be inferred."""
+    import_states: int = 0
+    """The states on which the import of a TLA+ module was compared with the module."""
+    import_configurations: int = 0
+    """The assignments of the module's constants to which those states belong."""
 
 
 class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):
@@ -653,5 +663,7 @@ def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
         not_needed=None if p.minimal is None else p.minimal.removed_lemmas,
         needed=None if p.minimal is None else dict(p.minimal.needed),
         cross_checked=p.validated.states,
+        import_states=one.import_cross_checked[0],
+        import_configurations=one.import_cross_checked[1],
         seconds=p.seconds,
     )

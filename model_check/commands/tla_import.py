@@ -11,6 +11,7 @@ from __future__ import annotations
 import ast
 import atexit
 import re
+import shlex
 import shutil
 import tempfile
 from collections.abc import Callable
@@ -23,29 +24,41 @@ from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, restrict
-from ..answers.verdict import AssumptionFalse, FalseAssumptionError
+from ..answers.verdict import AssumptionFalse, FalseAssumptionError, OtherConfigurationFails
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
-from ..convert.from_tla.neighbours import search_neighbours
+from ..convert.from_tla.cross_check import (
+    CrossChecked,
+    ImportDisagrees,
+    ModuleFails,
+    cross_check_import,
+)
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..models import FoundModule, TlaModel
 from ..tla import model as tla
+from ..tla.errors import TlaError
 from ..tla.large_stack import with_large_stack
 from ..tla.names import DefinedOperator
 
 __all__ = ["import_model", "import_proof"]
 
+UNCHECKED = "the import (too large to compare) is faithful"
 
-def import_model(found: FoundModule, *, for_every_size: bool = False) -> FoundModel:
+
+def import_model(found: FoundModule) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
-    FalseAssumptionError if an ASSUME is false; with ``for_every_size``, OtherConfigurationFails.
+    FalseAssumptionError if an ASSUME is false.
     """
-    source, translation = _translate(found.model)
-    for warning in translation.warnings:
+    return FoundModel(found.module, _import(found)[0])
+
+
+def _import(found: FoundModule, *, careful: bool = False) -> tuple[Model, translator.ImportResult]:
+    source, translation = _translate(found.model, careful=careful)
+    for warning in () if careful else translation.warnings:
         click.echo(f"warning: {warning}", err=True)
     main, *others = _load(translation.text, source)
     view = None if source.view is None else source.view.name
@@ -61,24 +74,53 @@ def import_model(found: FoundModule, *, for_every_size: bool = False) -> FoundMo
     if source.fairness and not main.fairness:
         restrict(main.protocol, conditions=["fairness is left out"])
     if NOT_COMPARED in translation.warnings:
-        restrict(main.protocol, conditions=["the import (too large to compare) is faithful"])
+        restrict(main.protocol, conditions=[UNCHECKED])
     if found.model.properties:
         selected = ", ".join(found.model.properties)
         restrict(main.protocol, conditions=[f"the properties are limited to {selected}"])
-    if for_every_size:
-        search_neighbours(found.model, translation.constants, translation.general)
-    return FoundModel(found.module, replace(main, properties=None, expect=None))
+    return replace(main, properties=None, expect=None), translation
 
 
 def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundProof:
-    """State that the invariants of a module are inductive. **Errors** as :func:`import_model`."""
-    model = import_model(found, for_every_size=for_every_size).model
+    """State that the invariants of a module are inductive.
+
+    **Errors** as :func:`import_model`; with ``for_every_size``, also OtherConfigurationFails and
+    those of :func:`cross_check_import`.
+    """
+    model, translation = _import(found)
+    try:
+        done = _cross_check(found.model, translation, model) if for_every_size else CrossChecked()
+    except (ImportDisagrees, TlaError):
+        model, translation = _import(found, careful=True)
+        done = _cross_check(found.model, translation, model)
     protocol = model.protocol
     proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
-    return FoundProof(found.module, proof)
+    return FoundProof(found.module, proof, (done.states, done.configurations))
 
 
-def _translate(model: TlaModel) -> tuple[tla.Model, translator.ImportResult]:
+def _cross_check(
+    module: TlaModel, translation: translator.ImportResult, model: Model
+) -> CrossChecked:
+    try:
+        done = with_large_stack(lambda: cross_check_import(translation.correspondence, model))
+    except ModuleFails as fails:
+        names = [x.partition("=")[0].strip() for x in fails.constants]
+        kept = [x for x in module.constants if x.partition("=")[0].strip() not in names]
+        words = ["ballotproof", "check", str(module.path), "--no-symmetry"]
+        words += ["--config", str(module.configuration)] if module.configuration else []
+        words += [x for given in (*kept, *fails.constants) for x in ("--const", given)]
+        raise OtherConfigurationFails(
+            f"{module.path} has no proof for every size, because with "
+            f"{', '.join(fails.constants)}: {fails.failure}\n`{shlex.join(words)}` shows it; "
+            "if that configuration is not meant, exclude it with an ASSUME"
+        ) from None
+    restrict(model.protocol, conditions=[f"{x} has a value" for x in sorted(done.undefined)])
+    if not done.states:
+        restrict(model.protocol, conditions=[UNCHECKED])
+    return done
+
+
+def _translate(model: TlaModel, *, careful: bool) -> tuple[tla.Model, translator.ImportResult]:
     verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
     if isinstance(verdict, AssumptionFalse):
         raise FalseAssumptionError(
@@ -88,7 +130,7 @@ def _translate(model: TlaModel) -> tuple[tla.Model, translator.ImportResult]:
 
     def translate() -> tuple[tla.Model, translator.ImportResult]:
         source = model.load()
-        return source, translator.import_model(source, with_expectation=False)
+        return source, translator.import_model(source, with_expectation=False, careful=careful)
 
     return with_large_stack(translate)
 

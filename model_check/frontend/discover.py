@@ -159,6 +159,8 @@ class FoundProof:
 
     module: str
     proof: Proof
+    import_cross_checked: tuple[int, int] = (0, 0)
+    """The numbers of states and configurations in which an import agrees with its TLA+ module."""
 
     @property
     def identity(self) -> str:

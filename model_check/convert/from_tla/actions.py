@@ -88,14 +88,11 @@ class ActionTranslator:
         with locate_errors(e):
             try:
                 found = self.translate_effect(e, scope, m) if self.may_assign(e, scope) else None
-                found = (
-                    self.add_guard(self.t.translate_set_or_condition(e, scope), m)
-                    if found is None
-                    else found
-                )
+                found = self.translate_guard(e, scope, m) if found is None else found
             except UnreachableCode:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
                 self.t.narrowing.assume(f"no step gets past {format_location(e.at)}")
+                self.t.narrowing.assumes_values = True
                 return []
             if len(found) > MOST_METHODS:
                 raise cannot_import("an action with too many cases")
@@ -107,6 +104,42 @@ class ActionTranslator:
         for part in parts:
             found = [after for m in found for after in self.translate_conjunct(part, scope, m)]
         return found
+
+    def translate_guard(self, e: s.Expr, scope: Scope, m: PartialMethod) -> list[PartialMethod]:
+        """Translate a conjunct that assigns nothing.
+
+        Until all variables have a value, TLC evaluates every disjunct of a guard, where Python's
+        ``or`` stops at the first true one. So if one may be undefined, each becomes a case.
+        """
+        t, risks = self.t, self.t.risks
+        test = t.translate_set_or_condition(e, scope)
+        if t.risks > risks and not self.may_assign(e, scope) and self.has_choice(e, scope):
+            self.enter_method(m)
+            if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
+                return [
+                    replace(x, name=m.name, comment=m.comment, unnamed=m.unnamed) for x in cases
+                ]
+        return self.add_guard(test, m)
+
+    def has_choice(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether TLC branches in a guard, and Python would not evaluate each branch."""
+        match e:
+            case s.Apply("\\/", parts):
+                return len(parts) > 1 or self.has_choice(parts[0], scope)
+            case s.Quantified("\\E"):
+                return self.t.types.lessons.careful
+            case s.Apply("/\\", parts):
+                return any(self.has_choice(part, scope) for part in parts)
+            case s.Apply("=>", (_, then)):
+                return self.has_choice(then, scope)
+            case s.If(_, then, orelse):
+                return self.has_choice(then, scope) or self.has_choice(orelse, scope)
+            case s.Let(definitions, body):
+                return self.has_choice(body, self.t.levels.let_scope(definitions, scope))
+            case s.Apply() if inner := self.t.expand_call(e, scope):
+                return self.has_choice(*inner)
+            case _:
+                return False
 
     def add_guard(self, test: TypedCode, m: PartialMethod) -> list[PartialMethod]:
         if test is FALSE:
@@ -290,6 +323,7 @@ class ActionTranslator:
             raise cannot_import("cases of an initial predicate with one name for two sets")
         if not is_needed and not is_never_empty(choice.over):
             self.t.narrowing.assume("no case of the initial predicate chooses from an empty set")
+            self.t.narrowing.not_empty += self.t.narrowing.sources.get(choice.over.text, [])
 
     def translate_init(self, e: s.Expr, scope: Scope) -> PartialMethod:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects

@@ -239,6 +239,7 @@ class BaseTranslator(ValueBuilder, ABC):
                     unreachable.is_type_error = False
                     place = format_location(e.at)
                     self.narrowing.assume(f"the ill-typed part of {place} is never evaluated")
+                    self.narrowing.assumes_values = True
                 if self.spelling:
                     self.spelling, self.spelled = False, e
                 raise

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...tla import syntax as s
-from ...tla.evaluate.values import ModelValue
+from ...tla.evaluate.values import ModelValue, Value
 from ...tla.names import (
     BuiltInOperator,
     DefinedOperator,
@@ -27,6 +27,7 @@ from .types import (
     INT,
     RetryTranslation,
     Sort,
+    Type,
     cannot_import,
     make_type,
     only_alternative,
@@ -202,6 +203,7 @@ class ExpressionTranslator(BaseTranslator):
         first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
         if first_body is not body or first_inside is not inside:
             self.narrowing.assume(f"all sets called {e.name} are equal")
+            self.narrowing.equal.append(((e, scope), sort))
         match body:  # an interval that counts its elements is empty only at size 0
             case s.SetLiteral() | s.Apply("SUBSET") | s.Apply("..", (s.Number(), s.Number())):
                 pass
@@ -211,6 +213,12 @@ class ExpressionTranslator(BaseTranslator):
                 pass
             case _:
                 self.narrowing.assume(f"{e.name} is not empty")
+
+    def constant_for(self, e: s.Apply, scope: Scope, type_: Type, value: Value) -> TypedCode:
+        """Declare the ``Const`` that stands for a name."""
+        made = self.declare_constant(e.name, type_, value)
+        self.narrowing.constant_sources.setdefault(made.text.removeprefix("self."), (e, scope))
+        return made
 
     def translate_application(self, e: s.Apply, scope: Scope) -> Thing:
         meaning, _ = self.levels.resolve_name(e, scope)
@@ -234,9 +242,11 @@ class ExpressionTranslator(BaseTranslator):
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
         if isinstance(value, frozenset) and (sort := self.types.declare_sort(e.name, value)):
+            self.narrowing.sort_sources.setdefault(sort, (e, scope))
             if sort.name not in (e.name, self.narrowing.aliased_constant(e, scope)):
                 if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
                     self.narrowing.assume(f"{e.name} is {sort.name}")
+                    self.narrowing.equal.append(((e, scope), sort))
             else:
                 self.restrict_defined_sort(sort, e, scope)
             return self.type_as_set(make_type("sort", sort))
@@ -253,11 +263,11 @@ class ExpressionTranslator(BaseTranslator):
         if meaning in self.instances:
             return self.literal(value)
         if isinstance(value, int):
-            return self.declare_constant(e.name, BOOL if isinstance(value, bool) else INT, value)
+            return self.constant_for(e, scope, BOOL if isinstance(value, bool) else INT, value)
         if sort := self.types.sort_of(value):
             if self.narrowing.aliased_constant(e, scope) is None:
                 self.record_fixed_value(e, scope, value)
-            return self.declare_constant(e.name, make_type("sort", sort), value)
+            return self.constant_for(e, scope, make_type("sort", sort), value)
         made = self.literal(value)
         kind = ""
         if isinstance(made, TypedCode) and made.how[:1] == ("set",):
@@ -265,5 +275,5 @@ class ExpressionTranslator(BaseTranslator):
         if kind not in ("int", "sort"):  # labels are an Enum of the configured ones
             self.record_fixed_value(e, scope, value)
         if isinstance(made, TypedCode) and kind in ("int", "sort", "label"):
-            return self.declare_constant(e.name, made.type, value)
+            return self.constant_for(e, scope, made.type, value)
         return made

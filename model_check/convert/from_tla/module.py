@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -23,6 +22,7 @@ from ...tla.names import DefinedOperator, Scope
 from .base_translator import FieldTypes
 from .code import mentions_name
 from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module
+from .correspondence import Correspondence
 from .expressions import ExpressionTranslator
 from .fairness import FairnessTranslator
 from .identifiers import attribute_name, class_name, format_comment, format_docstring
@@ -71,27 +71,28 @@ class Omission:
 
 @dataclass(frozen=True, slots=True)
 class ImportResult:
-    """The translated text and what it leaves out. ``constants`` has the configured values, and
-    ``general`` names those that no restriction mentions."""
+    """The translated text and what it leaves out, and how it corresponds to the module."""
 
     text: str
     left: list[Omission]
-    constants: Mapping[str, Value]
-    general: frozenset[str]
+    correspondence: Correspondence
 
     @property
     def warnings(self) -> list[str]:
         return [f"Left out: {x}." for x in self.left] + [NOT_COMPARED] * (NOT_COMPARED in self.text)
 
 
-def import_model(model: Model, *, with_expectation: bool = True) -> ImportResult:
+def import_model(
+    model: Model, *, with_expectation: bool = True, careful: bool = False
+) -> ImportResult:
     """Translate a model, and return the text together with what was left out.
-    ``with_expectation`` searches the whole module for the model's ``expect``."""
+    ``with_expectation`` searches the whole module for the model's ``expect``. ``careful`` leaves
+    out the shortcuts for undefined values, even if the configured instance allows them."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
-    machine, lessons = Evaluator(model), RefutedGuesses()
+    machine, lessons = Evaluator(model), RefutedGuesses(careful=careful)
     with locate_errors(model.next[0]), machine.translating_errors():
         for _ in range(MOST_ATTEMPTS):
             writer = _ModuleTranslator(machine, lessons)
@@ -101,8 +102,7 @@ def import_model(model: Model, *, with_expectation: bool = True) -> ImportResult
                     writer.make_comparison(), with_expectation=with_expectation
                 )
                 text = writer.module_text(*results)
-                general = frozenset(writer.constants) - writer.restricted_names
-                return ImportResult(text, writer.omissions(), writer.constants, general)
+                return ImportResult(text, writer.omissions(), writer.correspondence())
             except RetryTranslation:
                 continue
             except TranslationRejected as rejected:
@@ -132,10 +132,11 @@ class _ModuleTranslator:
         ]
         values = {name: self.t.constant_value(s.Apply(name), root.scope) for name in given}
         self.constants = {name: value for name, value in values.items() if value is not None}
-        self.restricted_names: set[str] = set()
+        self.sort_sources: dict[Sort, Formula] = {}
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]
         for name in sorted(sets, key=lambda name: -len(values[name])):
-            self.types.declare_sort(name, values[name])
+            if sort := self.types.declare_sort(name, values[name]):
+                self.sort_sources.setdefault(sort, (s.Apply(name), root.scope))
 
     def translate_to_fixpoint(self) -> None:
         """Translate all methods repeatedly, until no type changes."""
@@ -146,6 +147,7 @@ class _ModuleTranslator:
             before = self.types.changes
             self.types.names, self.others = {self: self.name}, {}
             self.t = ExpressionTranslator(self.machine, self.types, self.fields)
+            self.t.narrowing.sort_sources = self.sort_sources
             self.protocol = ProtocolWriter(self.name, self.root.module.comment, self.t)
             self.protocol.translate_init_and_next(initial, self.model.next, cuts)
             if self.types.changes == before:
@@ -232,6 +234,16 @@ class _ModuleTranslator:
             )
         found += [Omission(c.name, "_POSSIBLE", c.at) for c in model.possible]
         return found + [Omission(c.name, "POSTCONDITION", c.at) for c in model.postconditions]
+
+    def correspondence(self) -> Correspondence:
+        narrowing = self.t.narrowing
+        general = frozenset(self.constants) - narrowing.fixed - narrowing.replaced
+        omitted = {*self.lessons.left, *(name for name, _ in self.claims.left)}
+        omitted |= {self.claims.marked[name].claim for name in self.protocol.variants}
+        omitted |= {"Assert"} if self.t.asserts else set[str]()
+        return Correspondence(
+            self.t, self.constants, general, self.claims.marked, frozenset(omitted)
+        )
 
     def make_comparison(self) -> Comparison:
         partly = {name for name, _ in self.claims.left}
@@ -388,7 +400,6 @@ class _ModuleTranslator:
     def restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
-        self.restricted_names = {*sizes, *re.findall(r"\w+", " ".join(conditions))}
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
         conditions += dict.fromkeys(

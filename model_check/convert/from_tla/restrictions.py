@@ -43,6 +43,14 @@ class Restrictions:
         # The sources of each translated constant expression.
         self.sources: dict[str, list[Formula]] = {}
         self.definitions: dict[Sort, Formula] = {}  # the first definition that became each sort
+        self.assumes_values = False  # some condition says that an expression has a value
+        # For validation in other configurations: what each sort and Const stands for, and the
+        # declared conditions on sets.
+        self.sort_sources: dict[Sort, Formula] = {}
+        self.constant_sources: dict[str, Formula] = {}
+        self.equal: list[tuple[Formula, Sort]] = []
+        self.not_empty: list[Formula] = []
+        self.replaced: set[str] = set()  # constants that follow a definition
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
     def assume(self, condition: str) -> None:
@@ -97,7 +105,7 @@ class Restrictions:
         formulas = [*model.initial, *filter(None, [model.next])]
         formulas += [(claim.formula, claim.scope) for claim in claims]
         used = {name for formula in formulas for name in self.constants_in(*formula)}
-        replaced = set[str]()
+        replaced = self.replaced = set[str]()
         for given in model.configuration.constants:
             declared = given.module is None and given.name in self.root.constants
             if declared and given.replaces and given.name in used - general:
@@ -124,6 +132,7 @@ class Restrictions:
             conditions.append(f"{', '.join(distinct)} {verb} from all other values")
         conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
         if self.partial:
+            self.assumes_values = True
             conditions.append(f"each use of {', '.join(sorted(self.partial))} has a value")
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
 

@@ -10,6 +10,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
 
 from .test_command import run
 from .test_native import put
@@ -51,7 +52,7 @@ Init == ok = [n \in Voter |-> TRUE]
 Next == ok' = [ok EXCEPT ![Boss] = TRUE]
 Inv == ok[Boss]""",
         "Node = {a, b, c} Voter = {a, b} Boss = a",
-        "Voter = {b}",
+        "Boss = c",
         "each use of ok has a value",
     ),
     "halves do not intersect": (
@@ -93,7 +94,7 @@ def test_the_failing_configuration_is_named_with_a_command_that_shows_it(name, t
 @pytest.mark.parametrize("name", CASES)
 def test_the_translation_alone_claims_nothing_false(name, tmp_path):
     text, constants, _, condition = CASES[name]
-    with patch.object(tla_import, "search_neighbours"):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
         done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
     if condition is None:
         assert "proved for" not in done.output
@@ -173,7 +174,8 @@ Inv == x = 0 /\ 10 \div (6 - N) \in Int""", "N = 2", "the operands at It.tla:6 h
 def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
     buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
     (tmp_path / "Buffer.tla").write_text(buffer, encoding="utf-8")
-    done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
+    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
+        done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
     output = " ".join(done.output.split())
     assert done.exit_code == (0 if condition else 14), output
     assert condition in output if condition else "proved for" not in output

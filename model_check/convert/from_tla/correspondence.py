@@ -1,0 +1,213 @@
+"""Relate an imported protocol to its TLA+ module in any configuration: instance to constants, and
+state to state (a refinement mapping)."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+from functools import cache
+from typing import Any
+
+from ....spec import lang
+from ....spec.lang.quorum import explicit
+from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
+from ...tla.evaluate.sets import LazySet, Subsets
+from ...tla.evaluate.tlc_order import in_tlc_order
+from ...tla.evaluate.values import Function, Value, function, show
+from ...tla.model import Formula
+from .base_translator import BaseTranslator
+from .identifiers import attribute_name
+from .properties import PropertyMethod
+from .types import Record, Sort, Type, TypeForm
+
+__all__ = ["Correspondence", "ImportedInstance", "NoCounterpart"]
+
+
+class NoCounterpart(Exception):
+    """A value on one side stands for no value on the other. The argument says which."""
+
+
+@dataclass(frozen=True, slots=True)
+class Correspondence:
+    """What the translator ``t`` made of a module.
+
+    ``configured`` has the value of each constant of the module, and ``general`` names those that
+    the translation has not fixed. ``marked`` has the methods that express properties, and
+    ``omitted`` names the properties that are left out in whole or in part.
+    """
+
+    t: BaseTranslator
+    configured: Mapping[str, Value]
+    general: frozenset[str]
+    marked: Mapping[str, PropertyMethod]
+    omitted: frozenset[str]
+
+
+class ImportedInstance:
+    """The instance of the imported ``model`` for the constants that ``machine`` evaluates with."""
+
+    def __init__(self, of: Correspondence, model: lang.Model, machine: Evaluator) -> None:
+        self._t, self._template, self._machine = of.t, model, machine
+        self._classes = vars(sys.modules[model.protocol.__module__])
+        names = of.t.types.names
+        self._meanings: dict[str, Any] = {name: what for what, name in names.items()}
+        self._members: dict[Sort, list[Value]] = {}
+        self._value, self._key = cache(self._convert), cache(self._convert_key)
+        for sort in sorted(of.t.types.sorts.values(), key=lambda x: bool(x.base)):
+            self._members[sort] = list(in_tlc_order(self._sort_value(sort)))
+
+    def _evaluate(self, formula: Formula) -> Value:
+        """**Errors** TlaError."""
+        value = self._machine.evaluate_constant(*formula)
+        return value.force() if isinstance(value, LazySet) else value
+
+    def _sort_value(self, sort: Sort) -> Value:
+        if (formula := self._t.narrowing.sort_sources.get(sort)) is None:
+            assert sort.base is not None
+            return Subsets(frozenset(self._members[sort.base])).force()
+        try:
+            return self._evaluate(formula)
+        except TlaError:
+            return frozenset()
+
+    @property
+    def has_empty_sort(self) -> bool:
+        return not all(self._members.values())
+
+    @property
+    def largest_sort(self) -> int:
+        return max(map(len, self._members.values()), default=0)
+
+    @property
+    def meets_conditions(self) -> bool:
+        """Whether these constants satisfy the declared conditions on sets."""
+        narrowing = self._t.narrowing
+        try:
+            return (
+                not self.has_empty_sort
+                and all(
+                    self._evaluate(x) == frozenset(self._members[s]) for x, s in narrowing.equal
+                )
+                and all(self._evaluate(x) for x in narrowing.not_empty)
+            )
+        except TlaError:
+            return False
+
+    # --------------------------------------------------------------------------- constants
+    def model(self) -> lang.Model:
+        """Bind the sorts and constants. **Errors** NoCounterpart; TlaError."""
+        sizes, quorums = dict(self._template.sizes), dict(self._template.quorums)
+        for cls in sizes:
+            sizes[cls] = len(self._members[self._meanings[cls.__name__]])
+        for cls in quorums:
+            sort = self._meanings[cls.__name__]
+            sets = [[self._position(x, sort.base) + 1 for x in q] for q in self._members[sort]]
+            quorums[cls] = explicit(*sets)
+        constants = dict(self._template.constants)
+        for code in self._t.constants.values():
+            if (name := code.text.removeprefix("self.")) in constants:
+                source = self._t.narrowing.constant_sources.get(name)
+                value = code.value if source is None else self._evaluate(source)
+                constants[name] = self._constant(value, code.type)
+        return replace(self._template, sizes=sizes, quorums=quorums, constants=constants)
+
+    def _position(self, value: Value, sort: Sort) -> int:
+        if value not in self._members[sort]:
+            raise NoCounterpart(f"{show(value)} is not in the sort {sort.name}")
+        return self._members[sort].index(value)
+
+    def _constant(self, value: Value, type_: Type) -> Any:
+        """Convert a value to the form in which a ``Model`` takes it."""
+        (form,) = type_
+        if form.kind == "set" and isinstance(value, frozenset):
+            return {self._constant(x, form.of) for x in value}
+        if form.kind == "sort":
+            return self._position(value, form.of) + (not form.of.ordered)
+        if form.kind == "label" and value in (group := self._t.types.enumeration_of(form.of)):
+            return self._classes[self._t.types.names[group]][self._t.types.member_name_for(value)]
+        if form.kind != type(value).__name__:
+            raise NoCounterpart(f"{show(value)} is not of the type of its constant")
+        return value
+
+    # ------------------------------------------------------------------------------ states
+    def module_state(self, fields: Mapping[str, Any], like: Sequence[Value]) -> tuple[Value, ...]:
+        """Return the values of the variables that the fields of a state stand for.
+
+        A ``Map`` has an entry for every key of its type. It stands for a function with the same
+        domain as in ``like``, a state of the module. **Errors** NoCounterpart.
+        """
+        found = []
+        for name, other in zip(self._t.fields.names, like, strict=True):
+            value, type_ = fields[name], self._t.fields.types[name]
+            if isinstance(value, lang.Map):
+                shape = [len(domains) for domains in self._t.fields.keys[name]]
+                entries = {self._key(key): self._value(x, type_) for key, x in value.items()}
+                found.append(_nest(entries, shape, (), other))
+            else:
+                found.append(self._convert(value, type_))
+        return tuple(found)
+
+    def _convert_key(self, key: Any) -> tuple[Value, ...]:
+        return tuple(self._value(x, frozenset()) for x in (key if type(key) is tuple else [key]))
+
+    def _convert(self, x: Any, type_: Type) -> Value:
+        """Convert a Python value. Its type tells what None, a tuple and a set stand for."""
+        if isinstance(x, int):
+            return x
+        if isinstance(x, lang.SubsetOf):
+            return frozenset(self._value(y, frozenset()) for y in x)
+        meaning = self._meanings.get(type(x).__name__)
+        if isinstance(x, lang.Sort):
+            return self._members[meaning][x.index]  # type: ignore[index]  # each sort has one
+        if isinstance(x, Enum):
+            return next(y for y in meaning or () if self._t.types.member_name_for(y) == x.name)
+        if isinstance(meaning, Record):
+            parts = {
+                n: self._value(getattr(x, attribute_name(n)), of)
+                for n, of in meaning.fields.items()
+            }
+            if meaning.box is not None:
+                return parts["value"]
+            return Function({**parts, **dict([meaning.tag] if meaning.tag else [])})
+        for form in type_:
+            if (form.kind == "none") == (x is None) and form.kind != "record":
+                return form.of if x is None else self._collection(x, form)
+        raise NoCounterpart(f"{x} is not of the type that was inferred")
+
+    def _collection(self, x: Any, form: TypeForm) -> Value:
+        match form.kind:
+            case "tuple":
+                return tuple(map(self._value, x, form.of))
+            case "seq":
+                return function({i: self._value(y, form.of) for i, y in enumerate(x, form.low)})
+            case "bag":
+                return function({self._value(y, form.of): x.count(y) for y in x})
+            case "fun":
+                entries = {self._value(k, form.of[0]): self._value(v, form.of[1]) for k, v in x}
+                if len(entries) < len(x):
+                    raise NoCounterpart("a function has two values for one argument")
+                return function(entries)
+            case _:
+                return frozenset(self._value(y, form.of) for y in x)
+
+
+def _nest(
+    entries: Mapping[tuple[Value, ...], Value],
+    shape: Sequence[int],
+    prefix: tuple[Value, ...],
+    like: Value,
+) -> Value:
+    """Build nested functions with the domains of ``like`` from the entries of a ``Map``. ``shape``
+    has the number of arguments of each."""
+    if not shape:
+        if prefix not in entries:
+            raise NoCounterpart(f"a Map has no entry for {show(prefix)}")
+        return entries[prefix]
+    nested = {}
+    for key, inner in like.items() if isinstance(like, Function) else enumerate(like, 1):
+        parts = key if shape[0] > 1 else (key,)
+        nested[key] = _nest(entries, shape[1:], (*prefix, *parts), inner)
+    return function(nested)

@@ -1,0 +1,456 @@
+"""Translation validation of an import, before it is proved for every size.
+
+:mod:`.comparison` searches the module and its import in the configured instance, where different
+expressions can have the same value. A proof covers other constants, and its induction covers
+unreachable states. So here plain Python runs the import beside the TLA+ evaluator, in other
+configurations, on reachable and on arbitrary well-typed states. Both must have the same initial
+states, successors and property values, and the import must not lose an evaluation error.
+
+Work is counted in calls, and the random choices are seeded, so that every run has the same sample.
+
+**Source** A. Pnueli, M. Siegel and E. Singerman, "Translation Validation" (TACAS 1998).
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Container, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from itertools import islice
+from typing import NamedTuple
+
+from ....spec import lang
+from ....spec.lang.errors import InternalError, Span, SpecError
+from ...backends.codec import Codec
+from ...backends.codec import State as PythonState
+from ...frontend.read import read
+from ...ir import nodes as n
+from ...tla import syntax as s
+from ...tla.assumptions import find_false_assumption
+from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
+from ...tla.evaluate.levels import children
+from ...tla.evaluate.values import Value, show
+from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
+from ...tla.model import Model
+from ...tla.names import Constant
+from ...tla.system import TlaState, TlaSystem, unwrap
+from ...validation.proofs.random_states import RandomStateGenerator
+from ...validation.reference import PythonReference
+from .configurations import ConfigurationGenerator
+from .correspondence import Correspondence, ImportedInstance, NoCounterpart
+from .restrictions import format_location
+
+__all__ = ["CrossChecked", "ImportDisagrees", "ModuleFails", "cross_check_import"]
+
+SINGLE_CHANGES, RANDOM_CHANGES = 24, 8
+"""The greatest numbers of configurations that change one constant, and several."""
+CALLS = 8_000
+"""The calls of the import's methods that all configurations share."""
+MOST_STATES = 40
+"""The states that are compared in one configuration, apart from their successors."""
+SEARCHED = 3_000
+"""The states of the module that the evaluator generates alone, over all configurations."""
+SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
+LARGEST_NUMBER = 128
+LARGEST_SORT = 130
+EVALUATOR_WORK = 20
+"""The evaluator's budget in one configuration, in the units of ``limit_work``."""
+
+
+@dataclass(slots=True)
+class CrossChecked:
+    """How much was compared. ``undefined`` are places where the module can lack a value while the
+    import, which declares such restrictions, has one."""
+
+    states: int = 0
+    configurations: int = 0
+    undefined: set[str] = field(default_factory=set[str])
+
+
+class ModuleFails(Exception):
+    """With the changed ``constants``, the module reaches a violation or an error."""
+
+    def __init__(self, constants: Sequence[str], failure: str) -> None:
+        super().__init__(failure)
+        self.constants, self.failure = constants, failure
+
+
+class ImportDisagrees(InternalError):
+    """The import differs from the module; exit code 70."""
+
+
+def cross_check_import(of: Correspondence, model: lang.Model) -> CrossChecked:
+    """Compare the imported ``model`` with its module. Call this on a large stack.
+
+    **Errors** ModuleFails; ImportDisagrees; TlaError for an evaluation error that the import loses.
+    """
+    chance, done, source = random.Random(0), CrossChecked(), of.t.machine.model
+    numbers = _literals(source)
+    sorts = of.t.types.sorts.values()
+    generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
+    seen = [dict(of.configured)]
+
+    def admissible(candidates: Iterator[dict[str, Value]]) -> Iterator[dict[str, Value]]:
+        for constants in candidates:
+            if constants not in seen:
+                seen.append(constants)
+                if _is_admissible(of, model, constants):
+                    yield constants
+
+    configurations = [seen[0], *islice(admissible(generator.single_changes()), SINGLE_CHANGES)]
+    configurations += islice(admissible(generator.random_changes()), RANDOM_CHANGES)
+    calls, searched = CALLS // len(configurations), SEARCHED // len(configurations)
+    spec = read(model.protocol, model)
+    for constants in configurations:
+        with _bound(of, constants) as machine, suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
+            changed = _assignments(of, constants)
+            with machine.translating_errors():
+                module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
+            try:
+                violated, path = _find_violation(module, of.omitted, searched, chance) or ("", [])
+            except TlaError as error:
+                if changed:
+                    raise ModuleFails(changed, error.message) from None
+                raise
+            if violated and changed:
+                raise ModuleFails(changed, f"{violated} is violated")
+            instance = ImportedInstance(of, model, machine)
+            if instance.meets_conditions:
+                comparison = _Comparison(of, module, instance, changed, done)
+                initial = comparison.compare_initial_states(spec)
+                if violated:  # as configured: the import has it too, so the prover explains it
+                    comparison.compare_path(initial, path)
+                    break
+                comparison.compare_sample(initial, calls, chance)
+    return done
+
+
+# ---------------------------------------------------------------------------- configurations
+def _literals(model: Model) -> list[int]:
+    """List the numbers in the definitions of the module, greatest first."""
+    modules = model.root.library.read.values()
+    parts = [d.body for m in modules for d in m.definitions if not isinstance(d.body, s.Instance)]
+    parts += [e for _, e, _ in model.root.assumptions]
+    for part in parts:  # grows while it is read
+        parts += [x for x, _ in children(part)]
+    numbers = {x.value for x in parts if isinstance(x, s.Number) and type(x.value) is int}
+    return sorted((x for x in numbers if 1 < x <= LARGEST_NUMBER), reverse=True)
+
+
+def _assignments(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
+    return [f"{name} = {show(x)}" for name, x in constants.items() if x != of.configured[name]]
+
+
+@contextmanager
+def _bound(of: Correspondence, constants: Mapping[str, Value]) -> Iterator[Evaluator]:
+    """Give the general constants other values in the parsed module, so that the formulas which the
+    translator has recorded can be evaluated with them."""
+    model = of.t.machine.model
+    root, before = model.root, dict(model.root.replaced)
+    for name in of.general:
+        declared = root.constants[name]
+        root.replaced[id(declared)] = Constant(name, 0, declared.at, constants[name], True)
+    try:
+        yield Evaluator(replace(model, symmetry=[], view=None, levels=None))
+    finally:
+        root.replaced.clear()
+        root.replaced.update(before)
+
+
+def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str, Value]) -> bool:
+    """Whether the assumptions hold, and the sorts are of sizes that a proof covers and that can be
+    searched."""
+    with _bound(of, constants) as machine, suppress(TlaError, BudgetExceeded), limit_work(1):
+        if find_false_assumption(machine):
+            return False
+        instance = ImportedInstance(of, model, machine)
+        changed = (x for name, x in constants.items() if x != of.configured[name])
+        is_size_zero = any(x <= 0 if type(x) is int else x == frozenset() for x in changed)
+        return (
+            not (is_size_zero and instance.has_empty_sort) and instance.largest_sort <= LARGEST_SORT
+        )
+    return False
+
+
+# -------------------------------------------------------------------------- the module alone
+def _initial_states(module: TlaSystem) -> list[TlaState]:
+    """**Errors** BudgetExceeded if there are too many; TlaError."""
+    found: dict[TlaState, None] = {}
+
+    def add(state: object) -> None:
+        found[unwrap(state)] = None
+        if len(found) > MOST_INITIAL:
+            raise BudgetExceeded
+
+    module.for_each_initial(add)
+    return list(found)
+
+
+def _successors(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
+    """Return each successor with its action."""
+    steps = module.successor_tuples(state)
+    return {unwrap(target): name for name, _, target in steps if module.allows(state, target)}
+
+
+def _find_violation(
+    module: TlaSystem, omitted: Container[str], budget: int, chance: random.Random
+) -> tuple[str, list[TlaState]] | None:
+    """Search the module briefly: breadth-first, and then twice depth-first in a random order.
+    Return a violated property with the path to the state, or step's source, that violates it.
+
+    **Errors** TlaError.
+    """
+    initial = _initial_states(module)
+    for is_deep in (False, True, True):
+        starts = chance.sample(initial, min(len(initial), SEARCHED_INITIAL))
+        waiting, seen, work = [[x] for x in starts], set(starts), 0
+        while waiting and work < budget / 3:
+            path = waiting.pop(-1 if is_deep else 0)
+            state, targets = path[-1], list[TlaState]()
+            broken = [x for x in module.broken_invariants(state) if x not in omitted]
+            if not broken and module.within(state):
+                targets = list(_successors(module, state))
+                broken = [x for y in targets for x in module.broken_step_invariants(state, y)]
+            if broken := [name for name in broken if name not in omitted]:
+                return broken[0], path
+            new = [x for x in targets if x not in seen]
+            waiting += [[*path, x] for x in chance.sample(new, len(new))]
+            seen.update(new)
+            work += 2 + len(targets)
+        if not waiting and len(starts) == len(initial):
+            break
+    return None
+
+
+# --------------------------------------------------------------------------- the comparison
+class _Pair(NamedTuple):
+    python: PythonState
+    module: TlaState
+
+
+class _Comparison:
+    """Compares the import with the module in one configuration."""
+
+    python: PythonReference
+
+    def __init__(
+        self,
+        of: Correspondence,
+        module: TlaSystem,
+        instance: ImportedInstance,
+        changed: Sequence[str],
+        done: CrossChecked,
+    ) -> None:
+        self.of, self.module, self.instance = of, module, instance
+        self.changed, self.done, self.source = changed, done, module.machine.model
+        self.like: tuple[Value, ...] = ()
+        self.successors: dict[PythonState, list[_Pair]] = {}
+
+    def compare_path(self, initial: list[_Pair], path: Sequence[TlaState]) -> None:
+        ahead = initial
+        for state in path:
+            ahead = [x for pair in ahead if pair.module == state for x in self.compare_state(pair)]
+
+    def compare_sample(self, initial: list[_Pair], calls: int, chance: random.Random) -> None:
+        """Compare alternately the next state of a random walk, and a mutation of a state that was
+        compared before."""
+        if not initial:
+            return
+        self.done.configurations += 1
+        mutator = RandomStateGenerator(self.python.codec, chance)
+        limit, known, ahead = self.python.calls + calls, list[_Pair](), initial
+        for turn in range(MOST_STATES * 2):
+            if turn % 2 == 0:
+                fresh = [x for x in ahead if x.python not in self.successors]
+                known.append(chance.choice(fresh or ahead or initial))
+                ahead = self.compare_state(known[-1])
+            else:
+                with suppress(NoCounterpart):
+                    state = mutator.mutate_state(chance.choice(known).python, chance.randint(1, 3))
+                    known += self.compare_state(self.pair_of(state))[:1]
+            if len(self.successors) >= MOST_STATES or (self.python.calls > limit and turn > 4):
+                break
+
+    def pair_of(self, state: PythonState) -> _Pair:
+        fields = self.python.show_state(state)
+        return _Pair(state, TlaState(self.instance.module_state(fields, self.like)))
+
+    def compare_initial_states(self, spec: n.Spec) -> list[_Pair]:
+        """Instantiate the import, whose IR is ``spec``, and return its initial states."""
+        try:
+            model = self.instance.model()
+            self.python = PythonReference(model, Codec(spec, model))
+            theirs = _initial_states(self.module)
+            states, is_complete = self.python.initial_states()
+        except NoCounterpart as error:
+            raise self.disagreement(f"the import has no such instance: {error}") from None
+        except SpecError:  # of a constant that the module has not needed, or for the prover
+            return []
+        if not theirs:
+            return []
+        self.like = theirs[0].values
+        at = self.source.initial[0][0].at
+        ours = self.pairs_of(states, at, None)
+        self.require_equal(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
+        return ours
+
+    def pairs_of(
+        self, states: Sequence[PythonState], at: Span, source: _Pair | None
+    ) -> list[_Pair]:
+        try:
+            return [self.pair_of(state) for state in dict.fromkeys(states)]
+        except NoCounterpart as error:
+            raise self.disagreement(f"in the import, {error}", at, source) from None
+
+    def compare_state(self, state: _Pair) -> list[_Pair]:
+        """Compare the properties of a state and, if they hold, its steps. Return its successors.
+
+        An error of the import is no disagreement: the prover has to exclude it.
+        """
+        if state.python not in self.successors:
+            self.successors[state.python] = []
+            self.done.states += 1
+            if self.compare_invariants(state):
+                self.successors[state.python] = self.compare_steps(state)
+        return self.successors[state.python]
+
+    def compare_invariants(self, state: _Pair) -> bool:
+        """Return whether all invariants hold."""
+        methods = self.python.python.invariants
+        ours = {
+            self.of.marked[x].claim
+            for x in methods
+            if self.python.holds(x, state.python) is not True
+        }
+        try:
+            theirs = set(self.module.broken_invariants(state.module))
+        except TlaError as error:
+            if not ours:
+                self.lose(error, state)
+            return False
+        plain = {claim.name for claim in self.source.invariants}
+        if ours and theirs:  # one may have no value where another is false
+            return False
+        for name in sorted((theirs | (ours & plain)) - self.of.omitted):
+            if name in theirs or self.is_false_in_python(name, state):
+                raise self.property_disagreement(name, state, holds_in_module=name in ours)
+        return not ours
+
+    def is_false_in_python(self, claim: str, state: _Pair) -> bool:
+        methods = (name for name, x in self.of.marked.items() if x.claim == claim)
+        return any(self.python.holds(name, state.python) is False for name in methods)
+
+    def compare_steps(self, state: _Pair) -> list[_Pair]:
+        assert self.source.next is not None
+        try:
+            steps = [self.python.action_steps(x, state.python) for x in self.python.spec.actions]
+        except SpecError:
+            return []
+        targets = [target for x in steps for target in x.targets.values()]
+        ours = self.pairs_of(targets, self.source.next[0].at, state)
+        try:
+            theirs = _successors(self.module, state.module)
+            self.require_equal(theirs, ours, state, is_complete=all(x.tried is None for x in steps))
+            for target in ours if self.module.step_invariants else ():
+                self.compare_step_properties(state, target)
+        except TlaError as error:
+            self.lose(error, state)
+            return []
+        return ours
+
+    def compare_step_properties(self, state: _Pair, target: _Pair) -> None:
+        """Require that the import violates a property on each step on which the module does."""
+        python = self.python
+        for name in self.module.broken_step_invariants(state.module, target.module):
+            methods = {m: x.mark for m, x in self.of.marked.items() if x.claim == name}
+            steps = [m for m, mark in methods.items() if mark == "step_invariant"]
+            if name in self.of.omitted or any(
+                python.holds(m, state.python, target.python) is not True for m in steps
+            ):
+                continue
+            before, after = map(python.to_snapshot, (state.python, target.python))
+            with suppress(SpecError):
+                if not python.python.broken_refinements(before, after):
+                    raise self.property_disagreement(name, state, holds_in_module=False)
+
+    def require_equal(
+        self,
+        theirs: Mapping[TlaState, str],
+        ours: Sequence[_Pair],
+        source: _Pair | None,
+        *,
+        is_complete: bool,
+    ) -> None:
+        """Require equal successors of ``source``, or equal initial states. Unless ``ours`` are
+        complete, they are a sample."""
+        found = dict.fromkeys(x.module for x in ours)
+        missing = [x for x in theirs if is_complete and x not in found]
+        for state in missing or [x for x in found if x not in theirs]:
+            sides = (
+                "the module, but not in its import"
+                if missing
+                else "the import, but not in the module"
+            )
+            names = self.module.machine.names
+            if source is None:
+                what = f"this state is initial in {sides}"
+                raise self.disagreement(what, self.source.initial[0][0].at, _Pair((), state))
+            changes = [
+                f"{name}' = {show(new)}"
+                for name, old, new in zip(names, source.module.values, state.values, strict=True)
+                if old != new
+            ]
+            step = " and ".join(changes) or "no change"
+            assert self.source.next is not None
+            places = (
+                self.module.place_of(x)
+                for x in self.module.successors(source.module)
+                if x.target == state
+            )
+            at = next(places, None) or self.source.next[0].at
+            raise self.disagreement(f"a step with {step} is possible in {sides}", at, source)
+
+    # ------------------------------------------------------------------------------ errors
+    def lose(self, error: TlaError, state: _Pair) -> None:
+        """Handle an evaluation error that the import does not have. **Errors** TlaError, unless
+        the import declares that some expressions are assumed to have a value."""
+        if not self.of.t.narrowing.assumes_values and not self.of.omitted:
+            raise TlaError(
+                f"no proof can exclude this error, which the import does not have: {error.message}"
+                f"\n{self.describe(state)}",
+                "guard the expression, or name an INVARIANT that excludes this state",
+                error.span,
+                error.code,
+            )
+        self.done.undefined.add(format_location(error.span or self.source.root.module.at))
+
+    def property_disagreement(
+        self, name: str, state: _Pair, *, holds_in_module: bool
+    ) -> ImportDisagrees:
+        claims = (*self.source.invariants, *self.source.properties)
+        at = next(claim.at for claim in claims if claim.name == name)
+        one, other = ("true", "false") if holds_in_module else ("false", "true")
+        return self.disagreement(
+            f"{name} is {one} in the module, but {other} in its import", at, state
+        )
+
+    def disagreement(
+        self, what: str, at: Span | None = None, state: _Pair | None = None
+    ) -> ImportDisagrees:
+        at = at or self.source.root.module.at
+        return ImportDisagrees(
+            f"{at}: translation validation failed: {what}\n{self.describe(state)}\n"
+            "  This is a bug in ballotproof, so there is no verdict. `ballotproof check` runs the "
+            "module without importing it."
+        )
+
+    def describe(self, state: _Pair | None) -> str:
+        lines = [f"  with {', '.join(self.changed) or 'the configured constants'}"]
+        if state is not None:
+            lines[0] += ", in the state"
+            lines += [
+                f"    {name} = {show(x)}" for name, x in self.module.show(state.module).items()
+            ]
+        return "\n".join(lines)
