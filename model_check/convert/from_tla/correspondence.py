@@ -44,6 +44,7 @@ class Correspondence:
     general: frozenset[str]
     marked: Mapping[str, PropertyMethod]
     omitted: frozenset[str]
+    iterates_over_numbers: bool
 
 
 class ImportedInstance:

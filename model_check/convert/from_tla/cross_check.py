@@ -53,7 +53,8 @@ MOST_STATES = 40
 SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
-LARGEST_NUMBER = 128
+LARGEST_NUMBER, LARGEST_BOUND = 10_000, 128
+"""The greatest literal near which constants are chosen; the second if numbers can bound loops."""
 LARGEST_SORT = 130
 EVALUATOR_WORK = 20
 """The evaluator's budget in one configuration, in the units of ``limit_work``."""
@@ -84,10 +85,49 @@ class ImportDisagrees(InternalError):
 def cross_check_import(of: Correspondence, model: lang.Model) -> CrossChecked:
     """Compare the imported ``model`` with its module. Call this on a large stack.
 
-    **Errors** ModuleFails; ImportDisagrees; TlaError for an evaluation error that the import loses.
+    **Errors** ModuleFails; ImportDisagrees; TlaError for an evaluation error that the import loses,
+    or that the configured instance reaches.
     """
-    chance, done, source = random.Random(0), CrossChecked(), of.t.machine.model
-    numbers = _literals(source)
+    chance, done, spec = random.Random(0), CrossChecked(), read(model.protocol, model)
+    configurations = _choose_configurations(of, model, chance)
+    calls, searched = CALLS // len(configurations), SEARCHED // len(configurations)
+    first_error: ImportDisagrees | TlaError | None = None  # a failing run would explain more
+    for constants in configurations:
+        with _bound(of, constants) as machine, suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
+            changed = _assignments(of, constants)
+            try:
+                with machine.translating_errors():
+                    module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
+                violated, path = _find_violation(module, of.omitted, searched, chance) or ("", [])
+            except TlaError as error:
+                if changed:
+                    raise ModuleFails(changed, error.message) from None
+                raise
+            if violated and changed:
+                raise ModuleFails(changed, f"{violated} is violated")
+            instance = ImportedInstance(of, model, machine)
+            if first_error or not instance.meets_conditions:
+                continue
+            comparison = _Comparison(of, module, instance, changed, done)
+            if violated:  # as configured: if the import has it too, the prover explains it
+                comparison.compare_path(comparison.compare_initial_states(spec), path)
+                break
+            try:
+                comparison.compare_sample(comparison.compare_initial_states(spec), calls, chance)
+            except (ImportDisagrees, TlaError) as error:
+                first_error = error
+    if first_error:
+        raise first_error
+    return done
+
+
+# ---------------------------------------------------------------------------- configurations
+def _choose_configurations(
+    of: Correspondence, model: lang.Model, chance: random.Random
+) -> list[dict[str, Value]]:
+    """Return the configured constants, followed by other admissible ones."""
+    largest = LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
+    numbers = sorted((x for x in _literals(of.t.machine.model) if 1 < x <= largest), reverse=True)
     sorts = of.t.types.sorts.values()
     generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
     seen = [dict(of.configured)]
@@ -99,44 +139,21 @@ def cross_check_import(of: Correspondence, model: lang.Model) -> CrossChecked:
                 if _is_admissible(of, model, constants):
                     yield constants
 
-    configurations = [seen[0], *islice(admissible(generator.single_changes()), SINGLE_CHANGES)]
-    configurations += islice(admissible(generator.random_changes()), RANDOM_CHANGES)
-    calls, searched = CALLS // len(configurations), SEARCHED // len(configurations)
-    spec = read(model.protocol, model)
-    for constants in configurations:
-        with _bound(of, constants) as machine, suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
-            changed = _assignments(of, constants)
-            with machine.translating_errors():
-                module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
-            try:
-                violated, path = _find_violation(module, of.omitted, searched, chance) or ("", [])
-            except TlaError as error:
-                if changed:
-                    raise ModuleFails(changed, error.message) from None
-                raise
-            if violated and changed:
-                raise ModuleFails(changed, f"{violated} is violated")
-            instance = ImportedInstance(of, model, machine)
-            if instance.meets_conditions:
-                comparison = _Comparison(of, module, instance, changed, done)
-                initial = comparison.compare_initial_states(spec)
-                if violated:  # as configured: the import has it too, so the prover explains it
-                    comparison.compare_path(initial, path)
-                    break
-                comparison.compare_sample(initial, calls, chance)
-    return done
+    return [
+        seen[0],
+        *islice(admissible(generator.single_changes()), SINGLE_CHANGES),
+        *islice(admissible(generator.random_changes()), RANDOM_CHANGES),
+    ]
 
 
-# ---------------------------------------------------------------------------- configurations
-def _literals(model: Model) -> list[int]:
-    """List the numbers in the definitions of the module, greatest first."""
+def _literals(model: Model) -> set[int]:
+    """Return the numbers in the definitions and assumptions of the module."""
     modules = model.root.library.read.values()
     parts = [d.body for m in modules for d in m.definitions if not isinstance(d.body, s.Instance)]
     parts += [e for _, e, _ in model.root.assumptions]
     for part in parts:  # grows while it is read
         parts += [x for x, _ in children(part)]
-    numbers = {x.value for x in parts if isinstance(x, s.Number) and type(x.value) is int}
-    return sorted((x for x in numbers if 1 < x <= LARGEST_NUMBER), reverse=True)
+    return {x.value for x in parts if isinstance(x, s.Number) and type(x.value) is int}
 
 
 def _assignments(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:

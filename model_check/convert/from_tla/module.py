@@ -102,7 +102,7 @@ def import_model(
                     writer.make_comparison(), with_expectation=with_expectation
                 )
                 text = writer.module_text(*results)
-                return ImportResult(text, writer.omissions(), writer.correspondence())
+                return ImportResult(text, writer.omissions(), writer.correspondence(text))
             except RetryTranslation:
                 continue
             except TranslationRejected as rejected:
@@ -235,14 +235,15 @@ class _ModuleTranslator:
         found += [Omission(c.name, "_POSSIBLE", c.at) for c in model.possible]
         return found + [Omission(c.name, "POSTCONDITION", c.at) for c in model.postconditions]
 
-    def correspondence(self) -> Correspondence:
+    def correspondence(self, text: str) -> Correspondence:
         narrowing = self.t.narrowing
         general = frozenset(self.constants) - narrowing.fixed - narrowing.replaced
         omitted = {*self.lessons.left, *(name for name, _ in self.claims.left)}
         omitted |= {self.claims.marked[name].claim for name in self.protocol.variants}
         omitted |= {"Assert"} if self.t.asserts else set[str]()
+        iterates = re.search(r"\brange\(|\*\*|@recursive", strip_comments_and_strings(text))
         return Correspondence(
-            self.t, self.constants, general, self.claims.marked, frozenset(omitted)
+            self.t, self.constants, general, self.claims.marked, frozenset(omitted), bool(iterates)
         )
 
     def make_comparison(self) -> Comparison:

@@ -1,0 +1,49 @@
+"""With a fix of the TLA+ import reverted, translation validation alone prevents the false proof."""
+
+import re
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla import cross_check
+
+from ..model_check.tla.test_command import run
+from ..model_check.tla.test_import_validation import write
+from .import_mutants import BUFFER, IMPORT_MUTANTS
+from .rewriting import rewritten
+
+EMPTY_SORTS = {name for name in IMPORT_MUTANTS if name.endswith("is empty")}
+"""The import has no instance for these failing constants, so there is nothing to compare."""
+
+
+def prove_with_mutant(name, folder):
+    mutant = IMPORT_MUTANTS[name]
+    (folder / "Buffer.tla").write_text(BUFFER, encoding="utf-8")
+    with rewritten(*mutant.edit):
+        return run("prove", write(folder, mutant.module, mutant.constants), "--jobs", "1")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", IMPORT_MUTANTS)
+def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
+    with patch.object(tla_import, "cross_check_import", return_value=cross_check.CrossChecked(1)):
+        done = prove_with_mutant(name, tmp_path)
+    assert done.exit_code == 0, done.output
+    # These conditions are true of the failing constants.
+    headline = re.sub(" if (quorums intersect|Tolerated is not empty)", "", done.output)
+    assert "proved for every size;" in headline
+
+
+@pytest.mark.parametrize("name", IMPORT_MUTANTS)
+def test_validation_finds_constants_with_which_the_module_fails(name, tmp_path):
+    done = prove_with_mutant(name, tmp_path)
+    assert (done.exit_code, "has no proof for every size" in done.output) == (12, True), done.output
+
+
+@pytest.mark.parametrize("name", sorted(IMPORT_MUTANTS.keys() - EMPTY_SORTS))
+def test_the_comparison_needs_no_failing_run(name, tmp_path):
+    with patch.object(cross_check, "_find_violation", return_value=None):
+        done = prove_with_mutant(name, tmp_path)
+    said = {70: "translation validation failed", 65: "which the import does not have"}
+    assert said.get(done.exit_code, "no such exit code") in done.output, done.output
