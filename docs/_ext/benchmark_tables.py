@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import math
 import re
-import statistics
 from collections.abc import Mapping
 from dataclasses import dataclass
 from html import escape
@@ -67,14 +66,14 @@ def render_chart(series: Mapping[str, Mapping[str, float]]) -> str:
     grid = "".join(f'<span class="tick" {place(tick)}></span>' for tick in ticks)
     parts = []
     for label, speedups in series.items():
-        median = statistics.median(speedups.values())
+        least, most = min(speedups.values()), max(speedups.values())
         dots = "".join(
             f'<span class="dot" {place(ratio)} title="{escape(model)}: {ratio:g} times"></span>'
             for model, ratio in speedups.items()
         )
-        models = f"median of {len(speedups)} models" if len(speedups) > 1 else "one model"
+        spread = f"{least:g} to {most:g}" if least < most else f"{least:g}"
         parts.append(
-            f"<div>{escape(label)}<br><b>{median:.{int(median < 20)}f} times</b>, {models}</div>"
+            f"<div>{escape(label)}<br><b>{spread} times</b></div>"
             f'<div class="strip" aria-hidden="true">{grid}{dots}</div>'
         )
     axis = "".join(f"<span {place(tick)}>{tick:,g}×</span>" for tick in ticks)
