@@ -24,7 +24,7 @@ APART = (
     "evaluate_properties", "compute_missed_steps", "replay_cached_steps", "insert_keys",
     "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
     "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result", "values_clash",
-    "element_clashes", "word_rank", "ordered_key",
+    "element_clashes", "word_rank", "ordered_key", "position_of_elements", "parts_fit",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

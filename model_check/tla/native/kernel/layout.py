@@ -54,8 +54,8 @@ COPIED = range(48, 80)
     OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
     STEPS, STEPS_USED, STEPS_ROOM, SUMMARIES, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
-    TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED,
-) = range(88, 121)  # fmt: skip
+    TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED, POSITION_KINDS,
+) = range(88, 122)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)
@@ -149,4 +149,12 @@ SCRATCH_BYTES = DECODED + (8 * (MOST_WORDS + 1) << RECENT_BITS)
 
 MIX = 0x2545F4914F6CDD1D
 DEEPEST = 2_000
+
+# A key of the cache DERIVED is a value, and below it 0 for its order, a permutation, or one of
+# these. Twice the position is added to the last.
 DERIVED_BITS = 18
+DIGEST_KEY, RANK_KEY, ELEMENT_POSITION_KEY, FITS_POSITION_KEY = range(1, 9, 2)
+
+# Types are inferred for sets of more than FEW_ELEMENTS. A longer tuple than MOST_FIELDS is taken
+# for a sequence.
+POSITION_BITS, FEW_ELEMENTS, MOST_FIELDS = 17, 3, 8

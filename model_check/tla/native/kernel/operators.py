@@ -8,6 +8,7 @@ draft there, and say DRAFT.
 from __future__ import annotations
 
 from . import layout as at
+from .comparability import element_clashes, elements_clash, values_clash
 from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
     argument_index,
@@ -16,14 +17,12 @@ from .values import (
     copy,
     domain_of,
     draft_interval,
-    element_clashes,
     element_index,
     encode_boolean,
     encode_integer,
     enqueue_draft,
     finish_draft,
     finish_set_draft,
-    has_parts,
     intern_if_draft,
     intern_queue,
     item,
@@ -34,7 +33,6 @@ from .values import (
     shape,
     shape_for,
     size,
-    values_clash,
 )
 from .words import below16, ctz, div, ld, mod, sto, sto32
 
@@ -140,16 +138,7 @@ def op_subset(m: int, a: int, b: int) -> int:
 
 def op_cardinality(m: int, a: int) -> int:
     """BAD unless all elements are certainly different."""
-    if shape(m, a) != SET:
-        return BAD
-    for i in range(size(m, a)):
-        of = category(m, item(m, a, i))
-        if of and not has_parts(of):
-            break
-        for j in range(i if of else 0):
-            if values_clash(m, item(m, a, i), item(m, a, j)):
-                return BAD
-    return 2 * size(m, a) + 1
+    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * size(m, a) + 1
 
 
 def op_with(m: int, a: int, b: int, to: int) -> int:

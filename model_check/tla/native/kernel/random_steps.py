@@ -16,7 +16,7 @@ from .control import evaluate_node, evaluate_operand
 from .layout import BAD, COLUMN, COUNT, FALSE, LANES, OPERANDS, SLOTS, WIDTH, Y, Z
 from .loops import evaluate_bodies
 from .steps import do_step, step_at
-from .values import item, items_equal, mix_hash, shape, size
+from .values import derived_entry, item, items_equal, mix_hash, shape, size
 from .words import ld, ld32, lshr, mod, sto, sto32
 
 
@@ -30,8 +30,8 @@ def digest_value(m: int, v: int) -> int:
     """Return a hash of the contents of a value. Recent ones are cached in DERIVED."""
     if v & 1 or v < at.FIRST_VALUE:
         return v
-    key = v << 32 | 1
-    entry = ld(m, at.DERIVED) + 16 * lshr(mix_hash(0, key), 64 - at.DERIVED_BITS)
+    key = v << 32 | at.DIGEST_KEY
+    entry = derived_entry(m, key)
     if ld(entry, 0) != key:
         sto(entry, 1, digest_items(m, v))
         sto(entry, 0, key)

@@ -382,55 +382,6 @@ def argument_index(m: int, f: int, v: int) -> int:
     return -2
 
 
-def values_clash(m: int, a: int, b: int) -> int:
-    """Whether two unequal values may differ only in parts of different kinds."""
-    of = category(m, a)
-    if of != category(m, b):
-        return (of != 0) & (category(m, b) != 0)
-    if not has_parts(of) or size(m, a) != size(m, b):
-        return 0
-    if of == SET:
-        for i in range(size(m, a)):
-            if element_index(m, b, item(m, a, i)) < 0 and not element_clashes(m, b, item(m, a, i)):
-                return 0
-        return 1
-    if shape(m, a) != shape(m, b):
-        if min(shape(m, a), shape(m, b)) == TUPLE:
-            return element_clashes(m, max(shape(m, a), shape(m, b)), 1)
-        return values_clash(m, shape(m, a), shape(m, b))
-    return items_clash(m, a, b)
-
-
-def items_clash(m: int, a: int, b: int) -> int:
-    """The same for two functions with one domain."""
-    for i in range(size(m, a)):
-        x = item(m, a, i)
-        y = item(m, b, i)
-        if x != y and (
-            x & y & 1
-            or (shape(m, x) == shape(m, y) and shape(m, x) < SET)
-            or not values_clash(m, x, y)
-        ):
-            return 0
-    return 1
-
-
-def element_clashes(m: int, s: int, v: int) -> int:
-    """Whether a value that is not in a set clashes with one of its elements."""
-    of = category(m, v)
-    if not has_parts(of):
-        for i in range(size(m, s) if of else 0):
-            if category(m, item(m, s, i)):  # the other elements are of this kind too
-                return category(m, item(m, s, i)) != of
-        return 0
-    for i in range(size(m, s)):
-        x = item(m, s, i)
-        is_other_size = shape(m, x) > FUNCTION and of == TUPLE and size(m, x) != size(m, v)
-        if not is_other_size and values_clash(m, v, x):
-            return 1
-    return 0
-
-
 def draft_interval(low: int, high: int, to: int) -> int:
     count = max(high - low + 1, 0)
     if count > at.LONGEST:
@@ -448,6 +399,11 @@ def domain_of(m: int, f: int, to: int) -> int:
 
 
 # ------------------------------------------------------------------------- order and symmetry
+def derived_entry(m: int, key: int) -> int:
+    """Return the place of a key in the cache DERIVED. An entry is a key and a result."""
+    return ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
+
+
 def permute_or_order(m: int, v: int, by: int, to: int) -> int:
     """Return a value with its model values permuted by the function ``by``.
 
@@ -456,7 +412,7 @@ def permute_or_order(m: int, v: int, by: int, to: int) -> int:
     if v & 1:
         return v
     key = v << 32 | by
-    entry = ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
+    entry = derived_entry(m, key)
     if ld(entry, 0) != key:
         if to > ld(m, at.STACK) + at.STACK_FULL:
             sto(m, at.FULL, 1)
@@ -479,8 +435,8 @@ def draft_in_choose_order(m: int, s: int, to: int) -> int:
 
 def word_rank(m: int, v: int) -> int:
     """Return the rank of a string or a model value in TLC's order. Recent ones are in DERIVED."""
-    key = v << 32 | 3
-    entry = ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
+    key = v << 32 | at.RANK_KEY
+    entry = derived_entry(m, key)
     if ld(entry, 0) != key:
         sto(entry, 1, call_host(m, at.RANK, v))
         sto(entry, 0, key)
