@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .kernel.words import FACTORS
+from .kernel.words import FACTORS, PAIR_FACTORS
 
 __all__ = ["INSTRUCTIONS"]
 
@@ -24,6 +24,10 @@ def _broadcast(times: int) -> str:
     return f"""%half = trunc i64 %x to i32
         %one = insertelement {row} poison, i32 %half, i32 0
         %xs = shufflevector {row} %one, {row} poison, {row} zeroinitializer"""
+
+
+def _eight_times(x: int) -> str:
+    return f"<{', '.join([f'i32 {x}'] * 8)}>"
 
 
 def _return_lane_mask(times: int) -> str:
@@ -99,5 +103,20 @@ INSTRUCTIONS = dict([
         %terms = mul <8 x i64> %wide, <{", ".join(f"i64 {factor}" for factor in FACTORS)}>
         %r = call i64 @llvm.vector.reduce.add.v8i64(<8 x i64> %terms)
         ret i64 %r"""),
+    _define_function("add_pair_hashes8", "to p q", f"""
+        %ps = load <8 x i32>, ptr %p.at, align 4
+        %qs = load <8 x i32>, ptr %q.at, align 4
+        %spread = mul <8 x i32> %ps, {_eight_times(PAIR_FACTORS[0])}
+        %pair = add <8 x i32> %spread, %qs
+        %first = mul <8 x i32> %pair, {_eight_times(PAIR_FACTORS[1])}
+        %first.high = lshr <8 x i32> %first, {_eight_times(15)}
+        %folded = xor <8 x i32> %first, %first.high
+        %second = mul <8 x i32> %folded, {_eight_times(PAIR_FACTORS[2])}
+        %second.high = lshr <8 x i32> %second, {_eight_times(16)}
+        %hashes = xor <8 x i32> %second, %second.high
+        %before = load <8 x i32>, ptr %to.at, align 4
+        %sums = add <8 x i32> %before, %hashes
+        store <8 x i32> %sums, ptr %to.at, align 4
+        ret i64 0"""),
     ("llvm.vector.reduce.add", "declare i64 @llvm.vector.reduce.add.v8i64(<8 x i64>)"),
 ])  # fmt: skip

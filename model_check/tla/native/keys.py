@@ -18,24 +18,31 @@ def view_components(view: Term) -> list[Term]:
 
 
 def canonical_key(
-    t: TermFactory, parts: Sequence[Term], exchanges: tuple[Value, ...], first: Mapping[Term, Value]
+    t: TermFactory,
+    parts: Sequence[Term],
+    exchanges: tuple[Value, ...],
+    first: Mapping[Term, Value],
+    by_hash: bool,
 ) -> Term:
     """Build the lexicographically least image of some parts under the permutations.
 
     Part by part, only the permutations that give the least value remain. Parts that look small in
-    the ``first`` state come first, so that few permutations remain for the large ones.
+    the ``first`` state come first, so that few permutations remain for the large ones. Values are
+    ranked ``by_hash``, or else by their numbers alone; see :mod:`.kernel.symmetry`.
     """
     if len(exchanges) == 1:
         return t("key", *parts)
     ordered = sorted(parts, key=lambda part: estimate_growth(first.get(part, ())))
 
-    def minimise_remaining(left: Term, done: list[Term]) -> Term:
-        if len(done) == len(ordered):
-            return t("key", *[t("exchanged", left, part) for part in done])
+    def minimise_remaining(left: Term, images: list[Term]) -> Term:
+        if len(images) == len(ordered):
+            return t("key", *images)
         return t.let(
-            ordered[len(done)],
+            ordered[len(images)],
             lambda x: t.let(
-                t("least", left, x), lambda few: minimise_remaining(few, [*done, x]), needed=False
+                t("least", left, x, data=(by_hash,)),
+                lambda few: minimise_remaining(few, [*images, t("exchanged", few, x)]),
+                needed=False,
             ),
             needed=False,
         )

@@ -22,8 +22,8 @@ KERNEL = Path(__file__).with_name("kernel")
 FILES = [
     KERNEL / f"{name}.py"
     for name in (
-        "threads", "values", "comparability", "operators", "columns", "control", "loops",
-        "memoisation", "steps", "batch", "graph", "random_steps", "walks",
+        "threads", "values", "comparability", "operators", "symmetry", "columns", "control",
+        "loops", "memoisation", "steps", "batch", "graph", "random_steps", "walks",
     )
 ]  # fmt: skip
 FOR_PACKED = [

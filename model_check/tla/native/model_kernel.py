@@ -40,6 +40,8 @@ DIVIDED_LOOP = 256
 """A loop in Init with this many rounds is divided among the threads."""
 BUFFERED = 1 << 13
 """How many buffered states become one batch."""
+IMAGE_HASH_BYTES, FEWEST_VECTORS = 1 << 22, 1 << 8
+"""The size of a thread's cache of hash vectors (:mod:`.kernel.symmetry`)."""
 
 
 class ModelKernel:
@@ -66,6 +68,8 @@ class ModelKernel:
         self.holds: Callable[..., Any] | None = None
         self.steps_hold: Callable[..., Any] | None = None
         self.key_words = self.row_words = 0
+        self.ranks_by_hash = True
+        """How SYMMETRY chooses a key. A search from an early checkpoint has to do without."""
         self._key_parts: Sequence[Term] = ()
 
     # ------------------------------------------------------------------------------- layout
@@ -85,6 +89,8 @@ class ModelKernel:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
         formulas, words = self.formulas, self.words
         words[at.EXCHANGES] = self.heap.encode(((), *map(function_of, formulas.group)))
+        words[at.VECTOR_BYTES] = 32 * ((len(formulas.group) + 1) // 8 + 1)
+        words[at.VECTORS] = max(IMAGE_HASH_BYTES // words[at.VECTOR_BYTES], FEWEST_VECTORS)
         if reduced and formulas.view:
             self._key_parts = view_components(self.term_of_formula(formulas.view))
         elif reduced and formulas.group:
@@ -139,9 +145,8 @@ class ModelKernel:
             return
         t, now, formulas = self.specialiser.t, self.specialiser.now, self.formulas
         exchanges = self.heap.decode(self.words[at.EXCHANGES])
-        key = canonical_key(
-            t, self._key_parts, exchanges, dict(zip(now, self.decode(first), strict=True))
-        )
+        values = dict(zip(now, self.decode(first), strict=True))
+        key = canonical_key(t, self._key_parts, exchanges, values, self.ranks_by_hash)
         if formulas.view and formulas.within:
             # A state outside stands for no other: its key is of a kind that no view has.
             alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
@@ -158,6 +163,9 @@ class ModelKernel:
         words[at.RECORDS] = allocate(steps * record_bytes // 8 + at.SLACK)
         words[at.ORDER] = allocate(steps // 2 + at.SLACK)
         words[at.SUMMARIES] = allocate(steps // 2 + at.SLACK)
+        if self.formulas.group:
+            cache_bytes = shared[at.VECTORS] * shared[at.VECTOR_BYTES]
+            words[at.IMAGE_HASHES] = allocate(cache_bytes // 8, sparse=False)
         words[at.PARENTS] = self.program.reserve_words(at.LANES * self.width // 2 + at.SLACK)
         words[at.POSITIONS] = self.program.reserve_words(at.LANES // 2 + at.SLACK)
         for register in (at.TALLY, at.TOTALS):

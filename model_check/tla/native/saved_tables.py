@@ -22,10 +22,12 @@ from .model_kernel import ModelKernel, Row
 
 __all__ = ["SavedTables"]
 
-FORMAT = "tla-1"
+FORMAT = "tla-2"
 """The version of what the numbers in a checkpoint mean. Raise it with any change to the layout of
 the heap or of a row, to the hash of a row, or to the choice of keys. The tests resume a stored
 checkpoint, and so notice such a change."""
+RANKED_BY_NUMBER = "tla-1"
+"""The format in which SYMMETRY chose keys without hashes. A search that began with it keeps it."""
 
 
 class SavedTables:
@@ -60,7 +62,7 @@ class SavedTables:
             "order_dependent": sorted(kernel.formulas.arbitrary()) if kernel.formulas.group else [],
         }
         return {
-            "program": FORMAT,
+            "program": FORMAT if kernel.ranks_by_hash else RANKED_BY_NUMBER,
             "model": self._model,
             "values": archive.append_values(values),
             "generator": generator,
@@ -72,9 +74,10 @@ class SavedTables:
             raise self.other_search_error(
                 "the module, its configuration or what is checked has changed"
             )
-        if header.program != FORMAT:
+        if header.program not in (FORMAT, RANKED_BY_NUMBER):
             raise self.other_search_error("a release of ballotproof with another format wrote it")
         kernel = self._kernel
+        kernel.ranks_by_hash = header.program == FORMAT
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
         if end + at.SLACK > heap.words[at.HEAP_ROOM]:
             raise CheckpointError(

@@ -25,6 +25,7 @@ APART = (
     "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
     "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result", "values_clash",
     "element_clashes", "word_rank", "ordered_key", "position_of_elements", "parts_fit",
+    "hash_images",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

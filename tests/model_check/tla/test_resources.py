@@ -32,7 +32,7 @@ from .test_command import run
 from .test_native import outcome, put
 from .test_threads import eager
 
-STORED = Path(__file__).parents[2] / "data" / "tla_checkpoint"
+DATA = Path(__file__).parents[2] / "data"
 MODULE = r"""EXTENDS Naturals, TLC, FiniteSets
 CONSTANT P
 VARIABLES knows, last, count, a, b
@@ -226,16 +226,18 @@ def test_ctrl_c_waits_for_a_checkpoint(tmp_path):
     assert answer(resumed) == answer(natively(model))
 
 
-def test_a_stored_checkpoint_is_resumed(tmp_path):
-    """If this fails, the meaning of a stored state has changed: raise ``saved_tables.FORMAT``, say
-    so in the changelog, and write the sample again with UPDATE_GOLDEN=1."""
+@pytest.mark.parametrize("stored", ["tla_checkpoint", "tla_checkpoint_2"])
+def test_a_stored_checkpoint_is_resumed(stored, tmp_path):
+    """If this fails, the meaning of a stored state has changed: raise ``saved_tables.FORMAT``, keep
+    reading the earlier formats, and add a sample, which UPDATE_GOLDEN=1 writes."""
     model = model_with(tmp_path, "SYMMETRY All VIEW View CONSTRAINT Within INVARIANT Safe")
     given = tmp_path / "It.cfg"  # with model values that no other test has numbered
     given.write_text(given.read_text().replace("p1, p2, p3", "kept1, kept2, kept3"))
-    if os.environ.get("UPDATE_GOLDEN"):
-        shutil.rmtree(STORED, ignore_errors=True)
-        stopped_early(model, STORED)
-    folder = shutil.copytree(STORED, tmp_path / "run")
+    if os.environ.get("UPDATE_GOLDEN") and not (DATA / stored).exists():
+        stopped_early(model, DATA / stored)
+    folder = shutil.copytree(DATA / stored, tmp_path / "run")
+    further = natively(model, Limits(states=110), checkpoint=folder, resume=True)
+    assert further.why is StopReason.STATES
     assert answer(natively(model, checkpoint=folder, resume=True)) == answer(natively(model))
 
 

@@ -41,12 +41,12 @@ EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = rang
 
 # Registers that the others copy from it before each task. With STUTTERS, a step that changes no
 # variable is a successor like any other. TURN and MAKING are locks.
-COPIED = range(48, 80)
+COPIED = range(48, 82)
 (
     ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY_WIDTH, STEP_BYTES, STATE_OFFSET, ROW_BYTES,
     RECORD_BYTES, MOST_STATES, ACTIONS, COUNTS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS,
     DEADLOCK, STUTTERS, LEVELS, INIT, THREADS, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, TURN,
-    SPINS,
+    SPINS, VECTOR_BYTES, VECTORS,
 ) = COPIED  # fmt: skip
 
 # Registers of each thread. TALLY and TOTALS have three words for each action.
@@ -54,8 +54,8 @@ COPIED = range(48, 80)
     OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
     STEPS, STEPS_USED, STEPS_ROOM, SUMMARIES, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
-    TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED, POSITION_KINDS,
-) = range(88, 122)  # fmt: skip
+    TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED, POSITION_KINDS, IMAGE_HASHES,
+) = range(88, 123)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)

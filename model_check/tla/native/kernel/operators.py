@@ -34,7 +34,7 @@ from .values import (
     shape_for,
     size,
 )
-from .words import below16, ctz, div, ld, mod, sto, sto32
+from .words import below16, ctz, div, mod, sto32
 
 
 def op_truth(a: int) -> int:
@@ -343,40 +343,3 @@ def op_sub_seq(m: int, a: int, b: int, c: int, to: int) -> int:
         return BAD
     copy(to + ITEMS, items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
     return finish_draft(to, TUPLE, (c - b >> 1) + 1)
-
-
-# ---------------------------------------------------------------------------------- symmetry
-def op_least(m: int, a: int, b: int, to: int) -> int:
-    """Those of a tuple of exchanges that make the least number of a value."""
-    if size(m, a) < 2:
-        return a
-    best = 1 << 32
-    kept = 0
-    for j in range(size(m, a)):
-        v = permute_or_order(m, b, item(m, a, j), to + ITEMS + 4 * size(m, a))
-        if v < best:
-            best = v
-            kept = 0
-        sto32(to + ITEMS, kept, item(m, a, j))
-        kept += v == best
-    sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, a))
-    return finish_draft(to, TUPLE, kept)
-
-
-def op_exchanged(m: int, a: int, b: int, to: int) -> int:
-    """What the first of such a tuple makes of it."""
-    return permute_or_order(m, b, item(m, a, 0), to) if a else BAD
-
-
-def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
-    """The second operand, which depends on the order of the first: of a set, or of a function's
-    domain. The word at the address X is set if SYMMETRY may change that."""
-    s = shape(m, a) if kind(m, a) == FUNCTION else a
-    if b and not s:
-        sto(x, 0, 1)
-    if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
-        ordered = permute_or_order(m, s, 0, to)
-        for j in range(size(m, ld(m, at.EXCHANGES))):
-            if permute_or_order(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
-                sto(x, 0, 1)
-    return b

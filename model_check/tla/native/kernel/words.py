@@ -12,6 +12,8 @@ from ....native.kernels.intrinsics import ctz, div, gather, lshr, mod, popcount,
 __all__ = [
     "BINARY",
     "FACTORS",
+    "PAIR_FACTORS",
+    "add_pair_hashes8",
     "below16",
     "compare_and_swap",
     "copy8",
@@ -47,6 +49,7 @@ BINARY = CFUNCTYPE(c_int64, c_int64, c_int64)
 FACTORS = (
     0x9E3779B1, 0x85EBCA77, 0xC2B2AE3D, 0x27D4EB2F, 0x965667B1, 0xCC9E2D51, 0x7FEB352D, 0xB46CA68B,
 )  # fmt: skip
+PAIR_FACTORS = 0x9E3779B1, 0x7FEB352D, 0x846CA68B
 
 
 def ld(p: int, i: int) -> int:
@@ -138,3 +141,11 @@ def below16(p: int, x: int) -> int:
 
 def digest8(p: int, count: int) -> int:
     return wmul(sum((ld32(p, i) & 0xFFFFFFFF) * FACTORS[i] for i in range(min(count, 8))), 1)
+
+
+def add_pair_hashes8(to: int, p: int, q: int) -> None:
+    """Add a hash of the half words of ``p`` and ``q`` to each of eight half words."""
+    for i in range(8):
+        h = (ld32(p, i) * PAIR_FACTORS[0] + ld32(q, i)) * PAIR_FACTORS[1] & 0xFFFFFFFF
+        h = (h ^ h >> 15) * PAIR_FACTORS[2] & 0xFFFFFFFF
+        sto32(to, i, ld32(to, i) + (h ^ h >> 16))

@@ -1,0 +1,147 @@
+"""The operators that choose one image of a state under the permutations of SYMMETRY.
+
+Building every image of a value would fill the heap with values that no state has. So images are
+ranked by a hash of their contents, which is computed for all permutations at once from the hashes
+of the parts, eight to an instruction. Only an image with the least hash is built. If there are
+several, their numbers decide, so a collision never makes two symmetric states differ.
+
+A *hash vector* has half a word for each of the EXCHANGES, padded to VECTOR_BYTES. The cache
+IMAGE_HASHES has VECTORS of them, each with its value in the last half word.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .layout import BAD, FUNCTION, ITEMS, SET, TUPLE
+from .values import (
+    apply_permutation,
+    copy,
+    fill,
+    finish_draft,
+    item,
+    items,
+    kind,
+    mix_hash,
+    permute_or_order,
+    shape,
+    size,
+)
+from .words import add_pair_hashes8, fill8, ld, ld32, lshr, sto, sto32
+
+
+def may_be_permuted(m: int, v: int) -> int:
+    return shape(m, v) >= SET
+
+
+def image_hashes(m: int, v: int, free: int) -> int:
+    """Return the address of a value's hash vector, which is valid until the next call."""
+    length = ld(m, at.VECTOR_BYTES)
+    place = lshr(mix_hash(0, v), 32) * ld(m, at.VECTORS) >> 32
+    entry = ld(m, at.IMAGE_HASHES) + length * place
+    if ld32(entry + length, -1) != v:
+        hash_images(m, v, free)
+        copy(entry, free, length >> 2)
+        sto32(entry + length, -1, v)
+    return entry
+
+
+def hash_images(m: int, v: int, to: int) -> None:
+    """Write the hash vector of a value that may be permuted. The hash of a value without parts is
+    its number, and that of any other a sum over its pairs of key and item."""
+    length = ld(m, at.VECTOR_BYTES)
+    of = shape(m, v)
+    if to > ld(m, at.STACK) + at.STACK_FULL:
+        sto(m, at.FULL, 1)
+        return
+    if of == at.MODEL:
+        exchanges = ld(m, at.EXCHANGES)
+        for k in range(size(m, exchanges)):
+            sto32(to, k, apply_permutation(m, v, item(m, exchanges, k), to + length))
+        return
+    fill(to, min(of, FUNCTION), length >> 2)
+    keys = to + length
+    free = keys + length
+    for i in range(size(m, v)):
+        key = item(m, of, i) if of > FUNCTION else (2 * i + 3) * (of == TUPLE)
+        keys_vary = may_be_permuted(m, key)
+        if keys_vary:
+            copy(keys, image_hashes(m, key, free), length >> 2)
+        else:
+            fill8(keys, key)
+        parts = free
+        parts_vary = may_be_permuted(m, item(m, v, i))
+        if parts_vary:
+            parts = image_hashes(m, item(m, v, i), free)
+        else:
+            fill8(parts, item(m, v, i))
+        for j in range(length >> 5):
+            add_pair_hashes8(to + 32 * j, keys + 32 * j * keys_vary, parts + 32 * j * parts_vary)
+    sto(m, at.WORK, ld(m, at.WORK) + size(m, v) * (6 + (length >> 4)))
+
+
+def keep_least_hashes(m: int, exchanges: int, v: int, to: int) -> int:
+    """List those of a tuple of exchanges, a part of EXCHANGES in the same order, that give the
+    image of a value the least hash. Return their number."""
+    every = ld(m, at.EXCHANGES)
+    hashes = to + 4 * size(m, exchanges)
+    hash_images(m, v, hashes)
+    best = 1 << 32
+    kept = 0
+    k = 0
+    for j in range(size(m, exchanges)):
+        while item(m, every, k) != item(m, exchanges, j):
+            k += 1
+        h = ld32(hashes, k)
+        kept *= h >= best
+        best = min(best, h)
+        sto32(to, kept, item(m, exchanges, j))
+        kept += h == best
+    return kept
+
+
+def keep_least_numbers(m: int, exchanges: int, count: int, v: int) -> int:
+    """Keep those in a list of exchanges that give the image of a value the least number."""
+    best = 1 << 32
+    kept = 0
+    for j in range(count):
+        image = permute_or_order(m, v, ld32(exchanges, j), exchanges + 4 * count)
+        kept *= image >= best
+        best = min(best, image)
+        sto32(exchanges, kept, ld32(exchanges, j))
+        kept += image == best
+    sto(m, at.WORK, ld(m, at.WORK) + 8 * count)
+    return kept
+
+
+def op_least(m: int, x: int, a: int, b: int, to: int) -> int:
+    """Those of a tuple of exchanges that give the least image of a value: by hash if X is set, and
+    then by number."""
+    if size(m, a) < 2 or not may_be_permuted(m, b):
+        return a
+    count = size(m, a)
+    if x:
+        count = keep_least_hashes(m, a, b, to + ITEMS)
+    else:
+        copy(to + ITEMS, items(m, a), count)
+    if count > 1:
+        count = keep_least_numbers(m, to + ITEMS, count, b)
+    return finish_draft(to, TUPLE, count)
+
+
+def op_exchanged(m: int, a: int, b: int, to: int) -> int:
+    """The image of a value under the first of such a tuple."""
+    return apply_permutation(m, b, item(m, a, 0), to) if a else BAD
+
+
+def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
+    """The second operand, which depends on the order of the first: of a set, or of a function's
+    domain. The word at the address X is set if SYMMETRY may change that."""
+    s = shape(m, a) if kind(m, a) == FUNCTION else a
+    if b and not s:
+        sto(x, 0, 1)
+    if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
+        ordered = permute_or_order(m, s, 0, to)
+        for j in range(size(m, ld(m, at.EXCHANGES))):
+            if permute_or_order(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
+                sto(x, 0, 1)
+    return b

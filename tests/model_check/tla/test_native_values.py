@@ -1,0 +1,136 @@
+"""The kernel's shortcuts for large values give the answers of the evaluator.
+
+Method: both get the same random values, whose seed is the parameter.
+"""
+
+from contextlib import suppress
+from itertools import combinations
+from random import Random
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.tla.evaluate import kinds
+from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
+from ballotproof.model_check.tla.evaluate.values import ModelValue, function
+from ballotproof.model_check.tla.native.heap import NotCompilable
+from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
+from ballotproof.model_check.tla.native.kernel import layout as at
+
+from .test_native import checked, put
+
+MODULE = """EXTENDS TLC
+CONSTANTS P, Q
+VARIABLES x, y
+Init == x = {} /\\ y = 0
+Next == UNCHANGED <<x, y>>
+All == Permutations(P) \\cup Permutations(Q)"""
+NAMES = "pa", "pb", "pc", "qa", "qb", "unmoved"
+
+
+@pytest.fixture
+def kernel(tmp_path):
+    given = "CONSTANTS P = {pa, pb, pc} Q = {qa, qb} INIT Init NEXT Next SYMMETRY All"
+    return checked(put(tmp_path, MODULE, given), "native")[1].kernel
+
+
+def draw_type(random, depth):
+    """Return a function that draws values of one type. With the probability that it is given, a
+    part has another type."""
+    atoms = [(2, 3, 4), ("a", "b"), [*map(ModelValue.named, NAMES)]]
+    own, other = random.sample(atoms, 2)
+    form = random.choice(["set", "sequence", "tuple", "record", "function"]) if depth else "atom"
+    first, second = (draw_type(random, random.randrange(depth)) if depth else None for _ in "12")
+    length = random.choice([1, 2, at.MOST_FIELDS, at.MOST_FIELDS + 1])
+
+    def draw(wrong):
+        if random.random() < wrong:
+            return random.choice([*other, (), (2, 3), function({"a": 2, "b": 3})])
+        match form:
+            case "set":
+                return frozenset(first(wrong) for _ in range(random.randrange(6)))
+            case "sequence":
+                return tuple(first(wrong) if i == length - 1 else 2 for i in range(length))
+            case "tuple":
+                return first(wrong), second(wrong)
+            case "record":
+                return function({"a": first(wrong), random.choice("bc"): second(wrong)})
+            case "function":
+                return function({first(wrong): second(wrong) for _ in range(random.randrange(3))})
+            case _:
+                return random.choice(own)
+
+    return draw
+
+
+def apply(kernel, op, *arguments):
+    program = kernel.program
+    slots = [program.constant_slot(kernel.heap.encode(x)) for x in arguments]
+    return kernel.runner.call("evaluate_constant", program.emit_node(op, slots))
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_inferred_types_hide_no_clash(seed, kernel):
+    """The kernel may leave more to the evaluator than it must, but not values of one type."""
+    random, heap = Random(seed), kernel.heap
+    clashes = skipped = 0
+    for _ in range(250):
+        draw, wrong = draw_type(random, 3), random.choice([0, 0, 0.05])
+        s = frozenset(draw(wrong) for _ in range(12))
+        with suppress(NotCompilable):  # a set of several kinds
+            clash = any(kinds._find_clash(a, b) for a, b in combinations(s, 2))
+            allowed = {at.BAD} if clash else {heap.encode(len(s)), *[at.BAD] * bool(wrong)}
+            assert apply(kernel, "cardinality", s) in allowed, s
+            for x in [x for x in (draw(0), draw(0.1), draw(0.3)) if x not in s]:
+                clash = any(kinds._find_clash(x, y) for y in s)
+                assert apply(kernel, "in", x, s) in ({at.BAD} if clash else {at.BAD, at.FALSE}), (
+                    x,
+                    s,
+                )
+                fits = comparability.has_element_type(heap.m, heap.encode(s), heap.encode(x))
+                assert not (fits and clash), (x, s)
+                clashes, skipped = clashes + clash, skipped + fits
+    assert min(clashes, skipped) > 20
+
+
+def draw_orbits(kernel, seed, count):
+    """Yield for each of some states all its images, as rows."""
+    random = Random(seed)
+    permuters = [lambda v: v, *map(make_permuter, kernel.formulas.group)]
+    for _ in range(count):
+        state = [draw_type(random, random.randint(0, 3))(0) for _ in "xy"]
+        yield frozenset(kernel.encode(tuple(map(permute, state))) for permute in permuters)
+
+
+@pytest.mark.parametrize("vectors", [1, 1000])
+@pytest.mark.parametrize("seed", range(2))
+def test_all_images_of_a_state_have_one_of_them_as_their_key(seed, vectors, kernel):
+    kernel.words[at.VECTORS] = vectors
+    sizes = set()
+    for orbit in draw_orbits(kernel, seed, 150):
+        (key,) = {kernel.stored_row(row)[:8] for row in orbit}
+        assert tuple(memoryview(key).cast("i"))[::-1] in orbit  # y looks smaller than x
+        sizes.add(len(orbit))
+    assert sizes == {1, 2, 3, 6, 12}
+
+
+def test_a_collision_of_hashes_separates_no_images(kernel):
+    """The kernel runs as Python here, with one hash for all sets and one for all functions."""
+    m, every = kernel.heap.m, kernel.words[at.EXCHANGES]
+    to = kernel.words[at.STACK]
+    with patch.object(symmetry, "add_pair_hashes8", lambda *_: None):
+        for orbit in draw_orbits(kernel, 0, 12):
+            least = set()
+            for v, _ in orbit:
+                few = values.intern_if_draft(m, symmetry.op_least(m, 1, every, v, to), to)
+                least.add(values.intern_if_draft(m, symmetry.op_exchanged(m, few, v, to), to))
+            assert len(least) == 1
+
+
+def test_only_the_least_image_is_built(kernel):
+    p, q = ([*map(ModelValue.named, names)] for names in (NAMES[:3], NAMES[3:5]))
+    kernel.stored_row(kernel.encode(((*p, *q), 0)))
+    before = kernel.words[at.VALUES_USED]
+    for i in range(100):
+        kernel.stored_row(kernel.encode(((*p, *q, i), 0)))
+    assert kernel.words[at.VALUES_USED] - before <= 2 * 100 + 12  # and the tuples of one exchange
