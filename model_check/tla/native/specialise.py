@@ -11,7 +11,7 @@ import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from itertools import chain, islice
+from itertools import chain, islice, takewhile
 from typing import Any
 
 from ..evaluate import sets, strict, values
@@ -62,6 +62,8 @@ class Closure:
 Thing = Term | Closure | tuple[Term, ...]
 """What a name stands for; a tuple is a state."""
 Names = Mapping[str, Thing]
+Update = tuple[list[Term], ast.expr]
+"""A clause of EXCEPT: its path, and the function from the old value to the new one."""
 
 
 class _NoTerm(Exception):
@@ -273,9 +275,8 @@ class Specialiser:
                     self.translate_expression(key, names),
                     lambda x: self.apply_recursive_function(rule, x),
                 )
-            case "update_path", [of, ast.Tuple(path), new]:
-                parts = [self.translate_expression(x, names) for x in (of, *path)]
-                return t.let_all(parts, lambda f, *keys: self.translate_except(f, keys, new, names))
+            case "update_path", _:
+                return self.translate_except(args, names)
             case "choose", [over, test]:
                 return t.loop(
                     "choose",
@@ -326,12 +327,37 @@ class Specialiser:
 
         return t.let(t.loop("filter", over, test), choose_among, needed=False)
 
-    def translate_except(self, f: Term, keys: Sequence[Term], new: ast.expr, names: Names) -> Term:
-        if not keys:
-            return self.apply_lambda(new, f, names)
-        t, key = self.t, keys[0]
-        inner = self.translate_except(t.application(f, key), keys[1:], new, names)
-        return t("put", f, key, inner, data=(1,))
+    def translate_except(self, args: list[ast.expr], names: Names) -> Term:
+        """Translate a call of ``update_path``, together with those that it is applied to."""
+        updates: list[Update] = []
+        while True:
+            of, path, new = args
+            assert isinstance(path, ast.Tuple)
+            updates.insert(0, ([self.translate_expression(x, names) for x in path.elts], new))
+            match of:
+                case ast.Call(ast.Name("update_path"), inner):
+                    args = inner
+                case _:
+                    break
+        distinct = [*dict.fromkeys(key for keys, _ in updates for key in keys)]
+
+        def update_bound(f: Term, *bound: Term) -> Term:
+            slots = dict(zip(distinct, bound, strict=True))
+            return self.apply_updates(f, [([slots[k] for k in p], e) for p, e in updates], names)
+
+        return self.t.let_all([self.translate_expression(of, names), *distinct], update_bound)
+
+    def apply_updates(self, f: Term, updates: Sequence[Update], names: Names) -> Term:
+        """Apply updates in order. Neighbours with one first key, as in ``![p].a = 1, ![p].b = 2``,
+        update ``f[p]`` together, so that ``f`` is rebuilt only once."""
+        t, (keys, new) = self.t, updates[0]
+        if keys:
+            run = [(p[1:], e) for p, e in takewhile(lambda u: u[0][:1] == keys[:1], updates)]
+            inner = self.apply_updates(t.application(f, keys[0]), run, names)
+            updated, rest = t("put", f, keys[0], inner, data=(1,)), updates[len(run) :]
+        else:
+            updated, rest = self.apply_lambda(new, f, names), updates[1:]
+        return t.let(updated, lambda g: self.apply_updates(g, rest, names)) if rest else updated
 
     # ------------------------------------------------------------------------------- loops
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:

@@ -10,6 +10,7 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.evaluate import kinds
 from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
 from ballotproof.model_check.tla.evaluate.values import ModelValue, function
@@ -17,7 +18,7 @@ from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
 
-from .test_native import checked, put
+from .test_native import checked, outcome, put
 
 MODULE = """EXTENDS TLC
 CONSTANTS P, Q
@@ -134,3 +135,30 @@ def test_only_the_least_image_is_built(kernel):
     for i in range(100):
         kernel.stored_row(kernel.encode(((*p, *q, i), 0)))
     assert kernel.words[at.VALUES_USED] - before <= 2 * 100 + 12  # and the tuples of one exchange
+
+
+def draw_except(random):
+    """Return an EXCEPT whose clauses may share keys, read earlier ones, or leave the domain."""
+    clauses = []
+    for _ in range(random.randint(2, 5)):
+        key = random.choice(["[i]", "[i]", "[i + 1]", "[1]"])
+        clauses.append("!" + key + random.choice([
+            ".a = (@ + 1) % 3", ".a = f[1].a", ".b[i] = 1 - @", ".b[1] = i % 2", ".c = 1 \\div 0",
+            ".b = <<@[2], @[1]>>", " = [@ EXCEPT !.a = @ \\div 2]", " = f[2]",
+        ]))  # fmt: skip
+    return f"[f EXCEPT {', '.join(clauses)}]"
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_clauses_of_except_are_applied_in_order(seed, tmp_path):
+    random = Random(seed)
+    steps = " \\/ ".join(f"f' = {draw_except(random)}" for _ in range(6))
+    module = rf"""EXTENDS Naturals
+VARIABLES f, n
+Init == f = [i \in 1..2 |-> [a |-> i, b |-> <<0, 1>>]] /\ n \in 0..2
+Next == n' = (n + 1) % 3 /\ \E i \in {{n, n + 1}} : {steps}"""
+    path, limits = put(tmp_path, module, "INIT Init NEXT Next"), Limits(depth=5)
+    found = outcome(path, "native", limits=limits)
+    assert found is not None
+    assert found == outcome(path, "interpret", limits=limits)
+    assert checked(path, "native")[1].fallback.calls == 0
