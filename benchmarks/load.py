@@ -28,7 +28,7 @@ PUTS = [
     b"POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%b" % (len(x), x)
     for x in BODIES
 ]
-DONE = BARE % (1 << 62, 1, 10_000, 1)
+DONE = BARE % (1 << 62, 1, 1) % 10_000
 ANSWER = b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%b" % (
     len(DONE),
     DONE,

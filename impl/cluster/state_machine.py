@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from typing import ClassVar, TypeVar
 
-from msgspec import Raw, Struct, field, msgpack
+from msgspec import Raw, Struct, ValidationError, field, msgpack
 from msgspec.structs import replace
 
 from ..core import NodeId
@@ -104,8 +104,16 @@ class GroupState(Struct):
     backup: str = ""
 
 
+class LoggedPut(Struct, tag="Put", tag_field="@", forbid_unknown_fields=True, gc=False):
+    """How a put without options reads in the log."""
+
+    key: bytes
+    value: bytes = b""
+
+
 _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
+_puts = msgpack.Decoder(list[tuple[int, LoggedPut]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[GroupState, Raw]).decode
 
@@ -263,6 +271,8 @@ class StateMachine:
 
         Sessions cache no responses, because the proposer computes them from its own replica.
         """
+        if run is StateMachine.execute_command and (answers := self._try_plain_puts(data)):
+            return answers, b""
         for permitted, command in _commands(data):
             try:
                 if permitted is not None and permitted != self.state.access.revision:
@@ -271,6 +281,20 @@ class StateMachine:
             except (RequestError, RetryRequest) as error:
                 results.append(error.with_traceback(None))
         return results, b""
+
+    def _try_plain_puts(self, data: bytes) -> list[Result] | None:
+        """A fast path for a batch in which all commands are plain puts, and none can fail."""
+        held, current, put = self.state.held, self.state.access.revision, self.keys.put
+        if len(held) != 1 or held[0].span != ALL:
+            return None
+        try:
+            commands = _puts(data)
+        except ValidationError:
+            return None
+        for permitted, _ in commands:
+            if permitted != current:
+                return None
+        return [{"header": {"revision": put(x.key, x.value)}} for _, x in commands]
 
     def execute_command(self, command: Command) -> Answer:
         """Execute one command. **Errors** RequestError, RetryRequest; in both cases nothing is

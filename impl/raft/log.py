@@ -75,10 +75,10 @@ class Log(Struct, frozen=True):
         """Return the entry at index n. **Errors** IndexError if there is none."""
         if n > self.base:
             piece, full = (n - 1) // SIZE - self.base // SIZE, self.full
-            if piece < len(full):
-                return full[piece][(n - 1) % SIZE]
-            if piece == len(full) and (place := (n - 1) % SIZE) < len(self.last):
-                return self.last[place]
+            try:
+                return (self.last if piece == len(full) else full[piece])[(n - 1) % SIZE]
+            except IndexError:
+                pass
         raise IndexError(f"no entry at index {n}: the log has {self.base + 1}..{self.last_index}")
 
     def term_at(self, n: Index) -> Term:

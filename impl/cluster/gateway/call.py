@@ -27,7 +27,7 @@ from ..watches import Stream
 
 __all__ = ["Client", "GatewayState", "RequestContext", "Route", "send_error"]
 
-BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%d","raft_term":"%d"}}'
+BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%%d","raft_term":"%d"}}'
 
 TURN_BYTES = 4 << 20
 """Once reads have scanned this much in one turn, further reads wait, so heartbeats continue."""
@@ -69,6 +69,9 @@ class GatewayState:
     """The reads that take many turns. They run one at a time, which bounds their memory."""
     spent: int = 0
     spent_at: int = 0
+    header: bytes = b""
+    header_term: int = -1
+    """The response to a put in that term, with a placeholder for the revision."""
 
     def has_read_budget(self) -> bool:
         """Whether this turn has time for more reads. Scanned keys are counted automatically; a
@@ -115,7 +118,9 @@ class GatewayState:
 
     def encode_header(self, revision: int) -> bytes:
         """Encode a response that has only a header."""
-        return BARE % (self.cluster_id, self.node.me + 1, revision, self.node.first.core.term)
+        if (term := self.node.first.core.term) != self.header_term:
+            self.header_term, self.header = term, BARE % (self.cluster_id, self.node.me + 1, term)
+        return self.header % revision
 
 
 class RequestContext(Struct, eq=False):

@@ -63,10 +63,11 @@ class Gateway:
     ) -> None:
         """Admit and start a request. The rate limit applies per client ``address``. If the client
         ``requires_leader``, it gets an error instead of waiting for one."""
-        node, limits, route = self.node, self.node.limits, PATHS.get(path)
+        node, route, size = self.node, PATHS.get(path), len(body)
+        limits = node.limits
         if route is None:
             send_error(client, RequestError(GrpcCode.NOT_FOUND, "Not Found"))
-        elif len(body) > limits.request_bytes:
+        elif size > limits.request_bytes:
             send_error(client, EtcdError.TOO_LARGE())
         elif requires_leader and not node.first.has_leader:
             send_error(client, EtcdError.NO_LEADER())
@@ -81,7 +82,7 @@ class Gateway:
             send_error(client, EtcdError.BUSY())
         else:
             self.waiting += 1
-            self.waiting_bytes += len(body)
+            self.waiting_bytes += size
             call = RequestContext(
                 self.service, node, body, token, certified, client, requires_leader
             )

@@ -15,6 +15,7 @@ from asyncio import StreamReader, StreamWriter
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from functools import lru_cache
 from http import HTTPStatus
 
 import msgspec
@@ -43,6 +44,11 @@ JSON = b"Content-Type: application/json\r\n"
 CLOSE, CHUNKED = b"Connection: close\r\n", b"Transfer-Encoding: chunked\r\n"
 STATUS = {int(x): f"HTTP/1.1 {int(x)} {x.phrase}\r\n".encode() for x in HTTPStatus}
 STATUS[429] += b"Retry-After: 1\r\n"
+
+
+@lru_cache(maxsize=256)
+def _format_head(status: int, headers: bytes, length: int) -> bytes:
+    return b"%b%bContent-Length: %d\r\n\r\n" % (STATUS[status], headers, length)
 
 
 class OptionalClientCertificates(TlsContexts):
@@ -81,10 +87,9 @@ class HttpExchange(Struct, eq=False):
             return
         head, web, now = self.head, self.connection.web, time.monotonic()
         web.counts.record_response(head.path, status, now - self.began)
-        if head.last:
-            headers += CLOSE
-        sent = b"" if head.method == b"HEAD" else body
-        data = b"%b%bContent-Length: %d\r\n\r\n%b" % (STATUS[status], headers, len(body), sent)
+        data = _format_head(status, headers + CLOSE if head.last else headers, len(body))
+        if head.method != b"HEAD":
+            data += body
         if web.deferred is None:
             self.finish_response(data, now)
         else:

@@ -126,10 +126,10 @@ class _Segment:
     end: int
     checksum: int
     reserved: int = 0
+    name: str = field(init=False)
 
-    @property
-    def name(self) -> str:
-        return segment_name(self.first)
+    def __post_init__(self) -> None:
+        self.name = segment_name(self.first)
 
 
 @dataclass

@@ -439,6 +439,23 @@ def test_a_write_waits_for_the_one_before_it_only_briefly():
     assert first.core.log.last_index - first.core.commit == 4
 
 
+def test_a_batch_of_plain_puts_changes_a_machine_as_its_commands_do():
+    chance, quick, slow = Random(3), StateMachine(0), StateMachine(0)
+    for _ in range(500):
+        quick.state.held = slow.state.held = [HeldRange(chance.choice([SPAN, SPAN, (b"1", b"3")]))]
+        batch = []
+        for key in chance.choices([b"0", b"1", b"2"], k=chance.randint(1, 3)):
+            rare = [Put(key), Put(key, prev_kv=True), Put(key, lease=1), Delete(key)]
+            command = chance.choice([*[Put(key, chance.randbytes(2))] * 12, *rare])
+            revision = quick.state.access.revision
+            batch.append((chance.choice([*[revision] * 10, revision + 1, None]), command))
+        data = msgpack.encode(batch)
+        found = quick._apply_batch(StateMachine.execute_command, [], data)
+        assert repr(found) == repr(slow._apply_batch(lambda m, x: m.execute_command(x), [], data))
+    assert quick.snapshot() == slow.snapshot()
+    assert StateMachine(0)._try_plain_puts(msgpack.encode([(revision, Put(b"a"))]))
+
+
 def test_a_plain_put_changes_a_machine_as_any_put_does():
     chance, quick, slow = Random(2), StateMachine(1), StateMachine(1)
     quick.state.held = slow.state.held = [HeldRange((b"1", b"3")), HeldRange((b"4", b"6"))]
