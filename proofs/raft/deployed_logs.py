@@ -1,0 +1,285 @@
+"""Why the deployed Raft keeps its logs: its features move nothing but the leader's entries.
+
+**Claim** Figure 3 of the Raft paper for :mod:`ballotproof.spec.raft.deployed`. This is the first of
+three parts of :mod:`ballotproof.proofs.raft.deployed`.
+
+**The argument** extends that of :mod:`ballotproof.proofs.raft.membership_single`. Pre-votes and
+CheckQuorum only keep servers from acting, and an election by order is an election. Pipelining sends
+nothing but entries of the leader's log. A snapshot is a committed part of that log
+(`snapshot_agrees`). A leader that loses the end of its log has not counted it yet
+(`replies_from_others`).
+
+**Source** Ours.
+"""
+
+from __future__ import annotations
+
+from ...spec.lang import action, invariant
+from ...spec.raft.deployed import DeployedWithHistory
+from ...spec.raft.election import Role, Server, Term
+from ...spec.raft.replication import AppendEntries, AppendReply
+from ...spec.raft.snapshots import InstallSnapshot
+from ...spec.raft.transfer import TimeoutNow
+from . import membership_single
+from .membership_single import APPENDED, ELECTED, SENT, MembershipProof
+
+
+class LogsProof(MembershipProof, DeployedWithHistory):
+    """The first layer: elections by order, snapshots, and a leader that sends before it stores."""
+
+    @action
+    def handle_timeout_now(self, m: TimeoutNow, t: Term) -> None:
+        super().handle_timeout_now(m, t)
+        self.vote_in[m.dest, t] = m.dest
+        self.candidate_log[m.dest, t] = self.log[m.dest]
+        self.record_candidacy(m.dest, t)
+
+    @action
+    def handle_install_snapshot(self, m: InstallSnapshot) -> None:
+        super().handle_install_snapshot(m)
+        s = m.dest
+        if m.term == self.term[s]:
+            self.stored[s, m.term] = max(self.stored[s, m.term], self.known(s))
+
+    @action
+    def lose_tail(self, s: Server, n: int) -> None:
+        super().lose_tail(s, n)
+        self.stored[s, self.term[s]] = n
+
+    # ----------------------------------------------------------------------------- snapshots
+    @invariant
+    def snapshots_consistent(self) -> bool:
+        """InstallSnapshot is sent by a leader, to another server, and names an entry of its log.
+
+        Holds because its snapshot is part of its log (`snapshot_of_log`, `snapshot_decided`,
+        `next_above_match`, `match_not_negative`, `leaders_elected`, `leaders_log`,
+        `leaders_log_length`), which only grows (`winners_first`).
+        """
+        return all(
+            self.leader_of[m.term] is not None
+            and self.leader_of[m.term] != m.dest
+            and len(m.data) == m.last_index
+            and 0 < m.last_index <= len(self.leader_log[m.term])
+            and self.holds(self.leader_log[m.term], m.last_index, m.last_term)
+            for m in self.snapshots.of(InstallSnapshot)
+        )
+
+    @invariant
+    def snapshots_truthful(self) -> bool:
+        """What InstallSnapshot carries is the beginning of the leader's log.
+
+        Holds because the leader takes it from there (`leaders_log`, `leaders_log_length`), and
+        changes no entry (`snapshots_consistent`, `winners_first`).
+        """
+        return all(
+            self.same(m.data, self.leader_log[m.term], i)
+            for m in self.snapshots.of(InstallSnapshot)
+            for i in range(len(m.data))
+        )
+
+    @invariant
+    def snapshots_decided(self) -> bool:
+        """What InstallSnapshot carries was committed by its sender or by an earlier leader.
+
+        Holds because that is true of the sender's snapshot (`snapshot_decided`).
+        """
+        return all(
+            self.was_decided(m.last_index, m.term) for m in self.snapshots.of(InstallSnapshot)
+        )
+
+    @invariant
+    def snapshot_decided(self) -> bool:
+        """A server's snapshot was committed by the leader of its term or of an earlier one.
+
+        Holds because it is taken of what is committed (`commit_decided`), or was sent by such a
+        leader (`snapshots_decided`).
+        """
+        return all(
+            self.snapshot[s] >= 0 and self.was_decided(self.snapshot[s], self.term[s])
+            for s in Server
+        )
+
+    @invariant
+    def snapshot_agrees(self) -> bool:
+        """A server's snapshot is what leaders have committed there.
+
+        Holds because it is taken of what is committed, and no leader overwrites that.
+        """
+        return all(
+            self.same(self.log[s], self.leader_log[t], i)
+            for s in Server
+            for t in Term
+            if self.snapshot[s] <= self.decided[t]
+            for i in range(self.snapshot[s])
+        )
+
+    @invariant
+    def snapshot_led(self) -> bool:
+        """A server's snapshot is in the logs of the leaders of its term and of later ones.
+
+        Holds because it follows in any state (`snapshot_decided`, `snapshot_agrees`,
+        `later_leaders_complete`).
+        """
+        return all(
+            self.same(self.log[s], self.leader_log[t], i)
+            for s in Server
+            for t in Term
+            if self.term[s] <= t and self.leader_of[t] is not None
+            for i in range(self.snapshot[s])
+        )
+
+    @invariant
+    def known_in_leader_log(self) -> bool:
+        """What a server knows as committed is no longer than the logs of those leaders.
+
+        Holds because it follows in any state (`commit_decided`, `snapshot_decided`,
+        `decided_by_quorum`, `decided_in_log`, `leaders_complete`).
+        """
+        return all(
+            self.known(s) <= len(self.leader_log[t])
+            for s in Server
+            for t in Term
+            if self.term[s] <= t and self.leader_of[t] is not None
+        )
+
+    @invariant
+    def snapshots_match(self) -> bool:
+        """A log with the last entry of a snapshot has all of it.
+
+        Holds because it follows in any state (`snapshots_consistent`, `snapshots_truthful`,
+        `log_backed`, `leader_log_backed`).
+        """
+        return all(
+            self.same(m.data, self.log[m.dest], i)
+            for m in self.snapshots.of(InstallSnapshot)
+            if self.holds(self.log[m.dest], m.last_index, m.last_term)
+            for i in range(len(m.data))
+        )
+
+    @invariant
+    def snapshot_loaded(self) -> bool:
+        """Candidates and leaders know that their snapshots are committed.
+
+        Holds because a server loads its snapshot before it stands.
+        """
+        return all(
+            self.snapshot[s] <= self.commit[s] for s in Server if self.role[s] != Role.FOLLOWER
+        )
+
+    # ---------------------------------------------------------------- sending before storing
+    @invariant
+    def appends_to_others(self) -> bool:
+        """A leader sends no entries to itself.
+
+        Holds because nobody else leads its term (`leaders_elected`, `appends_consistent`,
+        `winners_first`).
+        """
+        return all(self.leader_of[m.term] != m.dest for m in self.network.of(AppendEntries))
+
+    @invariant
+    def replies_from_others(self) -> bool:
+        """A leader has not told anybody that it has stored its own entries, so it may lose them.
+
+        Holds because only others are asked (`appends_to_others`, `appends_consistent`,
+        `snapshots_consistent`, `winners_first`).
+        """
+        return all(
+            self.leader_of[m.term] is not None and self.leader_of[m.term] != m.source
+            for m in self.network.of(AppendReply)
+            if m.success
+        )
+
+    @invariant
+    def executed_not_negative(self) -> bool:
+        """lastApplied is an index, or 0.
+
+        Holds because it never decreases but to 0.
+        """
+        return all(self.executed_to[s] >= 0 for s in Server)
+
+
+INSTALLED = ("snapshots_consistent", "snapshots_truthful")
+APPLIED = ("commit_decided'", "commit_agrees'", "last_applied_not_negative")
+
+LEMMAS = {
+    **membership_single.LEMMAS,
+    "snapshot_keeps": ("snapshot_of_log",),
+    "handle_timeout_now/candidates_not_elected": ("leaders_reached",),
+    "become_leader/snapshot_agrees": ELECTED,
+    "client_request/snapshot_agrees": APPENDED,
+    "advance_commit/snapshot_agrees": ("decisions_agree'", "snapshot_decided"),
+    "handle_append_entries/commit_in_log": (*SENT, "commit_led", "snapshot_of_log"),
+    "handle_append_entries/snapshot_keeps": ("snapshot_of_log", "appends_consistent"),
+    "handle_append_entries/only_leaders_hand_over": ("appends_to_others", "leaders_elected"),
+    "handle_append_entries/stored_length": (
+        *SENT,
+        "stored_log",
+        "nothing_stored_ahead",
+        "snapshot_of_log",
+    ),
+    "handle_append_entries/stored_log": (
+        *SENT,
+        "log_backed",
+        "leader_log_backed",
+        "nothing_stored_ahead",
+        "snapshot_led",
+    ),
+    "take_snapshot/snapshot_of_log": ("commit_in_log",),
+    "take_snapshot/snapshot_agrees": ("commit_agrees", "commit_decided", "decisions_agree"),
+    "load_snapshot/defined": ("last_applied_not_negative",),
+    "load_snapshot/commit_in_log": ("snapshot_of_log",),
+    "load_snapshot/commit_decided": ("snapshot_decided",),
+    "load_snapshot/commit_agrees": ("snapshot_agrees",),
+    "load_snapshot/applied_is_decided": APPLIED,
+    "install_snapshot/defined": ("snapshot_of_log", "snapshot_decided"),
+    "send_snapshot/defined": ("snapshot_of_log",),
+    "handle_part/only_leaders_hand_over": ("snapshots_consistent", "leaders_elected"),
+    **{
+        f"handle_install_snapshot/{name}": (*INSTALLED, *more)
+        for name, more in {
+            "defined": ("last_applied_not_negative",),
+            "terms_along_log": ("snapshots_match", "leader_logs_sorted", "leader_log_terms"),
+            "commit_in_log": (),
+            "snapshot_of_log": (),
+            "snapshot_keeps": ("snapshot_of_log", "snapshot_led"),
+            "only_leaders_hand_over": ("leaders_elected",),
+            "log_backed": ("snapshots_match", "leader_log_backed"),
+            "stored_in_leader_log": ("known_in_leader_log",),
+            "stored_length": (
+                "stored_log",
+                "nothing_stored_ahead",
+                "commit_in_log",
+                "snapshot_of_log",
+            ),
+            "stored_log": ("nothing_stored_ahead", "commit_led", "snapshot_led"),
+            "replies_truthful": (),
+            "choosable_kept": (
+                "unmissed_led",
+                "missed_stays",
+                "nothing_stored_ahead",
+                "log_backed",
+                "leader_log_backed",
+                "stored_log'",
+            ),
+            "commit_agrees": ("snapshots_decided", "later_leaders_complete", "decisions_agree"),
+        }.items()
+    },
+    "handle_install_snapshot/commit_decided": ("snapshots_decided",),
+    "handle_install_snapshot/snapshot_agrees": ("commit_agrees'",),
+    "handle_install_snapshot/applied_is_decided": APPLIED,
+    "lose_tail/defined": ("commit_not_negative",),
+    "lose_tail/snapshot_of_log": ("snapshot_loaded",),
+    "lose_tail/snapshot_keeps": ("snapshot_loaded", "snapshot_of_log"),
+    "lose_tail/snapshot_agrees": ("snapshot_loaded",),
+    "lose_tail/stored_in_leader_log": ("commit_not_negative", "leaders_log_length"),
+    "lose_tail/replies_truthful": ("replies_from_others", "leaders_elected"),
+    "lose_tail/decisions_stored": ("decisions_in_logs", "leaders_commit"),
+    "lose_tail/choosable_kept": (
+        "leaders_log",
+        "leaders_store",
+        "leader_logs_sorted",
+        "nothing_stored_ahead",
+        "commit_not_negative",
+    ),
+}
+"""What the solver is told beyond the reasons in the text of each lemma."""

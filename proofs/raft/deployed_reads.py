@@ -1,0 +1,389 @@
+"""Why reads by ReadIndex are fresh: a leader that is replaced confirms no new round.
+
+**Claim** `fresh_read` of :mod:`ballotproof.spec.raft.deployed`, for reads that wait for a round of
+heartbeats. This is the second of three parts of :mod:`ballotproof.proofs.raft.deployed`.
+
+**The argument** extends that of :mod:`ballotproof.proofs.raft.deployed_logs`. The *successor* of a
+term is the first leader, in time, of any later term. Its log has no entries of later terms, so its
+configuration is adjacent to every one that the old leader uses: no majority of those avoids the
+successor's electors, the *deposers* (`deposers_in_majorities`). A deposer echoes no round that
+begins after it has voted. So a leader that confirms a round had no successor when the round began,
+and knew of every commit.
+
+**Source** Ours.
+"""
+
+from __future__ import annotations
+
+from ...spec.lang import Map, Set, action, fill, invariant, record
+from ...spec.raft.election import Quorum, Role, Server, Term
+from ...spec.raft.shared_reads import Question
+from . import deployed_logs
+from .deployed_logs import LogsProof
+from .membership_single import Prefix
+
+
+@record
+class Succession:
+    """The leader of the term ``by`` was the first to be elected in any term after ``term``."""
+
+    term: Term
+    by: Term
+
+
+class ReadsProof(LogsProof):
+    """The second layer: reads that wait for a round of heartbeats."""
+
+    successions: Set[Succession]
+    succeeded: Map[Term, bool]  # whether some later term has had a leader
+    deposers: Map[Term, frozenset[Server]]  # the electors of the first such leader
+    last_round: Map[Term, int]  # how many rounds the leader of the term has begun
+    undisputed: Map[Term, int]  # how many of them before it had a successor
+
+    def init(self) -> None:
+        super().init()
+        self.successions = Set()
+        self.succeeded = fill(Term, False)
+        self.deposers = fill(Term, frozenset[Server]())
+        self.last_round = fill(Term, 0)
+        self.undisputed = fill(Term, 0)
+
+    @action
+    def become_leader(self, s: Server, q: Quorum) -> None:
+        super().become_leader(s, q)
+        for t in Term:
+            if t < self.term[s] and not self.succeeded[t]:
+                self.successions.add(Succession(t, self.term[s]))
+                self.deposers[t] = self.votes[s]
+        for t in Term:
+            if t < self.term[s]:
+                self.succeeded[t] = True
+
+    @action
+    def begin_round(self, s: Server) -> None:
+        super().begin_round(s)
+        self.last_round[self.term[s]] = self.round[s]
+        if not self.succeeded[self.term[s]]:
+            self.undisputed[self.term[s]] = self.round[s]
+
+    # ---------------------------------------------------------------------------- successors
+    @invariant
+    def later_leaders_succeed(self) -> bool:
+        """A term is succeeded once a later one has a leader.
+
+        Holds because that is recorded at the election.
+        """
+        return all(
+            self.succeeded[t] for u in Term if self.leader_of[u] is not None for t in Term if t < u
+        )
+
+    @invariant
+    def successions_recorded(self) -> bool:
+        """A term that is succeeded has a successor.
+
+        Holds because both are recorded together.
+        """
+        return all(any(x.term == t for x in self.successions) for t in Term if self.succeeded[t])
+
+    @invariant
+    def successors_elected(self) -> bool:
+        """The deposers of a term are the electors of its successor.
+
+        Holds because a term has one election (`winners_first`).
+        """
+        return all(
+            self.succeeded[x.term]
+            and x.term < x.by
+            and self.leader_of[x.by] is not None
+            and self.deposers[x.term] == self.electors[x.by]
+            for x in self.successions
+        )
+
+    @invariant
+    def successors_log(self) -> bool:
+        """The successor of a term stood without entries of later terms.
+
+        Holds because those terms had no leaders yet (`later_leaders_succeed`,
+        `only_leaders_append`, `candidacies_recorded`, `prefixes_in_logs`, `successors_elected`,
+        `winners_first`, `leaders_reached`).
+        """
+        return all(
+            k.prefix.term <= x.term
+            for x in self.successions
+            for k in self.candidacies
+            if k.term == x.by and self.has_won(k)
+        )
+
+    @invariant
+    def deposers_left(self) -> bool:
+        """The deposers of a term have left it.
+
+        Holds because they have voted in a later one (`votes_counted`, `no_votes_ahead`).
+        """
+        return all(self.succeeded[t] and t < self.term[r] for t in Term for r in self.deposers[t])
+
+    def is_current(self, p: Prefix) -> bool:
+        """The prefix has all that its leader was elected with, and all that it has committed."""
+        log = self.leader_log[p.term]
+        return (
+            self.leader_of[p.term] is not None
+            and self.decided[p.term] <= p.length
+            and all(i < p.length or log[i].term == p.term for i in range(len(log)))
+        )
+
+    @invariant
+    def successors_cover(self) -> bool:
+        """A current prefix of a term and the log of its successor cover each other.
+
+        Holds because it follows in any state. What precedes either is of that term or an earlier
+        one (`successors_log`, `successors_elected`, `leader_log_terms`, `decisions_in_logs`), and
+        both are complete (`leaders_complete`, `winners_lack_none`).
+        """
+        return all(
+            self.covers(p, k.prefix) and self.covers(k.prefix, p)
+            for x in self.successions
+            for k in self.candidacies
+            if k.term == x.by and self.has_won(k)
+            for p in self.prefixes
+            if p.term == x.term and self.is_current(p)
+        )
+
+    @invariant
+    def successors_adjacent(self) -> bool:
+        """So their configurations are adjacent.
+
+        Holds because it follows in any state (`successors_cover`, `candidacies_recorded`,
+        `covering_prefixes_adjacent`).
+        """
+        return all(
+            self.adjacent(self.members_in(p), self.members_in(k.prefix))
+            for x in self.successions
+            for k in self.candidacies
+            if k.term == x.by and self.has_won(k)
+            for p in self.prefixes
+            if p.term == x.term and self.is_current(p)
+        )
+
+    @invariant
+    def deposers_in_majorities(self) -> bool:
+        """Once a term is succeeded, every majority of a current prefix has a deposer.
+
+        Holds because it follows in any state: the two are **majorities of adjacent configurations**
+        (`successions_recorded`, `successors_elected`, `leaders_stood`, `successors_adjacent`,
+        `elected_by_quorum`).
+        """
+        return all(
+            not self.majority_of(
+                self.members_in(p), frozenset(r for r in Server if r not in self.deposers[p.term])
+            )
+            for p in self.prefixes
+            if self.succeeded[p.term] and self.is_current(p)
+        )
+
+    @invariant
+    def deposers_in_quorums(self) -> bool:
+        """A leader that is succeeded finds no quorum without a deposer.
+
+        Holds because it follows in any state: its whole log is current (`leaders_elected`,
+        `leaders_prefix`, `decided_in_log`, `leaders_configuration`, `deposers_in_majorities`).
+        """
+        return all(
+            not self.quorum_among(
+                s, frozenset(r for r in Server if r not in self.deposers[self.term[s]])
+            )
+            for s in Server
+            if self.role[s] == Role.LEADER and self.succeeded[self.term[s]]
+        )
+
+    # -------------------------------------------------------------------------------- rounds
+    @invariant
+    def rounds_counted(self) -> bool:
+        """Only leaders begin rounds, and all rounds are undisputed until there is a successor.
+
+        Holds because a leader counts them one by one (`leaders_round`, `leaders_elected`).
+        """
+        return all(
+            0 <= self.undisputed[t] <= self.last_round[t]
+            and (self.succeeded[t] or self.undisputed[t] == self.last_round[t])
+            and (self.leader_of[t] is not None or self.last_round[t] == 0)
+            for t in Term
+        )
+
+    @invariant
+    def leaders_round(self) -> bool:
+        """A leader is in the last round of its term.
+
+        Holds because nobody else begins any (`leaders_elected`, `winners_first`, `rounds_counted`).
+        """
+        return all(
+            self.round[s] == self.last_round[self.term[s]]
+            for s in Server
+            if self.role[s] == Role.LEADER
+        )
+
+    @invariant
+    def rounds_begun(self) -> bool:
+        """Every round was counted.
+
+        Holds because the count only grows (`leaders_round`, `leaders_elected`).
+        """
+        return all(
+            self.leader_of[m.term] is not None and m.number <= self.last_round[m.term]
+            for m in self.rounds
+        )
+
+    def may_have_echoed(self, r: Server, t: Term, n: int) -> bool:
+        """Round n of term t has begun; and if r is a deposer, it began before the succession."""
+        return n <= self.last_round[t] and (r not in self.deposers[t] or n <= self.undisputed[t])
+
+    @invariant
+    def echoes_in_time(self) -> bool:
+        """A deposer has echoed only undisputed rounds.
+
+        Holds because it has left the term (`deposers_left`, `rounds_begun`, `rounds_counted`,
+        `leaders_round`).
+        """
+        return all(self.may_have_echoed(e.source, e.term, e.number) for e in self.echoes)
+
+    @invariant
+    def echoed_in_time(self) -> bool:
+        """The same, for the echoes that a leader has received.
+
+        Holds because it notes no others (`echoes_in_time`, `rounds_counted`, `leaders_round`).
+        """
+        return all(
+            self.may_have_echoed(r, self.term[s], self.echoed[s, r])
+            for s in Server
+            if self.role[s] == Role.LEADER
+            for r in Server
+        )
+
+    @invariant
+    def confirmed_undisputed(self) -> bool:
+        """A round that is confirmed began before its leader had a successor.
+
+        Holds because a majority has echoed it, of which one would be a deposer
+        (`deposers_in_quorums`); the count of those rounds only grows (`rounds_counted`,
+        `leaders_round`).
+        """
+        return all(
+            self.confirmed[s] <= self.undisputed[self.term[s]]
+            for s in Server
+            if self.role[s] == Role.LEADER
+        )
+
+    # --------------------------------------------------------------------------------- reads
+    @invariant
+    def acknowledged_decided(self) -> bool:
+        """What a client may have been told was committed by some leader.
+
+        Holds because both are recorded together.
+        """
+        return self.acknowledged == 0 or any(self.acknowledged <= self.decided[t] for t in Term)
+
+    @invariant
+    def owed_acknowledged(self) -> bool:
+        """A read is owed no more than that.
+
+        Holds because that only grows.
+        """
+        return all(o.index <= self.acknowledged for o in self.owed)
+
+    @invariant
+    def own_entries_after_decisions(self) -> bool:
+        """A leader's own entries come after all that earlier leaders have committed.
+
+        Holds because it follows in any state (`decided_by_quorum`, `leaders_complete`,
+        `leader_logs_sorted`, `only_leaders_append`).
+        """
+        return all(
+            self.decided[t] <= i
+            for u in Term
+            for i in range(len(self.leader_log[u]))
+            if self.leader_log[u][i].term == u
+            for t in Term
+            if t < u
+        )
+
+    @invariant
+    def read_index_suffices(self) -> bool:
+        """The read index of a leader without a successor covers every commit.
+
+        Holds because it follows in any state (`acknowledged_decided`, `later_leaders_succeed`,
+        `only_leaders_append`, `own_entries_after_decisions`, `leaders_commit`, `decided_in_log`,
+        `commit_in_log`, `leaders_log`, `leaders_log_length`, `leader_logs_sorted`,
+        `leader_log_terms`).
+        """
+        return all(
+            self.acknowledged <= self.read_index(s)
+            for s in Server
+            if self.role[s] == Role.LEADER and not self.succeeded[self.term[s]]
+            if self.read_index(s) > 0
+        )
+
+    def satisfies(self, question: Question, n: int) -> bool:
+        """Index n covers all that is owed to this question, and to earlier ones of its server."""
+        return all(
+            o.index <= n
+            for o in self.owed
+            if o.question.server == question.server and o.question.number <= question.number
+        )
+
+    def was_asked(self, question: Question) -> bool:
+        return question.number <= self.questions[question.server]
+
+    @invariant
+    def pending_fresh(self) -> bool:
+        """A pending question has an index that suffices, or waits for a round that is disputed.
+
+        Holds because a leader without a successor knows such an index (`read_index_suffices`,
+        `owed_acknowledged`), and any other waits for a new round (`leaders_round`,
+        `rounds_counted`). A leader with a lease has no successor.
+        """
+        return all(
+            self.was_asked(p.question)
+            and (
+                self.satisfies(p.question, p.index)
+                or (self.succeeded[p.term] and p.round > self.undisputed[p.term])
+            )
+            for p in self.pending
+        )
+
+    @invariant
+    def grants_fresh(self) -> bool:
+        """A grant has an index that suffices.
+
+        Holds because its round was confirmed (`pending_fresh`, `confirmed_undisputed`).
+        """
+        return all(
+            self.was_asked(g.question) and self.satisfies(g.question, g.index) for g in self.granted
+        )
+
+    @invariant
+    def answers_fresh(self) -> bool:
+        """So has an answer.
+
+        Holds because it is given after a grant for the same question or a later one
+        (`grants_fresh`).
+        """
+        return all(
+            self.was_asked(a.question) and self.satisfies(a.question, a.index) for a in self.answers
+        )
+
+
+LEMMAS = {
+    **deployed_logs.LEMMAS,
+    "fresh_read": ("grants_fresh", "answers_fresh"),
+    "any state/deposers_in_majorities": (),
+    "any state/deposers_in_quorums": (),
+    "confirm/confirmed_undisputed": (
+        "deposers_in_quorums",
+        "echoed_in_time",
+        "deposers_left",
+        "rounds_begun",
+        "rounds_counted",
+    ),
+    "take/defined": ("commit_in_log",),
+    "execute/defined": ("commit_in_log", "executed_not_negative"),
+}
+"""What the solver is told beyond the reasons in the text of each lemma."""
