@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help check zoo prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help check zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 help:  ## this list (the first call of any target also installs: half a minute)
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -67,6 +67,9 @@ check: $(READY)  ## explore the shipped models, run bounded model checking, prov
 
 zoo: $(READY)  ## find every known bug of spec/broken: method, length and time (two minutes; ONLY=zab takes some)
 	$(BIN)/python -m benchmarks.zoo $(ONLY)
+
+zoo-deployed: $(READY)  ## put each known bug of Raft into raft.deployed: its counterexample, and the proof obligation that it breaks (three minutes; ONLY=lease takes some)
+	$(BIN)/python -m benchmarks.zoo_deployed $(ONLY)
 
 prove: $(READY)  ## the shipped proofs, for every size, with the assumptions of each (minutes)
 	$(BIN)/ballotproof prove --all

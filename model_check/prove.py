@@ -27,6 +27,7 @@ from .induction.minimise import MinimalProof, minimise
 from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .induction.queries import is_trivially_preserved
 from .induction.ranking import with_rankings
+from .induction.refinement import with_refinements
 from .induction.scope import ProofScope, scope_of
 from .induction.strategies import alternative_styles, first_attempt_style
 from .induction.witnesses import VacuityWitnesses, find_witnesses
@@ -150,7 +151,7 @@ def prove(
     disagree, or the formulas disagree with plain Python.
     """
     start_s, before_s = time.monotonic(), cpu_time_s()
-    conditions = with_rankings(conditions_of(proof))
+    conditions = with_rankings(with_refinements(conditions_of(proof)))
     cells = conditions.select_obligations(selection)
     found = find_witnesses(conditions)
     store = ProofCache(proof, enabled=cache)

@@ -98,9 +98,11 @@ class Inferrer:
                 raise UsageError("--time and --write are for inferred proofs; add --auto")
         elif options.cells:
             raise UsageError("inference needs every proof obligation; leave out --cell")
-        if ranked := next((f for f in found if f.proof.rankings and starts.start_of(f)), None):
+        beyond = (f for f in found if f.proof.rankings or f.proof.refinements)
+        if ranked := next((f for f in beyond if starts.start_of(f)), None):
+            what = "rankings" if ranked.proof.rankings else "refinements"
             raise UsageError(
-                f"{ranked.identity} has rankings, and lemmas are inferred for safety only; "
+                f"{ranked.identity} has {what}, and lemmas are inferred for safety only; "
                 "leave out --auto"
             )
         if options.write is not None:

@@ -22,6 +22,7 @@ from ..explore.resources import count_processors
 from ..frontend.discover import FoundProof, slug_of
 from ..frontend.unchecked import warn_of_overwritten_list, warn_of_unchecked_methods
 from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
+from ..induction.conditions import RefinementPremise
 from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
@@ -490,7 +491,11 @@ def format_open_obligations(
         yield f"  {paint('open', r.name)}: {r.reason}"
     if not asked:
         return
-    if all(r.name.partition("/")[2] in p.conditions.premises for r in asked):
+    premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
+    if all(isinstance(x, RefinementPremise) for x in premises):
+        yield "  The mapping may be wrong, or a lemma or an entry of `witnesses` may be missing;"
+        yield "  `ballotproof check` looks for a counterexample in a model of the proof's class."
+    elif all(premises):
         yield "  The ranking may be wrong, a lemma may be missing, or the property may be false;"
         yield "  `ballotproof check` looks for a counterexample in a model with this fairness."
     elif is_inferred:
@@ -646,7 +651,11 @@ def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
         module=one.module,
         proof=one.proof.name,
         protocol=one.proof.of.__name__,
-        goals=[*p.conditions.safety_goals, *(x.goal.name for x in p.conditions.rankings)],
+        goals=[
+            *p.conditions.safety_goals,
+            *(r.name for r in p.conditions.refinements),
+            *(x.goal.name for x in p.conditions.rankings),
+        ],
         exit_code=int(p.code),
         proved=p.code is ExitCode.HOLDS,
         conditions=cells,

@@ -118,8 +118,9 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
         if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
         raise
-    if proof.rankings and not options.json:
-        click.echo(f"{found.identity}: --bounded checks the invariants, not the rankings", err=True)
+    if (proof.rankings or proof.refinements) and not options.json:
+        rest = "rankings" if proof.rankings else "refinements"
+        click.echo(f"{found.identity}: --bounded checks the invariants, not the {rest}", err=True)
     conditions.select_obligations(options.cells)
     return conditions
 

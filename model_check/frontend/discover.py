@@ -74,6 +74,8 @@ EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
 """The package of the examples that the lessons use, ``ballotproof.examples``."""
 
 NOT_SPECIFICATIONS = ("lang", "consistency")
+ON_REQUEST = "broken.deployed"
+"""A package with many slow models, which is loaded only when a target names it in full."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +118,8 @@ def shipped_modules(package: str = SPEC) -> list[str]:
         folders[:] = [x for x in folders if x != "__pycache__"]
         above = Path(at).relative_to(root).parts
         found += [(*above, x[:-3]) for x in files if x.endswith(".py") and x != "__init__.py"]
-    return [".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS]
+    names = (".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS)
+    return [name for name in names if not name.startswith(f"{ON_REQUEST}.")]
 
 
 def example_modules() -> list[str]:
@@ -287,6 +290,8 @@ def find_models(target: str) -> list[FoundModel]:
         left, _, slug = left.rpartition("/")
     if separator or left.lower().endswith(".py"):
         return _filter_by_slug(_find_in_module(left, name or None), slug, target)
+    if left.partition("/")[0] == ON_REQUEST:
+        return _filter_by_slug(shipped_models([ON_REQUEST]), left.partition("/")[2], target)
     modules = shipped_modules()
     pattern = left.lower()
     if Path(left).is_dir() and not any(_matches_module(pattern, m) for m in modules):
@@ -348,6 +353,10 @@ def find_protocol(source: str) -> type[Protocol]:
         return _find_protocol_class(
             import_with_diagnostics(partial(importlib.import_module, dotted)), name, left
         )
+    if left == ON_REQUEST:
+        protocols = {f.model.protocol.__name__: f.model.protocol for f in find_models(left)}
+        if name in protocols:
+            return protocols[name]
     _, module = _import_target(left)
     return _find_protocol_class(module, name, left)
 

@@ -51,11 +51,13 @@ __all__ = [
     "ANY_STATE",
     "ObligationKind",
     "ProofObligation",
+    "RefinementPremise",
     "VerificationConditions",
     "conditions_of",
     "is_premise_hint",
     "model_of",
     "read_specification",
+    "refinement_premise_names",
 ]
 
 BACKQUOTED_NAME = re.compile(r"`(\w+)`")
@@ -125,6 +127,17 @@ class ProofObligation:
         return f"{self.action_label}/{self.property_label}"
 
 
+@dataclass(frozen=True, slots=True)
+class RefinementPremise:
+    """One premise of the rule of :mod:`.refinement`: about a state if ``action`` is ``ANY_STATE``,
+    otherwise about every step. ``by_action`` then has the form in which each action proves it."""
+
+    refinement: n.Refinement
+    formula: n.Property
+    action: n.Action | None = None
+    by_action: Mapping[str, n.Property] = field(default_factory=dict)
+
+
 @dataclass(frozen=True)
 class VerificationConditions:
     """All proof obligations of one proof, with the specification that they refer to.
@@ -133,7 +146,8 @@ class VerificationConditions:
     the conjuncts of Inv in source order, and ``steps`` the step invariants to prove. ``goals``
     names the protocol's own properties that the proof establishes. ``candidates`` are invariants
     that are neither assumed nor proved, and are not part of ``spec``. ``premises`` are the steps
-    and goals that :func:`~.ranking.with_rankings` has added for liveness, by name.
+    and goals that :func:`~.ranking.with_rankings` has added for liveness, and
+    :func:`~.refinement.with_refinements` for refinement, by name.
     """
 
     proof: Proof
@@ -143,12 +157,41 @@ class VerificationConditions:
     assumptions: tuple[n.Property, ...]
     goals: tuple[str, ...]
     candidates: tuple[n.Property, ...] = ()
-    premises: Mapping[str, Premise] = field(default_factory=dict)
+    premises: Mapping[str, Premise | RefinementPremise] = field(default_factory=dict)
+
+    def with_premises(self, added: Sequence[Premise | RefinementPremise]) -> VerificationConditions:
+        """Add premises to the goals. **Errors** Unsupported if the name of one is taken."""
+        taken = {p.name for p in (*self.spec.properties, *self.candidates)}
+        premises = dict(self.premises)
+        for x in added:
+            if (name := x.formula.name) in taken or name in premises:
+                of = x.argument.goal if isinstance(x, Premise) else x.refinement
+                rule = "ranking of" if isinstance(x, Premise) else "refinement"
+                raise Unsupported(
+                    f"{of.span}: the {rule} {of.name} has a premise called {name}, and that name "
+                    "is taken; rename a property or an action"
+                )
+            premises[name] = x
+        steps = (*self.steps, *(x.formula for x in added))
+        goals = (*self.goals, *(x.formula.name for x in added))
+        return replace(self, steps=steps, goals=goals, premises=premises) if added else self
 
     @cached_property
     def rankings(self) -> tuple[RankingArgument, ...]:
         """The ranking arguments whose premises are among the obligations."""
-        return tuple({x.argument.goal.name: x.argument for x in self.premises.values()}.values())
+        found = (x.argument for x in self.premises.values() if isinstance(x, Premise))
+        return tuple({x.goal.name: x for x in found}.values())
+
+    @cached_property
+    def refinements(self) -> tuple[n.Refinement, ...]:
+        """The refinement mappings whose premises are among the obligations."""
+        found = (x.refinement for x in self.premises.values() if isinstance(x, RefinementPremise))
+        return tuple({x.name: x for x in found}.values())
+
+    def premises_of(self, argument: RankingArgument) -> dict[str, Premise]:
+        """Return the premises of one ranking, by name."""
+        every = self.premises.items()
+        return {name: x for name, x in every if isinstance(x, Premise) and x.argument is argument}
 
     @property
     def safety_goals(self) -> tuple[str, ...]:
@@ -159,7 +202,12 @@ class VerificationConditions:
         """Return the step invariants and premises that the steps of an action must satisfy."""
         only = {name: x.action for name, x in self.premises.items() if x.action is not None}
         default = None if action is ANY_STATE else action
-        return [p for p in self.steps if only.get(p.name, default) is action]
+        special = {
+            name: x.by_action[action.name]
+            for name, x in self.premises.items()
+            if isinstance(x, RefinementPremise) and action.name in x.by_action
+        }
+        return [special.get(p.name, p) for p in self.steps if only.get(p.name, default) is action]
 
     @cached_property
     def obligations(self) -> tuple[ProofObligation, ...]:
@@ -418,6 +466,7 @@ def _check_lemma_hints(
     known = {p.name for p in invariants}
     actions = {"any state", extended.init.name, *(a.name for a in extended.actions)}
     claims = known | {p.name for p in steps} | {"defined", _unused_definedness_label(extended)}
+    claims |= {x for name in proof.refinements for x in refinement_premise_names(name)}
     for name in proof.last:
         if name not in known:
             raise Diagnostic.PROOF_LEMMA.error(proof.at("last"), name=name, protocol=extended.name)
@@ -430,6 +479,11 @@ def _check_lemma_hints(
             raise Diagnostic.PROOF_LEMMA.error(
                 proof.at("lemmas", cell), name=wrong[0], protocol=extended.name
             )
+
+
+def refinement_premise_names(mapping: str) -> tuple[str, str]:
+    """Return the names of a refinement's premises: about initial states, and about steps."""
+    return f"{mapping}_initial", f"{mapping}_step"
 
 
 def is_premise_hint(proof: Proof, key: str) -> bool:

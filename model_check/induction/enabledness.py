@@ -109,14 +109,27 @@ class FormulaBuilder:
 
         return self._execute(n.Op.ANY, spec.init, {}, has_these_values)
 
+    def leads_to(
+        self, action: n.Action, given: Variables, old: Variables, new: Variables
+    ) -> n.Expr:
+        """Build the formula that some step of an action leads from the fields ``old`` to ``new``.
+        ``given`` fixes some of the arguments. **Errors** Unsupported for a loop."""
+
+        def has_these_values(_: Variables, fields: Variables) -> n.Expr:
+            return n.And(tuple(n.Eq(new[name], fields[name]) for name in new))
+
+        return self._execute(n.Op.ANY, action, given, has_these_values, old)
+
     def _execute(
         self,
         op: n.Op,
         action: n.Action,
         given: Variables,
         finish: Callable[[Variables, Variables], n.Expr],
+        start: Variables = NONE,
     ) -> n.Expr:
-        """Quantify over the steps; ``finish`` gets the arguments and the assigned fields."""
+        """Quantify over the steps; ``finish`` gets the arguments and the assigned fields.
+        ``start`` has the fields that are not read from the state."""
         chosen = [p for p in action.parameters if p.name not in given]
         arguments = {**given, **{p.name: self.variable(p.name, p.sort) for p in chosen}}
 
@@ -148,6 +161,11 @@ class FormulaBuilder:
                 case n.Branch():
                     then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
                     return n.If(self.instantiate(s.test, names, fields), then, orelse, BOOL)
+                case _ if start or action.name == "init":
+                    raise Unsupported(
+                        f"{s.span}: the proof needs {action.name} as one formula, which is not "
+                        "derived through a loop; assign the whole field with a comprehension"
+                    )
                 case _:
                     raise Unsupported(
                         f"{s.span}: a ranking needs to know when {action.name} is enabled, which "
@@ -155,4 +173,4 @@ class FormulaBuilder:
                     )
 
         enumerated = [arguments[p.name] for p in chosen if not p.drawn]
-        return quantify(op, enumerated, run(action.body, arguments, {}))
+        return quantify(op, enumerated, run(action.body, arguments, start))

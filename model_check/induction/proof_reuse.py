@@ -157,7 +157,9 @@ def check_proof_on_variant(
     if proved and not rest:
         validate(prover, results.values(), find_witnesses(after))
     return ProofReuse(
-        name=proof.protocol.__name__ + " (without its rankings)" * bool(proof.rankings),
+        name=proof.protocol.__name__
+        + " (without its rankings)" * bool(proof.rankings)
+        + " (without its refinements)" * bool(proof.refinements),
         untouched=tuple(untouched),
         proved=tuple(proved),
         unproved=tuple(name for name in rest if name not in prover.cut_short),

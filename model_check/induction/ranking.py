@@ -52,7 +52,6 @@ any other. :mod:`..validation.proofs.rankings` evaluates the same rule in plain 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
 from functools import partial
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -73,21 +72,14 @@ def with_rankings(conditions: VerificationConditions) -> VerificationConditions:
 
     **Errors** SpecError for an error in a ranking; Unsupported.
     """
-    spec, premises = conditions.spec, dict[str, Premise]()
+    spec, proof = conditions.spec, conditions.proof
     taken = {p.name for p in (*spec.properties, *conditions.candidates)}
-    for argument in read_rankings(conditions.proof, spec):
-        for premise in RankingFormulas(spec, argument).premises():
-            if (name := premise.formula.name) in taken or name in premises:
-                raise Unsupported(
-                    f"{argument.goal.span}: the ranking of {argument.goal.name} has a premise "
-                    f"called {name}, and that name is taken; rename a property or an action"
-                )
-            premises[name] = premise
-    if not premises:
+    arguments = read_rankings(proof, spec)
+    if not arguments:
         return conditions
-    steps = (*conditions.steps, *(x.formula for x in premises.values()))
-    goals, proof = (*conditions.goals, *premises), conditions.proof
-    ranked = replace(conditions, steps=steps, goals=goals, premises=premises)
+    ranked = conditions.with_premises(
+        [x for argument in arguments for x in RankingFormulas(spec, argument).premises()]
+    )
     known = {x for cell in ranked.obligations for x in (cell.name, cell.property_name)}
     for key in proof.lemmas:
         if is_premise_hint(proof, key) and key not in known and key.partition("/")[2] not in taken:

@@ -16,13 +16,14 @@ from ..frontend.functions import is_enumerable
 from ..frontend.read import read_helper
 from ..frontend.tie_restrictions import refuse_ties_that_decide_enabledness
 from ..ir import nodes as n
-from ..ir.sorts import BOOL, INT, SetSort, Sort, TupleSort
+from ..ir.sorts import BOOL, INT, SetSort, Sort, SubsetSort, TupleSort
 from ..passes.inline import inline
+from ..passes.substitute_sort import substitute_sort
 from .conditions import model_of, read_specification
 from .ghosts import is_same_property
 from .ranking_ir import HelpfulAction, Method, RankingArgument
 
-__all__ = ["read_rankings"]
+__all__ = ["read_method", "read_rankings"]
 
 
 def read_rankings(proof: Proof, spec: n.Spec) -> tuple[RankingArgument, ...]:
@@ -133,24 +134,37 @@ class _RankingReader:
         return method
 
     def read_method(self, argument: str, given: Callable[..., Any]) -> Method:
-        """Translate the method of that name in the proof's class, with its helpers inlined."""
         protocol, name = self.proof.protocol, _name_of(given)
-        method = inspect.getattr_static(protocol, name, None)
-        function, helpers = None, list[n.Function]()
-        if inspect.isfunction(method):
-            function, *helpers = read_helper(protocol, model_of(self.proof, protocol), method)
-        if function is None or function.result is None:
+        method = read_method(self.proof, self.spec, name)
+        if method is None:
             raise self.error(
                 argument,
                 f"names {name}, which is not a method of {protocol.__name__} that returns a value",
                 f"define it in that class, and write `{protocol.__name__}.its_name`",
             )
-        parameters = tuple(n.Parameter(*pair) for pair in function.parameters)
-        call = n.Call(function.name, tuple(n.Var(*x) for x in function.parameters), function.result)
-        caller = n.Property(name, n.PropertyKind.EVENTUALLY, (n.Return(call),), "", parameters)
-        alone = replace(self.spec, functions=(function, *helpers), properties=(caller,))
-        value = inline(replace(alone, actions=(), refinements=())).properties[0].value
-        return Method(name, parameters, value, function.result, function.doc, function.span)
+        return method
+
+
+def read_method(proof: Proof, spec: n.Spec, name: str) -> Method | None:
+    """Translate a method of the proof's class, with its helpers inlined. Return None unless there
+    is one of that name that returns a value."""
+    method = inspect.getattr_static(proof.protocol, name, None)
+    if not inspect.isfunction(method):
+        return None
+    function, *helpers = read_helper(proof.protocol, model_of(proof, proof.protocol), method)
+    if function.result is None:
+        return None
+    for sort in () if proof.quorums_intersect else spec.sorts:
+        if isinstance(sort, SubsetSort):
+            declared = replace(sort, intersecting=True)
+            function, *helpers = substitute_sort((function, *helpers), declared, sort)
+    assert function.result is not None
+    parameters = tuple(n.Parameter(*pair) for pair in function.parameters)
+    call = n.Call(function.name, tuple(n.Var(*x) for x in function.parameters), function.result)
+    caller = n.Property(name, n.PropertyKind.EVENTUALLY, (n.Return(call),), "", parameters)
+    alone = replace(spec, functions=(function, *helpers), properties=(caller,))
+    value = inline(replace(alone, actions=(), refinements=())).properties[0].value
+    return Method(name, parameters, value, function.result, function.doc, function.span)
 
 
 def _name_of(given: object) -> str:

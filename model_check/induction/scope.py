@@ -58,6 +58,8 @@ class ProofScope:
     """The conditions under which the protocol represents its original, from ``restrict``."""
     liveness: str = ""
     """The liveness properties that are proved, with all that they assume beyond safety."""
+    refines: tuple[str, ...] = ()
+    """The abstract protocols that the protocol is proved to refine."""
 
     def __str__(self) -> str:
         """For example, ``every size if quorums intersect, without crashes``."""
@@ -72,6 +74,8 @@ class ProofScope:
             said += ", on a network that keeps every message"
         if self.network is not None:
             said += f", on the network {self.network}"
+        if self.refines:
+            said += f"; refines {' and '.join(self.refines)}"
         return f"{said}; {self.liveness}" if self.liveness else said
 
     @property
@@ -105,6 +109,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         found = find_absence_dependencies(spec, conditions.goals) or tuple(
             _step_invariants_without_stuttering(conditions)
         )
+        found += tuple(_networks_in_mappings(conditions))
     left_out = dict(_omitted_properties(conditions))
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
@@ -119,7 +124,17 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,
         liveness=_describe_liveness(conditions, keeps_messages=sends and keeps),
+        refines=tuple(r.abstract.name for r in conditions.refinements),
     )
+
+
+def _networks_in_mappings(conditions: VerificationConditions) -> Iterator[n.Field]:
+    """Yield the places where a proved refinement mapping reads a network. The loss of a message
+    would change the abstract state."""
+    for r in conditions.refinements:
+        for e in subexpressions((*r.bindings, *(n.Let(*pair) for pair in r.mapping))):
+            if isinstance(e, n.Field) and conditions.spec.field(e.name).network is not None:
+                yield e
 
 
 def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
@@ -187,7 +202,8 @@ def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[st
         if p.name in methods_of(conditions.proof.of, "invariant"):
             yield p.name, "invariant"
     for r in conditions.spec.refinements:
-        yield r.name, "refinement"
+        if r not in conditions.refinements:
+            yield r.name, "refinement"
 
 
 def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[str]:

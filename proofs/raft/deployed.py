@@ -3,7 +3,8 @@
 **Claim** For :mod:`ballotproof.spec.raft.deployed`, with any number of servers, terms, entries and
 configuration changes, with restarts, and with messages that are lost, repeated or reordered: the
 five properties of Figure 3 of the Raft paper, `fresh_read` and `lease_exclusive`. Reads under a
-lease rest on the assumption `clocks_suffice`, and on clocks that differ by at most ``skew``.
+lease rest on the assumption `clocks_suffice`, and on clocks that differ by at most ``skew``. It
+also refines :mod:`ballotproof.spec.raft.abstract` (:mod:`ballotproof.proofs.raft.refinement`).
 
 **The argument** has three parts. Each is a class, and adds ghosts and lemmas to the one before: the
 logs (:mod:`ballotproof.proofs.raft.deployed_logs`), the reads
@@ -24,12 +25,13 @@ from dataclasses import replace
 
 from ...spec.lang import Map, Model, Proof, Set, action, any_set, fill, invariant, record
 from ...spec.lang.proof import properties_except
+from ...spec.raft.abstract import AbstractRaft
 from ...spec.raft.deployed import NOTHING, DeployedWithHistory
 from ...spec.raft.election import Quorum, Role, Server, Term
 from ...spec.raft.replication import Value
 from ...spec.raft.shared_reads import Round
 from ...spec.raft.transfer import TimeoutNow
-from . import deployed_reads
+from . import deployed_reads, refinement
 from .deployed_reads import ReadsProof
 from .membership_single import APPENDED, ELECTED, Prefix
 
@@ -397,11 +399,16 @@ PROOFS = [
         of=DeployedWithHistory,
         restarts=True,
         quorums_intersect=False,
-        goals=properties_except(
-            DeployedWithHistory, "committed_at_quorum", "asked_first", "leaders_go_for_a_reason"
-        ),
+        goals=properties_except(DeployedWithHistory, "committed_at_quorum", "asked_first"),
         candidates=["committed_at_quorum"],
         lemmas=LEMMAS,
+        refinements=["abstract_raft"],
+        abstract_steps={
+            **refinement.STEPS,
+            DeployedProof.handle_install_snapshot: [AbstractRaft.join, AbstractRaft.store],
+            DeployedProof.lose_tail: [AbstractRaft.store],
+        },
+        witnesses=refinement.WITNESSES,
         last=["commit_agrees", "snapshot_agrees", "applied_is_decided"],
         instances=[EVERY_FEATURE, ELECTIONS],
         slow=True,

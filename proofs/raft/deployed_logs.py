@@ -190,6 +190,14 @@ class LogsProof(MembershipProof, DeployedWithHistory):
         )
 
     @invariant
+    def own_vote_counted(self) -> bool:
+        """Candidates and leaders have their own votes, so a restart changes their votes.
+
+        Holds because a server votes for itself when it stands.
+        """
+        return all(s in self.votes[s] for s in Server if self.role[s] != Role.FOLLOWER)
+
+    @invariant
     def executed_not_negative(self) -> bool:
         """lastApplied is an index, or 0.
 
@@ -203,6 +211,13 @@ APPLIED = ("commit_decided'", "commit_agrees'", "last_applied_not_negative")
 
 LEMMAS = {
     **membership_single.LEMMAS,
+    "leaders_go_for_a_reason": (
+        "own_vote_counted",
+        "leaders_elected",
+        "appends_to_others",
+        "snapshots_consistent",
+        "commit_not_negative",
+    ),
     "snapshot_keeps": ("snapshot_of_log",),
     "handle_timeout_now/candidates_not_elected": ("leaders_reached",),
     "become_leader/snapshot_agrees": ELECTED,
@@ -267,6 +282,8 @@ LEMMAS = {
     "handle_install_snapshot/commit_decided": ("snapshots_decided",),
     "handle_install_snapshot/snapshot_agrees": ("commit_agrees'",),
     "handle_install_snapshot/applied_is_decided": APPLIED,
+    "handle_install_snapshot/abstract_raft_step": ("stored_in_leader_log'",),
+    "lose_tail/abstract_raft_step": ("stored_in_leader_log'", "leaders_commit"),
     "lose_tail/defined": ("commit_not_negative",),
     "lose_tail/snapshot_of_log": ("snapshot_loaded",),
     "lose_tail/snapshot_keeps": ("snapshot_loaded", "snapshot_of_log"),

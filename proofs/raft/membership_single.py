@@ -25,9 +25,10 @@ from ...spec.lang.proof import properties_except
 from ...spec.raft.election import Quorum, Server, Term
 from ...spec.raft.membership_single import SingleServerChangeWithHistory
 from ...spec.raft.replication import Value
-from . import membership
+from . import membership, refinement
 from .membership import SENT, Missed, ReconfigurationProof
 from .membership_tree import APPENDED, ELECTED, Candidacy, Change, Decision, Prefix
+from .refinement import AbstractView
 
 __all__ = [
     "APPENDED", "ELECTED", "LEMMAS", "PROOFS", "SENT",
@@ -35,7 +36,7 @@ __all__ = [
 ]  # fmt: skip
 
 
-class MembershipProof(ReconfigurationProof, SingleServerChangeWithHistory):
+class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWithHistory):
     """Raft with changes of one server, and the lemmas about the three conditions of a change."""
 
     # ------------------------------------------------------------------ configuration changes
@@ -132,6 +133,7 @@ class MembershipProof(ReconfigurationProof, SingleServerChangeWithHistory):
 
 LEMMAS = {
     **membership.LEMMAS,
+    **refinement.LEMMAS,
     "one_pending": (
         "own_changes_committed",
         "leaders_commit",
@@ -164,6 +166,9 @@ PROOFS = [
         goals=properties_except(SingleServerChangeWithHistory, "committed_at_quorum"),
         candidates=["committed_at_quorum"],
         lemmas=LEMMAS,
+        refinements=["abstract_raft"],
+        abstract_steps=refinement.STEPS,
+        witnesses=refinement.WITNESSES,
         last=["commit_agrees", "applied_is_decided"],
         instances=[
             Model(

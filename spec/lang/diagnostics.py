@@ -1011,6 +1011,7 @@ class Diagnostic(Enum):
         "give each a unique name",
     )
     RANKING = ("BP815", "the ranking {problem}", "{fix}")
+    PROOF_REFINEMENT = ("BP816", "the proof {problem}", "{fix}")
 
     def __init__(self, code: str, message: str, advice: str) -> None:
         self.code = code

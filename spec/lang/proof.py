@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
+from types import FunctionType
 from typing import Any, Literal
 
 from .classes import dataclass
@@ -16,7 +17,9 @@ from .protocol import Protocol, methods_of
 from .ranking import Ranking
 from .source import called_from, part_of_call
 
-__all__ = ["Proof", "properties_except"]
+__all__ = ["Method", "Proof", "properties_except"]
+
+Method = Callable[..., Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,6 +57,13 @@ class Proof:
     With ``quorums_intersect=False`` the proof does not assume that any two quorums intersect, so it
     covers protocols whose actions themselves test which sets are quorums.
 
+    ``refinements`` names the ``@refines`` methods of ``protocol`` to be proved; they may read ghost
+    fields. ``abstract_steps`` limits the abstract actions that the solver tries for an action. A
+    parameter of an abstract action takes the value of the concrete action's parameter of the same
+    name and type, if there is one. ``witnesses`` maps an abstract action to a method of
+    ``protocol`` that computes its last parameters from earlier ones and the state after the step.
+    The solver needs that for an int.
+
     ``rankings`` prove liveness properties of ``of``, for the behaviours that satisfy ``fairness``.
     ``timing`` says in words what the guards of ``of`` assume about time; the verdict quotes it.
     """
@@ -74,6 +84,9 @@ class Proof:
     slow: bool = False
     last: Sequence[str] = field(default=(), kw_only=True)
     quorums_intersect: bool = field(default=True, kw_only=True)
+    refinements: Sequence[str] = field(default=(), kw_only=True)
+    abstract_steps: Mapping[Method, Sequence[Method]] = field(default_factory=dict)
+    witnesses: Mapping[Method, Method] = field(default_factory=dict)
     span: Span | None = field(default=None, compare=False, repr=False)  # where it is written
 
     def __post_init__(self) -> None:
@@ -121,6 +134,11 @@ class Proof:
         yield "goals", lambda x: x is None or _is_name_collection(x), wanted, example
         yield "candidates", _is_name_collection, wanted, 'candidates=["agreement"]'
         yield "last", _is_name_collection, wanted, 'last=["votes_final"]'
+        yield "refinements", _is_name_collection, wanted, 'refinements=["voting"]'
+        example = "abstract_steps={Concrete.action: [Abstract.action]}"
+        yield "abstract_steps", _is_step_mapping, "a dict of lists of actions", example
+        example = "witnesses={Abstract.action: Proof.method}"
+        yield "witnesses", _is_method_mapping, "a dict of methods", example
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
@@ -165,6 +183,15 @@ def _is_name_collection(given: object) -> bool:
     if isinstance(given, str) or not isinstance(given, Collection):
         return False
     return all(isinstance(x, str) for x in given)
+
+
+def _is_step_mapping(given: object) -> bool:
+    are_methods = _is_list_of(FunctionType)
+    return isinstance(given, Mapping) and all(map(are_methods, ([*given], *given.values())))
+
+
+def _is_method_mapping(given: object) -> bool:
+    return isinstance(given, Mapping) and _is_list_of(FunctionType)([*given, *given.values()])
 
 
 def _is_lemma_mapping(given: object) -> bool:

@@ -21,7 +21,18 @@ look at the committed log only (:mod:`.pipelined_sessions`).
 
 from __future__ import annotations
 
-from ..lang import BagNetwork, Const, Holds, Model, action, any_set, constraint, require
+from ..lang import (
+    BagNetwork,
+    Const,
+    Holds,
+    Model,
+    action,
+    any_set,
+    constraint,
+    require,
+    step_invariant,
+)
+from .check_quorum import CheckQuorum
 from .election import Quorum, Role, Server, Term
 from .membership import ReconfigurableWithHistory
 from .production import SAFETY, WithoutReads
@@ -108,6 +119,17 @@ class Deployed(WithoutReads, SharedLeases):
         self.role[s] = Role.FOLLOWER
         self.transferee[s] = None
 
+    @step_invariant
+    def leaders_go_for_a_reason(self, after: CheckQuorum) -> bool:
+        """A leader that stays in its term goes only if no quorum answers, if it is removed, or in a
+        crash, which loses its votes or the end of its log."""
+        return all(
+            self.may_step_down(s) or len(after.log[s]) < len(self.log[s])
+            for s in Server
+            if self.role[s] == Role.LEADER and after.role[s] != Role.LEADER
+            if after.term[s] == self.term[s] and after.votes[s] == self.votes[s]
+        )
+
 
 class DeployedWithHistory(
     SnapshotsWithHistory, ReconfigurableWithHistory, SharedReadsWithHistory, Deployed
@@ -183,7 +205,7 @@ def three(
         network=BagNetwork(capacity=1, loses=True),
         restarts=restarts,
         assume=False,
-        properties=[*SAFETY, "lease_exclusive"],
+        properties=[*SAFETY, "lease_exclusive", "leaders_go_for_a_reason"],
         symmetry=terms == 1,
         slow=True,
         expect=expect,

@@ -25,7 +25,8 @@ leases, which take the place of ReadIndex and of CheckQuorum's time
 
 from __future__ import annotations
 
-from ..lang import BagNetwork, Holds, Model, action, any_set, require
+from ..lang import BagNetwork, Holds, Model, action, any_set, require, step_invariant
+from .check_quorum import CheckQuorum
 from .election import Quorum, Role, Server, Term
 from .membership import ReconfigurableWithHistory
 from .membership_single import SingleServerChange
@@ -50,6 +51,22 @@ class WithoutReads(PoliteTransfer, SingleServerChange, Snapshots):
         """4.2.2, 3.10. Who steps down has nothing to hand over."""
         super().retire(s)
         self.transferee[s] = None
+
+    def may_step_down(self, s: Server) -> bool:
+        """No quorum answers leader s, or its own removal is committed."""
+        is_removed = s not in self.voters(self.log[s]) and self.none_pending(s)
+        return is_removed or not self.quorum_among(s, self.active[s] | {s})
+
+    @step_invariant
+    def leaders_go_for_a_reason(self, after: CheckQuorum) -> bool:
+        """A leader that stays in its term goes only if no quorum answers, if it is removed, or by a
+        restart, which forgets its votes."""
+        return all(
+            self.may_step_down(s)
+            for s in Server
+            if self.role[s] == Role.LEADER and after.role[s] != Role.LEADER
+            if after.term[s] == self.term[s] and after.votes[s] == self.votes[s]
+        )
 
 
 class Production(WithoutReads, Reads):

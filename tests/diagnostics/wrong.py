@@ -21,6 +21,7 @@ from ballotproof.model_check.frontend.discover import find_models, find_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.ranking import with_rankings
+from ballotproof.model_check.induction.refinement import with_refinements
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 
@@ -48,7 +49,10 @@ def mistakes_in(case: Path) -> Iterator[SpecError]:
         return
     if code_of(case).startswith("BP8"):
         yield raised_by(
-            lambda: [with_rankings(conditions_of(f.proof)) for f in find_proofs(str(case))]
+            lambda: [
+                with_rankings(with_refinements(conditions_of(f.proof)))
+                for f in find_proofs(str(case))
+            ]
         )
         return
     try:

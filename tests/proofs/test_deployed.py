@@ -1,7 +1,7 @@
 """The Raft that ``serve`` runs is proved, and its checks can fail.
 
-Each safety rule of :mod:`.broken_deployed` is taken out alone. A proof obligation that is proved
-with the rule must stay open without it, and a model must give a counterexample.
+Each bug of ``spec/broken/deployed`` must have a counterexample that refutes a proof obligation.
+``make zoo-deployed`` shows that for all of them.
 """
 
 from __future__ import annotations
@@ -10,20 +10,26 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
+from ballotproof.model_check.frontend.discover import find_models, find_protocol, shipped_modules
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
+from ballotproof.model_check.induction.refinement import with_refinements
 from ballotproof.model_check.induction.scope import scope_of
 from ballotproof.model_check.prove import prove
-from ballotproof.proofs.raft import deployed, membership_single, replication
-from ballotproof.spec.lang import Model, Proof
+from ballotproof.proofs.raft import abstract, deployed, membership_single, replication
+from ballotproof.spec.broken import deployed as broken
+from ballotproof.spec.broken.deployed.staged import Staged, staged
+from ballotproof.spec.lang import Proof, Violated
 from ballotproof.spec.lang.errors import SpecError
-from ballotproof.spec.raft.deployed import Deployed, DeployedWithHistory
-
-from . import broken_deployed as broken
+from ballotproof.spec.raft.abstract import MODELS as ABSTRACT_MODELS
+from ballotproof.spec.raft.abstract import AbstractRaft
+from ballotproof.spec.raft.check_quorum import CheckQuorum
+from ballotproof.spec.raft.deployed import Deployed
+from ballotproof.spec.raft.election import Server, Term
+from ballotproof.spec.raft.replication import Log, Value
+from benchmarks import zoo_deployed
 
 FIGURE_3 = {
     "election_safety",
@@ -33,24 +39,15 @@ FIGURE_3 = {
     "state_machine_safety",
 }
 
-RULES = [
-    (broken.LengthOnly, "request_vote/up_to_date_has"),
-    (broken.TermOnly, "request_vote/up_to_date_has"),
-    (broken.WithoutCommit, "client_request/changes_in_logs"),
-    (broken.PipelinedChanges, "client_request/changes_in_logs"),
-    (broken.TwoAtOnce, "client_request/changes_adjacent"),
-    (broken.Unconfirmed, "grant/grants_fresh"),
-]
-"""A variant, and the proof obligation that needs the rule that it takes out."""
-
-
-def is_proved(variant: type[broken.Staged], name: str) -> bool:
-    protocol = combine_proof_with_variant(deployed.DeployedProof, DeployedWithHistory, variant)
-    proof = replace(deployed.PROOFS[0], protocol=protocol, of=variant, instances=())
-    conditions = conditions_of(proof)
-    (obligation,) = conditions.select_obligations([name])
-    prover = Prover(conditions, ProverSettings(thorough=False))
-    return prover.prove_obligation(obligation).status.holds
+RULES = {
+    "raft_up_to_date_length_only": "request_vote/up_to_date_has",
+    "raft_up_to_date_term_only": "request_vote/up_to_date_has",
+    "raft_single_change_without_commit": "client_request/changes_in_logs",
+    "raft_pipelined_changes": "client_request/changes_in_logs",
+    "raft_two_servers_at_once": "client_request/covering_prefixes_adjacent",
+    "raft_read_unconfirmed": "grant/grants_fresh",
+}
+"""Six safety rules, by the bug that removes one, and the first obligation that is then false."""
 
 
 def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -> None:
@@ -64,8 +61,12 @@ def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("proof", "assumed"),
-    [(membership_single.PROOFS[0], ""), (deployed.PROOFS[0], " and clocks_suffice")],
-    ids=["membership", "deployed"],
+    [
+        (abstract.PROOFS[0], ""),
+        (membership_single.PROOFS[0], "; refines AbstractRaft"),
+        (deployed.PROOFS[0], " and clocks_suffice; refines AbstractRaft"),
+    ],
+    ids=["abstract", "membership", "deployed"],
 )
 def test_proved_for_every_size(proof: Proof, assumed: str) -> None:
     result = prove(proof, ProverSettings(), cache=False)
@@ -74,16 +75,101 @@ def test_proved_for_every_size(proof: Proof, assumed: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("variant", "name"), RULES, ids=[x.__name__ for x, _ in RULES])
-def test_a_removed_rule_breaks_the_proof(variant: type[broken.Staged], name: str) -> None:
-    assert is_proved(broken.Staged, name)
-    assert not is_proved(variant, name)
+@pytest.mark.parametrize("bug", RULES)
+def test_a_removed_rule_has_a_counterexample_and_breaks_the_proof(
+    bug: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert zoo_deployed.main([bug]) == 0
+    assert f" {RULES[bug]} " in capsys.readouterr().out
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("model", broken.MODELS, ids=lambda model: model.name)
-def test_a_removed_rule_has_a_counterexample(model: Model) -> None:
-    assert outcome_of(check(model), model.expect).differences == ()
+@pytest.mark.nightly
+def test_every_bug_has_a_counterexample_and_breaks_the_proof() -> None:
+    assert zoo_deployed.main([]) == 0
+
+
+def test_every_bug_of_raft_has_a_variant_or_a_reason() -> None:
+    files = [m.removeprefix("broken.") for m in shipped_modules() if m.startswith("broken.")]
+    of_raft = [name for name in files if name.startswith(("raft_", "kraft_", "churn_"))]
+    applied = {model.name.partition(",")[0] for model in broken.MODELS}
+    excused = [name for names in broken.NOT_APPLICABLE.values() for name in names]
+    assert sorted([*applied, *excused]) == of_raft
+
+
+def test_the_variants_are_loaded_only_on_request() -> None:
+    assert not any("deployed" in name for name in shipped_modules() if name.startswith("broken."))
+    assert [f.model for f in find_models("broken.deployed")] == broken.MODELS
+    (found,) = find_models("broken.deployed/raft-figure-8")
+    assert find_protocol(found.source) is found.model.protocol
+
+
+@pytest.mark.slow
+def test_the_guide_alone_breaks_nothing() -> None:
+    """The counterexample is due to the bug: without it, the same instance holds."""
+    (found,) = find_models("broken.deployed/raft-double-vote")
+    assert check(replace(found.model, protocol=Staged, expect=None))
+
+
+@pytest.mark.slow
+def test_a_removed_rule_breaks_the_refinement() -> None:
+    name = "client_request/abstract_raft_step"
+    for variant, holds in ((Staged, True), (broken.membership.TwoAtOnce, False)):
+        conditions = with_refinements(zoo_deployed.conditions_with_bug(variant))
+        assert zoo_deployed.prove_obligation(conditions, name).holds is holds
+
+
+class NobodyVouches(AbstractRaft):
+    def vouches(self, r: Server, log: Log, u: Term) -> bool:
+        return True
+
+
+class AnyChange(AbstractRaft):
+    def may_change(self, t: Term, v: Value) -> bool:
+        return True
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("variant", [NobodyVouches, AnyChange])
+def test_the_abstract_protocol_needs_its_guards(variant: type[AbstractRaft]) -> None:
+    model = replace(
+        ABSTRACT_MODELS[0],
+        protocol=variant,
+        sizes={Server: 3, Term: 2, Value: 1},
+        constants={
+            "max_log": 1,
+            "founders": {1, 2, 3},
+            "members": {(1, 1)} if variant is AnyChange else set(),
+        },
+        properties=["leader_completeness"],
+        expect=None,
+    )
+    assert check(model).property == "leader_completeness"
+    assert check(replace(model, protocol=AbstractRaft))
+
+
+class OnlyWithoutQuorum(Staged):
+    leaders_go_for_a_reason = CheckQuorum.leaders_go_for_a_reason
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("last", "steps"), [("retire", 25), ("lose_tail", 13)])
+def test_a_leader_also_goes_when_it_is_removed_or_crashes(last: str, steps: int) -> None:
+    model = staged(
+        last,
+        OnlyWithoutQuorum,
+        (2, 1, 2),
+        Violated("leaders_go_for_a_reason", steps=steps),
+        max_log=2,
+        members={(2, 2)},
+        loses_tail=last == "lose_tail",
+        stands={(1, 1)},
+        talks={(1, 2)},
+    )
+    verdict = check(model)
+    assert verdict.steps == steps
+    assert verdict.violations[0].counterexample.behaviour.steps[-1].action == last
+    assert check(replace(model, protocol=Staged, expect=None))
 
 
 def test_quorum_intersection_is_not_assumed() -> None:

@@ -13,6 +13,7 @@ from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.lemma_graph import LemmaGraph, decode_graphs
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.induction.ranking import with_rankings
+from ballotproof.model_check.induction.refinement import with_refinements
 from ballotproof.model_check.prove import prove
 
 from ..docs.pages import DOCS
@@ -28,7 +29,7 @@ def test_every_proof_is_there() -> None:
 
 @pytest.mark.parametrize("found", PROOFS)
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
-    conditions = with_rankings(conditions_of(found.proof))
+    conditions = with_rankings(with_refinements(conditions_of(found.proof)))
     recorded = RECORDED[found.identity]
     assert recorded.goals == conditions.goals
     claims = [*conditions.invariants_by_name, *(p.name for p in conditions.steps)]

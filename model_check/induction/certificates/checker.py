@@ -32,6 +32,7 @@ precondition). ``defined`` says that evaluating an action or invariant raises no
 that. ``proof``, ``goals`` and ``scope`` say what is claimed of the specification.
 ``liveness`` lists the premises of the ranking rule for each liveness property. They are step
 invariants, or are under ``ranking``: in an action if about its steps, else about the state.
+``refinement`` lists in the same way the premises of each refinement mapping.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
@@ -398,7 +399,9 @@ class System:
         for part in (data, *data.get("actions", {}).values()):
             properties += part.get("ranking", ())
         self.liveness: dict[str, list[str]] = data.get("liveness", {})
-        goals = {*data["goals"], *(x for premises in self.liveness.values() for x in premises)}
+        self.refinement: dict[str, list[str]] = data.get("refinement", {})
+        rules = [*self.liveness.values(), *self.refinement.values()]
+        goals = {*data["goals"], *(x for premises in rules for x in premises)}
         require(goals and goals <= set(properties), "a goal is not stated")
 
     def formula(self, number: int) -> int:
@@ -494,6 +497,7 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
     return [
         f"hold in every reachable state or step: {', '.join(system.data['goals']) or 'lemmas'}",
         *(f"premises of the ranking rule for {x}: {len(p)}" for x, p in system.liveness.items()),
+        *(f"premises of the refinement {x}: {len(p)}" for x, p in system.refinement.items()),
         f"for {system.data['scope']}",
         f"{sum(verified.values())} proof obligations: {kinds}",
         *(f"trusted axiom: {name}" for name in sorted(axioms)),

@@ -15,7 +15,13 @@ from ...backends.fol import terms as t
 from ...backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ...backends.fol.signature import EncodingOptions, display_name
 from ...backends.fol.terms import Function
-from ..conditions import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
+from ..conditions import (
+    ANY_STATE,
+    ObligationKind,
+    ProofObligation,
+    VerificationConditions,
+    refinement_premise_names,
+)
 from ..queries import QueryEncoder
 from .checker import TRUE, Obligation
 from .formulas import FormulaTranslator, Vocabulary
@@ -81,8 +87,8 @@ class CertifiedSystem:
                 for case in lowering.action_cases(still)
             },
         }
-        if conditions.rankings:
-            stated |= self._encode_liveness()
+        if conditions.premises:
+            stated |= self._encode_premises()
         axioms = self._encode_axioms()
         self.data = {
             "proof": name,
@@ -109,15 +115,14 @@ class CertifiedSystem:
             )
         )
 
-    def _encode_liveness(self) -> dict[str, Any]:
-        """List the premises of each ranking, and encode those that are about a state."""
+    def _encode_premises(self) -> dict[str, Any]:
+        """List the premises of each ranking and refinement, and encode those about a state."""
         conditions, lowering = self.conditions, self.lowering
         (case,) = lowering.action_cases(ANY_STATE)
+        refined = {r.name: list(refinement_premise_names(r.name)) for r in conditions.refinements}
         return {
-            "liveness": {
-                r.goal.name: [name for name, x in conditions.premises.items() if x.argument is r]
-                for r in conditions.rankings
-            },
+            "liveness": {r.goal.name: list(conditions.premises_of(r)) for r in conditions.rankings},
+            **({"refinement": refined} if refined else {}),
             "ranking": {
                 cell.property_name: self._term_number(lowering.goal_formula(cell, case))
                 for cell in conditions.obligations
@@ -167,7 +172,7 @@ INITIAL = ("definedness of initial states", "", "")
 
 
 def _is_restricted(conditions: VerificationConditions, name: str) -> bool:
-    """Return whether this is a premise of a ranking that is about states, or about one action."""
+    """Return whether this is a premise that is about states, or about one action."""
     return name in conditions.premises and conditions.premises[name].action is not None
 
 

@@ -18,7 +18,12 @@ from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import ActionCase
 from ...backends.fol.terms import Term
-from ...induction.conditions import ObligationKind, ProofObligation
+from ...induction.conditions import (
+    ANY_STATE,
+    ObligationKind,
+    ProofObligation,
+    refinement_premise_names,
+)
 from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
@@ -173,6 +178,13 @@ class FormulaValidator:
                 self._compare_goals(
                     init, ObligationKind.INITIATION, self._random.choice([*steps.values()])
                 )
+            if steps and self.conditions.refinements:
+                loaded, (case,) = self._state, self.lowering.action_cases(ANY_STATE)
+                self.load_state(self._random.choice([*steps]))
+                try:
+                    self._compare_refinements(ANY_STATE, case, {}, None)
+                finally:
+                    self.load_state(loaded)
 
     def compare_action(self, action: n.Action) -> Mapping[Arguments, State] | None:
         """Compare the steps of an action, and some goals after one of them. Returns the steps, or
@@ -194,6 +206,8 @@ class FormulaValidator:
             if steps:
                 step = self._random.choice(moving or [*steps.values()])
                 self._compare_goals(action, ObligationKind.CONSECUTION, step)
+                if self.conditions.refinements:
+                    self._compare_refinements(action, *step)
                 if self._rankings is not None:
                     arguments = next(x for x in steps if steps[x] is step)
                     self._rankings.compare_step(action, *step[:2], self._state, arguments, step[2])
@@ -236,6 +250,24 @@ class FormulaValidator:
             if not self.structure.evaluate(self._negated_goal(cell, case), given):
                 if cell.part is not ObligationKind.CONSECUTION or self._is_defined(None, p):
                     self._require_agreement(p, expected, True, f" after {action.name}")
+
+    def _compare_refinements(
+        self, action: n.Action, case: ActionCase, given: Assignment, target: State | None
+    ) -> None:
+        """Check that a premise is false if plain Python finds that a step breaks its refinement,
+        or without ``target``, that an initial state does."""
+        try:
+            broken = self.reference.broken_refinements(self._state, target) or ()
+        except SpecError:  # the state is arbitrary, so an abstract action may be undefined in it
+            return
+        for r in self.conditions.refinements:
+            if r.name in broken:
+                name = refinement_premise_names(r.name)[target is not None]
+                cells = self.conditions.obligations
+                cell = next(c for c in cells if c.action is action and c.property_name == name)
+                if not self.structure.evaluate(self._negated_goal(cell, case), given):
+                    what = f"{cell.name} is False in plain Python, but not in {ENGINE}"
+                    raise self.reference.disagreement_error(what, r.span, self._state)
 
     def _negated_goal(self, cell: ProofObligation, case: ActionCase) -> Term:
         """Return the formula that the solver must refute for a case; false if it is not asked."""

@@ -208,9 +208,10 @@ class RankingValidator:
                     if self._is_true(defined, given) and self._is_true(formula, given) != expected:
                         said = f"in the ranking of {name}, {what} is {expected} in plain Python"
                         raise self._error(said, argument.rank.span, action, state)
+            premises = self.conditions.premises_of(argument)
             for cell in self.conditions.obligations:
-                premise = self.conditions.premises.get(cell.property_name)
-                if premise is None or premise.argument is not argument or cell.action is not action:
+                premise = premises.get(cell.property_name)
+                if premise is None or cell.action is not action:
                     continue
                 with suppress(SpecError):
                     if not python.holds(premise, before, decoded, after):

@@ -1,0 +1,216 @@
+"""Refinement for every size, by a forward simulation along a ``@refines`` mapping.
+
+**Source** M. Abadi and L. Lamport, "The Existence of Refinement Mappings" (TCS 82, 1991).
+
+**The rule** has two premises, in states that satisfy the invariants:
+
+=======  ==========================================================================================
+initial  the image of an initial state is an initial state of the abstract protocol
+step     the image of a step changes nothing, or is a step of some action of the abstract protocol
+=======  ==========================================================================================
+
+By induction, the image of every behaviour is then a behaviour of the abstract protocol, up to
+stuttering. The mapping may read ghost fields, because they block no step. Fairness is not covered.
+
+A step of an abstract action is an existential formula over its parameters, and a solver seldom
+guesses an integer. So a parameter takes its value from ``Proof.witnesses``, or else from the
+concrete action's parameter of the same name and type. Only the rest are quantified. A wrong value
+can make a premise false, but never true.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import SpecError, Unsupported
+from ...spec.lang.protocol import methods_of
+from ..ir import nodes as n
+from ..ir import walk
+from ..ir.sorts import BOOL, TupleSort
+from .conditions import (
+    ANY_STATE,
+    RefinementPremise,
+    VerificationConditions,
+    read_specification,
+    refinement_premise_names,
+)
+from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
+from .ranking_arguments import read_method
+from .ranking_ir import Method
+
+__all__ = ["with_refinements"]
+
+
+def with_refinements(conditions: VerificationConditions) -> VerificationConditions:
+    """Add the premises of the refinements that a proof names to its goals.
+
+    **Errors** SpecError for an error in ``refinements`` or its hints; Unsupported.
+    """
+    proof = conditions.proof
+    found = [_find_refinement(conditions, name) for name in dict.fromkeys(proof.refinements)]
+    abstract_actions = {a.name for r in found for a in r.abstract.actions}
+    actions = {a.name for a in conditions.spec.actions}
+    for action, steps in proof.abstract_steps.items():
+        unknown = ({action.__name__} - actions) | ({x.__name__ for x in steps} - abstract_actions)
+        if unknown:
+            raise Diagnostic.PROOF_REFINEMENT.error(
+                proof.at("abstract_steps"),
+                problem=f"has no action {min(unknown)} on that side of its refinements",
+                fix="write `abstract_steps={Concrete.action: [Abstract.action]}`",
+            )
+    witnesses: dict[str, Method] = {}
+    for action, given in proof.witnesses.items():
+        method = read_method(proof, conditions.spec, given.__name__)
+        if action.__name__ not in abstract_actions:
+            problem = f"has a witness for {action.__name__}, which is not an abstract action"
+            raise _witness_error(conditions, problem, "name its mapping in `refinements`")
+        if method is None:
+            problem = f"has the witness {given.__name__}, which is not a method with a value"
+            raise _witness_error(conditions, problem, f"define it in {proof.protocol.__name__}")
+        witnesses[action.__name__] = method
+    return conditions.with_premises(
+        [x for r in found for x in _Simulation(conditions, r, witnesses).premises()]
+    )
+
+
+def _witness_error(conditions: VerificationConditions, problem: str, fix: str) -> SpecError:
+    return Diagnostic.PROOF_REFINEMENT.error(
+        conditions.proof.at("witnesses"), problem=problem, fix=fix
+    )
+
+
+def _find_refinement(conditions: VerificationConditions, name: str) -> n.Refinement:
+    """Return a mapping of the proof's class. One of the protocol itself must be left as it is."""
+    proof, spec = conditions.proof, conditions.spec
+    known = {r.name: r for r in spec.refinements}
+    if name not in known:
+        raise Diagnostic.PROOF_REFINEMENT.error(
+            proof.at("refinements"),
+            problem=f"names {name}, which is not a @refines method of {proof.protocol.__name__}",
+            fix=f"its mappings are: {', '.join(known) or 'none'}",
+        )
+    found = known[name]
+    if name in methods_of(proof.of, "refines"):
+        if found not in read_specification(proof, proof.of).refinements:
+            raise Diagnostic.PROOF_CLAIM.error(found.span, name=name, protocol=proof.of.__name__)
+    foreign = [x for x, sort in found.abstract.constants if (x, sort) not in spec.constants]
+    foreign += [sort.name for sort in found.abstract.sorts if sort not in spec.sorts]
+    if foreign:
+        raise Unsupported(
+            f"{found.span}: {found.abstract.name} has the constant or sort {foreign[0]}, and "
+            f"{proof.protocol.__name__} does not; declare it there in the same way"
+        )
+    return found
+
+
+class _Simulation:
+    """The formulas of one refinement mapping."""
+
+    def __init__(
+        self,
+        conditions: VerificationConditions,
+        refinement: n.Refinement,
+        witnesses: Mapping[str, Method],
+    ) -> None:
+        self.conditions, self.refinement, self.witnesses = conditions, refinement, witnesses
+        self.builder = FormulaBuilder()
+
+    def premises(self) -> Iterator[RefinementPremise]:
+        r, spec = self.refinement, self.conditions.spec
+        initial_name, step_name = refinement_premise_names(r.name)
+
+        def as_property(name: str, e: n.Expr, given: tuple[n.Parameter, ...] = ()) -> n.Property:
+            kind = n.PropertyKind.STEP_INVARIANT
+            return n.Property(name, kind, (n.Return(e),), r.doc, given, span=r.span)
+
+        starts = self.with_image(lambda image: self.is_step(r.abstract.init, {}, image, ()))
+        initial = as_property(initial_name, n.Implies(self.builder.is_initial(spec), starts))
+        yield RefinementPremise(r, initial, ANY_STATE)
+        read = walk.fields_read((*r.bindings, *(n.Let(*pair) for pair in r.mapping)))
+        hints = self.conditions.proof.abstract_steps
+        likely = {a.__name__: {x.__name__ for x in steps} for a, steps in hints.items()}
+        by_action = {
+            a.name: as_property(step_name, TRUE)
+            if read.isdisjoint(walk.fields_written(a.body))
+            else as_property(
+                step_name, self.simulates(a.parameters, likely.get(a.name, ())), a.parameters
+            )
+            for a in spec.actions
+        }
+        yield RefinementPremise(r, as_property(step_name, self.simulates((), ())), None, by_action)
+
+    def with_image(self, body: Callable[[Variables], n.Expr], *, after: bool = False) -> n.Expr:
+        """Build a formula about the abstract fields, before the step or ``after`` it."""
+        builder = self.builder
+        names: dict[str, n.Var] = {}
+        bound: list[tuple[n.Var, n.Expr]] = []
+        for let in self.refinement.bindings:
+            value = builder.instantiate(let.value, names)
+            names[let.name] = builder.variable(let.name, value.sort)
+            bound.append((names[let.name], value))
+        image = {x: builder.variable(x, e.sort) for x, e in self.refinement.mapping}
+        bound += [(image[x], builder.instantiate(e, names)) for x, e in self.refinement.mapping]
+        return _bind([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
+
+    def simulates(self, concrete: Sequence[n.Parameter], likely: Collection[str]) -> n.Expr:
+        """The image of a step with these parameters stutters, or is a step of an abstract action:
+        of a ``likely`` one, if there are any."""
+        every = self.refinement.abstract.actions
+        actions = [a for a in every if a.name in likely] or every
+
+        def relate(old: Variables, new: Variables) -> n.Expr:
+            steps = (self.is_step(a, old, new, concrete) for a in actions)
+            return n.Or((n.And(tuple(n.Eq(new[x], old[x]) for x in new)), *steps))
+
+        return self.with_image(
+            lambda old: self.with_image(lambda new: relate(old, new), after=True)
+        )
+
+    def is_step(
+        self, action: n.Action, old: Variables, new: Variables, concrete: Sequence[n.Parameter]
+    ) -> n.Expr:
+        """Some step of an abstract action leads from ``old`` to ``new``."""
+        sorts = {p.name: p.sort for p in concrete}
+        given = {
+            p.name: n.Var(p.name, p.sort) for p in action.parameters if sorts.get(p.name) == p.sort
+        }
+        witness = self.witnesses.get(action.name)
+        if witness is None or action is self.refinement.abstract.init:
+            return self.builder.leads_to(action, given, old, new)
+        supplied = self.supplied_parameters(action, witness)
+        free = {
+            p.name: self.builder.variable(p.name, p.sort)
+            for p in witness.parameters
+            if p.name not in given
+        }
+        given |= free
+        whole = self.builder.variable(witness.name, witness.result)
+        bound = [(whole, in_next_state(self.builder.instantiate(witness.value, given)))]
+        for i, p in enumerate(supplied):
+            given[p.name] = self.builder.variable(p.name, p.sort)
+            bound.append((given[p.name], n.Item(whole, i, p.sort) if len(supplied) > 1 else whole))
+        step = self.builder.leads_to(action, given, old, new)
+        return quantify(n.Op.ANY, free.values(), _bind(bound, step))
+
+    def supplied_parameters(self, action: n.Action, witness: Method) -> Sequence[n.Parameter]:
+        """Return the last parameters of an abstract action, whose values a witness returns."""
+        for i in range(len(action.parameters)):
+            first, last = action.parameters[:i], action.parameters[i:]
+            sorts = tuple(p.sort for p in last)
+            result = sorts[0] if len(sorts) == 1 else TupleSort(sorts)
+            if witness.result == result and set(witness.parameters) <= set(first):
+                return last
+        signature = ", ".join(f"{p.name}: {p.sort}" for p in action.parameters)
+        raise _witness_error(
+            self.conditions,
+            f"has the witness {witness.name}, which does not fit {action.name}({signature})",
+            "return the values of the last parameters; take earlier ones, if they range over a "
+            "whole sort, by the same names",
+        )
+
+
+def _bind(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
+    for x, value in reversed(bound):
+        body = n.Bind(x.name, value, body, BOOL)
+    return body
