@@ -200,6 +200,7 @@ class _Converter:
         self.values: dict[tuple[str, str], str] = {}
         self.previous = {number: startup[-1].event for number, startup in startups.items()}
         self.received: dict[str, Event] = {}
+        self.leader_log: dict[str, int] = {}  # the length that a leader's steps account for
         self.commit_when_sent: dict[tuple[Any, ...], int] = {}
         self.sent_parts: set[tuple[Any, ...]] = set()
 
@@ -282,6 +283,12 @@ class _Converter:
         before, state = self.previous[e.nid], self.state_of(e)
         s = {"s": self.servers[e.nid]}
         in_term = {**s, "t": f"t{e.state.term}"}
+        # The library reports no event for ConfChangeUpdateNode, which changes no voter.
+        length = self.leader_log.pop(e.nid, e.log)
+        for _ in () if record.restarted else range(length, e.log):
+            yield "client_request", {**s, "v": COMMAND}, {}
+        if e.role == "StateLeader":
+            self.leader_log[e.nid] = max(length, e.log) + (e.name in ("Replicate", "ChangeConf"))
         if (before.role, e.role) == ("StateCandidate", "StatePreCandidate"):  # it has no event
             yield "step_down", in_term, {}
         if record.restarted:

@@ -63,6 +63,15 @@ def test_a_file_for_each_server_and_one_missing(tmp_path: Path) -> None:
     assert "s1, which logged nothing" in output
 
 
+def test_a_leader_may_append_an_entry_without_an_event(tmp_path: Path) -> None:
+    """The library does so for ConfChangeUpdateNode."""
+    trace = recorded("1")[:300]
+    silent = [x for x in trace if x["event"]["name"] != "Replicate"]
+    assert len(silent) < len(trace)
+    code, output = conform(tmp_path, silent)
+    assert code == 0, output
+
+
 def test_sending_before_storing_is_rejected(tmp_path: Path) -> None:
     trace = [x for x in recorded("1") if (x["event"]["name"], x["event"]["nid"]) != ("Ready", "1")]
     assert conform(tmp_path, trace)[0] == 12
