@@ -151,18 +151,17 @@ def read_method(proof: Proof, spec: n.Spec, name: str) -> Method | None:
     method = inspect.getattr_static(proof.protocol, name, None)
     if not inspect.isfunction(method):
         return None
-    function, *helpers = read_helper(proof.protocol, model_of(proof, proof.protocol), method)
-    if function.result is None:
-        return None
+    functions = tuple(read_helper(proof.protocol, model_of(proof, proof.protocol), method))
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort):
-            declared = replace(sort, intersecting=True)
-            function, *helpers = substitute_sort((function, *helpers), declared, sort)
-    assert function.result is not None
+            functions = substitute_sort(functions, replace(sort, intersecting=True), sort)
+    function: n.Function = functions[0]
+    if function.result is None:
+        return None
     parameters = tuple(n.Parameter(*pair) for pair in function.parameters)
     call = n.Call(function.name, tuple(n.Var(*x) for x in function.parameters), function.result)
     caller = n.Property(name, n.PropertyKind.EVENTUALLY, (n.Return(call),), "", parameters)
-    alone = replace(spec, functions=(function, *helpers), properties=(caller,))
+    alone = replace(spec, functions=functions, properties=(caller,))
     value = inline(replace(alone, actions=(), refinements=())).properties[0].value
     return Method(name, parameters, value, function.result, function.doc, function.span)
 

@@ -153,7 +153,7 @@ class OnlyWithoutQuorum(Staged):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("last", "steps"), [("retire", 25), ("lose_tail", 13)])
+@pytest.mark.parametrize(("last", "steps"), [("retire", 20), ("lose_tail", 14)])
 def test_a_leader_also_goes_when_it_is_removed_or_crashes(last: str, steps: int) -> None:
     model = staged(
         last,
