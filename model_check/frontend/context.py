@@ -37,6 +37,7 @@ from ..ir.sorts import NEVER, is_subsort
 from .advice import advise_on_diagnostic, sends_parameter, suggest_all_values
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
+from .lasting_aliases import SharingFacts
 from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_parts
 from .scope import Scope
 
@@ -127,6 +128,7 @@ class ProtocolContext:
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
     truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
+    sharing: SharingFacts = field(default_factory=SharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     errors: ErrorCollector = field(default_factory=ErrorCollector)
     unknown_names: set[str] = field(default_factory=set)  # members whose declaration has an error
@@ -255,6 +257,8 @@ class MethodContext:
     def missing_domain_error(self, name: str, sort: ir.Sort, at: Span) -> SpecError:
         """Build error BP109, for a parameter without a domain."""
         domain = "range(...)" if sort == ir.INT else self._suggest_domain(sort)
+        if isinstance(sort, ir.SetSort) and isinstance(sort.of, ir.ElementSort | ir.EnumSort):
+            domain = f"subsets({sort.of})"
         error = partial(Diagnostic.PARAMETER_WITHOUT_DOMAIN.error, at, name=name, type=sort)
         if not ir.records_of(sort):
             return error(domain=domain)

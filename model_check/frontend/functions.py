@@ -93,6 +93,7 @@ def translate_effect_call(
     function = _get_or_translate_function(m.declared, Callee(target), False, m.span(node))
     if function.result is not None:
         raise m.make_error(Diagnostic.EXPRESSION_STATEMENT, node)
+    m.check_may_write(node)  # if the helper has no annotation
     m.reads.update(dict.fromkeys(function.reads))
     m.writes.update(dict.fromkeys(function.writes))
     drawn = m.declared.drawn.get(function.name, set())
@@ -300,10 +301,16 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
     """Return the result sort of a helper, or None if it returns nothing. **Errors** BP117."""
     returns = m.type_hints().get("return")
     if m.node.returns is None:
+        if not _returns_value(m.node):
+            return None
         raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
     if returns is None or returns is type(None):
         return None
     return m.declared.annotations.value_sort(returns, m.error_factory(m.node.returns))
+
+
+def _returns_value(function: ast.FunctionDef) -> bool:
+    return any(isinstance(x, ast.Return) and x.value is not None for x in statements_in(function))
 
 
 def _raise_signature_errors(m: MethodContext) -> None:

@@ -10,12 +10,14 @@ from __future__ import annotations
 import inspect
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from typing import Any, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model, is_class
+from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..ir import nodes as n
@@ -26,13 +28,14 @@ from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
 from .field_flow import check_field_reads, definitely_assigned_fields
 from .functions import translate_action, translate_helper
+from .lasting_aliases import LastingAlias
 from .properties import translate_property, translate_refinement
 from .python_sorts import erase_sorts
 from .sharing import check_sharing
 from .special_methods import check_protocol_class
 from .tie_restrictions import refuse_ties_that_decide_enabledness
 
-__all__ = ["read", "read_helper"]
+__all__ = ["find_lasting_aliases", "read", "read_helper"]
 
 T = TypeVar("T")
 
@@ -65,7 +68,7 @@ def read_helper(
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
     helpers that it calls. **Errors** SpecError."""
-    annotations = _translate_with_strings(protocol, model)[1]
+    annotations = _translate_with_strings(protocol, model)[1].annotations
     d = ProtocolContext(protocol, model, annotations)
     read_constants(d)
     read_fields(d)
@@ -77,6 +80,16 @@ def read_helper(
         check_sharing(d, [function.body])
     d.errors.raise_if_any()
     return erase_sorts((function, *(f for f in d.functions.values() if f is not function)))
+
+
+def find_lasting_aliases(model: Model) -> list[LastingAlias]:
+    """Return the statements that store one object in two places, if a later step may change it. A
+    model that cannot be translated has none."""
+    with suppress(SpecError):
+        if has_mutable_fields(model.protocol):
+            d = _translate_with_strings(model.protocol, model)[1]
+            return list(d.sharing.lasting_aliases())
+    return []
 
 
 _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")
@@ -96,20 +109,20 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
 
 
 def _translate_and_erase(protocol: type[Protocol], model: Model) -> n.Spec:
-    spec, annotations = _translate_with_strings(protocol, model)
-    return erase_sorts(spec) if annotations.has_python_sorts else spec
+    spec, d = _translate_with_strings(protocol, model)
+    return erase_sorts(spec) if d.annotations.has_python_sorts else spec
 
 
 def _translate_with_strings(
     protocol: type[Protocol], model: Model, strings: tuple[str, ...] = ()
-) -> tuple[n.Spec, AnnotationTranslator]:
+) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; twice, if the first time finds strings, which then form one sort."""
     annotations = AnnotationTranslator(strings=strings)
-    spec = _translate_protocol(ProtocolContext(protocol, model, annotations))
+    spec = _translate_protocol(d := ProtocolContext(protocol, model, annotations))
     if annotations.new_strings:
         known = tuple(sorted({*strings, *annotations.new_strings}))
         return _translate_with_strings(protocol, model, known)
-    return spec, annotations
+    return spec, d
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:

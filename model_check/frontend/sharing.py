@@ -26,7 +26,7 @@ from .context import InPlaceChange, ProtocolContext
 from .dict_encoding import looked_up, viewed_map
 from .python_sorts import DictSort, mutable_parts
 
-__all__ = ["check_sharing"]
+__all__ = ["check_sharing", "suggest_copy"]
 
 Frame = tuple[int, ...]
 """The calls that lead to a statement, by identity."""
@@ -35,7 +35,7 @@ Holder = tuple[Frame | None, str]
 Objects = frozenset[tuple[Hashable, ir.Sort]]
 """Abstract objects: where each comes from, and its sort."""
 
-TWICE = "twice"
+TWICE = "in two places"
 """The origin which says that one value may contain an object of that sort in two places."""
 ITERATED = "the loop"
 COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.Minus, n.With, n.Without)
@@ -44,27 +44,50 @@ COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.Minus, n.With, n.Without
 @dataclass
 class _Heap:
     """What is known at one statement. ``stale`` has the error for each local that must not be read,
-    and ``moved`` the references that must not be."""
+    and ``moved`` the references that must not be. ``stores`` has the last statement that put an
+    existing object of each sort into each field."""
 
     held: dict[Holder, Objects]
     stale: dict[Holder, SpecError] = field(default_factory=dict)
     moved: frozenset[int] = frozenset()
+    stores: dict[tuple[str, ir.Sort], Span] = field(default_factory=dict)
 
     def copy(self) -> _Heap:
-        return _Heap(dict(self.held), dict(self.stale), self.moved)
+        return _Heap(dict(self.held), dict(self.stale), self.moved, dict(self.stores))
+
+    def record_store(self, holder: Holder, objects: Objects, at: Span) -> None:
+        for sort in sorted({sort for _, sort in objects}, key=str) if holder[0] is None else ():
+            self.stores.pop((holder[1], sort), None)
+            self.stores[holder[1], sort] = at
 
     def include(self, other: _Heap) -> None:
         for holder, objects in other.held.items():
             self.held[holder] = self.held.get(holder, objects) | objects
         self.stale = other.stale | self.stale
         self.moved |= other.moved
+        self.stores |= other.stores
 
 
 def check_sharing(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...]]) -> None:
-    """Record BP227 and BP228 for these actions and properties."""
+    """Record BP227 and BP228 for these actions and properties, and fill in ``d.sharing``."""
     for body in bodies:
         held: dict[Holder, Objects] = {(None, x): _new(x, sort) for x, sort in d.fields.items()}
-        _Analysis(d, (), None).run_block(body, _Heap(held))
+        analysis = _Analysis(d, (), None)
+        for heap in (analysis.run_block(body, _Heap(held)), *analysis.exits):
+            _record_final_heap(d, heap)
+
+
+def _record_final_heap(d: ProtocolContext, heap: _Heap) -> None:
+    """Record which objects a step leaves in another field, or in two places."""
+    held = {name: heap.held.get((None, name), frozenset()) for name in d.fields}
+    for name, objects in held.items():
+        moved = (x for x in objects if x[0] in d.fields)
+        d.sharing.moves += [(x, (name, x[1])) for x in sorted(moved, key=str)]
+    for (name, sort), at in reversed(heap.stores.items()):
+        own = {x for x in held[name] if x[1] == sort}
+        others = [x for x in held if x != name and (own & held[x]) - {(TWICE, sort)}]
+        if others or (TWICE, sort) in own:
+            d.sharing.add_sharing((name, *others), sort, at)
 
 
 def _new(origin: Hashable, sort: ir.Sort) -> Objects:
@@ -110,6 +133,7 @@ class _Analysis:
                     if (change := self.d.changes.get(id(s.span))) is not None:
                         self.change(holder, change, heap)
                     else:
+                        heap.record_store(holder, values[0] - heap.held.get(holder, set()), s.span)
                         self.assign(holder, values[0], s.value.sort, id(s), heap)
                         self.move_references(holder, (), heap)
                 case n.Choose():
@@ -177,6 +201,8 @@ class _Analysis:
     def change(self, holder: Holder, change: InPlaceChange, heap: _Heap) -> None:
         own = heap.held.get(holder, frozenset())
         changed = frozenset(x for x in own if x[1] == change.sort)
+        lasting = sorted((x for x in changed if x[0] in self.d.fields), key=str)
+        self.d.sharing.changes += [(x, change.span, change.shown) for x in lasting]
         if (TWICE, change.sort) in own:
             self.d.errors.add(_shared_error(change, f"another part of {_show(holder)}"))
         for other, objects in heap.held.items():
@@ -188,6 +214,7 @@ class _Analysis:
         added = (self.objects_in(e, heap, {}) for e in change.stored)
         parts = mutable_parts(change.sort) - {change.sort}
         inner = [frozenset(x for x in objects if x[1] in parts) for objects in added]
+        heap.record_store(holder, _combine(inner), change.span)
         heap.held[holder] = _combine([own, *inner]) | {(id(change), x) for x in parts}
         if change.replaces is not None:
             self.move_references(holder, (*change.path, change.replaces), heap)
@@ -259,16 +286,22 @@ class _Analysis:
         if e.default is not None:
             self.objects_in(e.default, heap, bound)
         found = self.objects_in(e.body, heap, bound)
-        return found | _twice(found)
+        is_filter = isinstance(e.body, n.Var) and [e.body.name] == [g.name for g in e.generators]
+        return found if is_filter else found | _twice(found)
 
 
 def _show(holder: Holder) -> str:
     return f"self.{holder[1]}" if holder[0] is None and holder[1].isidentifier() else holder[1]
 
 
-def _shared_error(change: InPlaceChange, other: str) -> SpecError:
-    kind = change.shown.partition("[")[0]
-    copy = f"{kind}(x)" if kind in ("list", "set", "dict", "Set") else "replace(x)"
+def suggest_copy(shown: str) -> str:
+    """Write an expression that copies an object ``x`` of this type."""
+    kind = shown.partition("[")[0]
     if kind == "Map":
-        copy = "Map({k: x[k] for k in ...})"
+        return "Map({k: x[k] for k in ...})"
+    return f"{kind}(x)" if kind in ("list", "set", "dict", "Set") else "replace(x)"
+
+
+def _shared_error(change: InPlaceChange, other: str) -> SpecError:
+    copy = suggest_copy(change.shown)
     return Diagnostic.SHARED_OBJECT.error(change.span, type=change.shown, other=other, copy=copy)

@@ -26,6 +26,8 @@ from ...spec.lang.source import (
     tree_of,
 )
 from ..explore.system import UnusedCodeWarning
+from .read import find_lasting_aliases
+from .sharing import suggest_copy
 from .unchecked import (
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
@@ -43,6 +45,7 @@ def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _protocol_warnings(model.protocol)
     yield from warn_of_unused_network(model)
+    yield from _warn_of_lasting_aliases(model)
     if model.span is not None:
         yield from warn_of_unlisted_models(model.span.file)
     sorts = sorts_of(model.protocol)
@@ -54,6 +57,19 @@ def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
                 yield UnusedCodeWarning(
                     message, model.at(argument, name), f"remove {name} from `{argument}`"
                 )
+
+
+def _warn_of_lasting_aliases(model: Model) -> Iterator[UnusedCodeWarning]:
+    """Warn of sharing that has no effect here, although it has one in a running program."""
+    for x in find_lasting_aliases(model):
+        places = " and ".join(f"self.{name}" for name in x.fields)
+        places = places if x.fields[1:] else f"two parts of {places}"
+        yield UnusedCodeWarning(
+            f"{places} may now share a {x.shown}, which line {x.changed.line} changes in place: "
+            "each was checked with its own copy, but a running program would share it",
+            x.stored,
+            f"copy it here, as in `{suggest_copy(x.shown)}`",
+        )
 
 
 _found: dict[type[Protocol], tuple[UnusedCodeWarning, ...]] = {}

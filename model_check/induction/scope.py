@@ -18,10 +18,11 @@ from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ..backends.fol.signature import EncodingOptions
+from ..frontend.read import find_lasting_aliases
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .conditions import ObligationKind, ProofObligation, VerificationConditions, model_of
 from .message_absence import find_absence_dependencies
 from .queries import Query, QueryEncoder
 
@@ -114,6 +115,8 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
     fixed, restrictions = restrictions_of(proof.of, proof.protocol)
+    for x in find_lasting_aliases(model_of(proof, proof.of)):
+        restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
     return ProofScope(
         fixed=fixed,
         restrictions=restrictions,

@@ -108,6 +108,7 @@ WRITES = """
     self.cell.number += 1; self.cell.owner = <O>; self.cell.items = <X>; self.cell.items.append(<I>); self.cells[<N>].number = <I>
     self.cells[<N>].items.append(<I>); self.cells[<N>].bump(); self.count = self.cell.bump(); self.cell.adopt(<X>); self.notes.add(<J>)
     self.peers[<N>].add(<N>); self.peers[<N>].discard(<O>); self.grid[<N>][<N>] = <I>; self.grid[<N>] = self.load; self.xs, self.ys = self.ys, <X>
+    self.count = self.cell.number = <I>; self.leader = self.cell.owner = None; self.count, self.marks = <I>, {<I>}; self.xs, self.ys = <X>, []; self.cell.number, self.cell.owner = <I>, <O>; ?self.xs = self.ys = <X>
     push(self.xs, <I>); push(<X>, <I>); self.count, self.flag = <I>, <B>
     ?self.xs = <L>; ?self.log = <X>; ?self.marks = <Z>; ?self.group.add(<N>); ?self.marks.pop(); ?self.pair.low = 1; ?del self.terms[<N>]
     ?self.xs *= 2; ?self.cell.other = 1; ?self.peers[<N>] |= <S>; ?self.xs.extend(<x> for <x> in self.xs if <x> > 5); ?self.ys.sort(key=abs)
@@ -118,6 +119,7 @@ STATEMENTS = """
     <let x=X> = <X>$<x>.append(<I>); <let x=W> = <W>$<x>.number += 1; <let x=G> = <G>$<x>[<I>] = <I>; <let x=Y> = {<I>}$<x>.add(<I>)
     <v X>.append(<I>); <v X> += [<I>]; <v X> = <X>; <v Y> |= {<I>}; <v Y>.discard(<I>); <v G>[<I>] = <I>; <v W>.bump(); <v W>.items.append(<I>)
     !<v F>[0].append(<I>); <v F>.append(<X>); !<let x=I> = <v X>.pop(); push(<v X>, <I>); <let x=I>, <let y=I> = <K>; !assert <C>
+    <let x=W>, <let y=W> = <W>, <W>$<y>.number += <x>.number + 1; <let x=I> = <let y=I> = <I>; <let x=X>, <let y=I> = <X>, <I>
     if (<let x=I> := <I>) > 0:$<block x=I>; if self.leader:$<block>$else:$<block>; if self.spare:$<block>
     for <x> in <R>:$    if <C x=I>:$        break$<block x=I>; for <x> in <R>:$    if <C x=I>:$        continue$<block x=I>
     for <x> in <R>:$<block x=I>$    if <C x=I>:$<return2 x=I>; for <x> in <D>:$    if <C x=N !>:$<return2 !>
@@ -162,7 +164,7 @@ DECLARATIONS = {
     "PRIMES": "PRIMES = (2, 3); ?PRIMES = [2, 3]",
     "clamp": "def clamp(x: int, high: int = 1) -> int:$    return min(x, high)",
     "is_small": "def is_small(x: int) -> bool:$    for limit in (0, 1):$        if x == limit:$            return True$    return False",
-    "push": "def push(items: list[int], x: int) -> None:$    if x > 1:$        return$    items.append(x)",
+    "push": "def push(items: list[int], x: int) -> None:$    if x > 1:$        return$    items.append(x); def push(items: list[int], x: int):$    items.append(x)",
 }  # fmt: skip
 
 CLASS_EXTRAS = {

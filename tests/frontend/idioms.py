@@ -85,6 +85,10 @@ class Idiom(NamedTuple):
 
 
 IDIOMS = {
+    'two_node_objects': Idiom(top=NODE_OBJECT, fields='nodes: dict[Node, S]', init='self.nodes = {a: S() for a in Node}', methods='@action\ndef pair(self, a: Node, b: Node) -> None:\n    x, y = self.nodes[a], self.nodes[b]\n    x.term += 1\n    require(y.term == int(a == b))\n    x.term, y.log = 0, []', claim='all(s.term == 0 for s in self.nodes.values())'),
+    'chained_assignment': Idiom(fields='a: int\nb: int', init='self.a = self.b = 0', step='self.a = self.b = self.a + 1', claim='self.a == self.b == self.n'),
+    'set_in_tuple_assignment': Idiom(fields='s: set[int]\nk: int', init='self.k, self.s = 0, {0}', step='k = self.n\nself.k, self.s = k, {k}', claim='self.k in self.s'),
+    'helper_without_annotation': Idiom(methods='def grow(self, x: int):\n    self.log += (x,)', step='self.grow(1)', claim='len(self.log) == 3 + self.n'),
     'dict_field': Idiom(fields='d: dict[Node, int]', init='self.d = {a: 0 for a in Node}', claim='all(self.d[a] == 0 for a in Node)'),
     'growing_dict': Idiom(fields='d: dict[int, int]', init='self.d = {}', step='self.d[self.n] = 7', claim='len(self.d) == self.n'),
     'map_values': Idiom(claim='max(self.acked.values()) == 1'),

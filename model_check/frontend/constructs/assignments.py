@@ -12,9 +12,9 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
 from ..aliasing import find_live_alias
-from ..builders import tuple_items
+from ..builders import fresh_variable, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
-from ..context import InPlaceChange, MethodContext, getattr_static
+from ..context import InPlaceChange, MethodContext, Missing, getattr_static
 from ..dispatch import (
     conditional_branches,
     is_mutable_set,
@@ -38,12 +38,19 @@ __all__ = ["assign_local", "declare_local"]
 
 @statement(ast.Assign)
 def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
-    if len(node.targets) > 1:
-        value = ast.unparse(node.value)
-        each = " and ".join(f"`{ast.unparse(target)} = {value}`" for target in node.targets)
-        error = m.make_error(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
-        raise error.advised(f"write {each}, on separate lines")
-    return _assign_to_target(m, node.targets[0], node.value, scope, node)
+    if len(node.targets) == 1:
+        return _assign_to_target(m, node.targets[0], node.value, scope, node)
+    value, result = node.value, list[n.Stmt]()
+    if not isinstance(value, ast.Constant):
+        e = translate_expression(m, value, scope)
+        is_object = mutable_parts(e.sort) or m.mutable_field_kind(e) or is_mutable_set(value, scope)
+        if is_object or has_unknown_element_sort(e.sort):
+            each = " and ".join(f"`{ast.unparse(x)} = {ast.unparse(value)}`" for x in node.targets)
+            error = m.make_error(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
+            raise error.advised(f"write {each}, on separate lines")
+        kept = fresh_variable(scope, "value", e.sort, m.span(value))
+        value, result = m.stand_in(kept, value), [n.Let(kept.name, e, span=kept.span)]
+    return result + [s for x in node.targets for s in _assign_to_target(m, x, value, scope, node)]
 
 
 @statement(ast.AnnAssign)
@@ -369,6 +376,9 @@ def _unpack_tuple(
     m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
 ) -> list[n.Stmt]:
     """Translate tuple unpacking, ``a, self.b = pair``."""
+    if isinstance(value, ast.Tuple) and _can_assign_in_turn(m, target.elts, value.elts, scope):
+        pairs = zip(target.elts, value.elts, strict=True)
+        return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
     e = translate_expression(m, value, scope)
     name = "_".join(getattr(x, "id", "item") for x in target.elts)
     whole = n.Var(scope.names.fresh(name), e.sort, span=m.span(value))
@@ -379,6 +389,38 @@ def _unpack_tuple(
     for x, item in zip(target.elts, items, strict=True):
         result += _assign_to_target(m, x, m.stand_in(item, x), scope, node)
     return result
+
+
+def _can_assign_in_turn(
+    m: MethodContext, targets: list[ast.expr], values: list[ast.expr], scope: Scope
+) -> bool:
+    """Return whether ``a, b = x, y`` means ``a = x; b = y``. Only mutable values need that form, in
+    which ``a`` can become a reference and ``x`` takes its type from ``a``."""
+
+    def ignores_objects(node: ast.expr) -> bool:
+        match node:
+            case ast.Name(name) if name in scope.locals:
+                return not mutable_parts(scope.locals[name].expr.sort)
+            case ast.List(items) | ast.Set(items) | ast.Tuple(items):
+                return all(map(ignores_objects, items))
+            case ast.Constant() | ast.Dict(keys=[]):
+                return True
+            case ast.Call(func, [], []):
+                return any(m.resolve_object(func, scope) is x for x in (set, list, dict))
+            case _:
+                return m.resolve_object(node, scope) is not Missing
+
+    def is_unaffected(value: ast.expr, target: ast.expr) -> bool:
+        if isinstance(target, ast.Name):
+            return not any(isinstance(x, ast.Name) and x.id == target.id for x in ast.walk(value))
+        return isinstance(target, ast.Attribute | ast.Subscript) and ignores_objects(value)
+
+    return (
+        m.declared.annotations.has_python_sorts
+        and len(targets) == len(values)
+        and not any(isinstance(x, ast.Starred) for x in (*targets, *values))
+        and all(is_unaffected(x, t) for i, x in enumerate(values) for t in targets[:i])
+    )
 
 
 def _example_annotation(sort: ir.Sort) -> str:
