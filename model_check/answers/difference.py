@@ -36,7 +36,7 @@ def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
                 yield from diff_values(f"{place}[{render_key(key)}]", entries.get(key), value)
         case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
             yield from _diff_collections(place, count_elements(old), count_elements(new))
-        case tuple(), tuple():
+        case tuple(), tuple() if not is_record(new):
             yield from _diff_sequences(place, old, new)
         case _ if is_record(new) and type(old) is type(new) and not _both_fit_on_a_line(old, new):
             for (name, was), (_, becomes) in zip(

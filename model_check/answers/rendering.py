@@ -120,7 +120,7 @@ def render(value: Any) -> str:
 
 def render_key(key: Any) -> str:
     """Format a key as it appears between the brackets of ``log[s1, 2]``."""
-    return ", ".join(map(render, key)) if isinstance(key, tuple) else render(key)
+    return ", ".join(map(render, key)) if type(key) is tuple else render(key)
 
 
 def render_call(name: str, arguments: Iterable[Any]) -> str:

@@ -16,7 +16,7 @@ from typing import assert_never, cast
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, EnumSort
 
-__all__ = ["format_property", "format_statements"]
+__all__ = ["format_member", "format_property", "format_statements"]
 
 # How tightly an operator holds its operands together, loosest first.
 SCOPE, IMPLIES, OR, AND, NOT, COMPARE, JOIN, SUM, PRODUCT, ATOM = range(10)
@@ -353,7 +353,7 @@ def _format_fold(e: n.Fold) -> tuple[str, int]:
 
 def _format_literal(e: n.Literal) -> str:
     if isinstance(e.sort, EnumSort) and type(e.value) is int:
-        return e.sort.members[e.value]
+        return format_member(e.sort, e.value)
     match e.value:
         case None:
             return "⊥"
@@ -361,3 +361,9 @@ def _format_literal(e: n.Literal) -> str:
             return str(e.value).lower()
         case _:
             return str(e.value)
+
+
+def format_member(sort: ir.EnumSort, index: int) -> str:
+    """Format a member of an enumeration by its name, and a string in quotation marks."""
+    text = ir.spell_member(sort, index)
+    return f'"{text}"' if sort.name == ir.STRINGS else text

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .formula import format_property, format_statements
+from .formula import format_member, format_property, format_statements
 
 __all__ = ["export_latex"]
 
@@ -41,7 +41,7 @@ WORDS = re.compile(
     r"(?<![\w.])(?:(?:when|if|then|else|for each|let|in|or|mod|min) (?=[\w(|¬∀∃∄{⟨\[⌊⊥∅∑-])"
     r"|otherwise(?=:)|^stop$)"
 )
-TOKENS = re.compile(rf"({WORDS.pattern})|([^\W\d][^\W₀-₉]*)([₀-₉]*)|(.)")
+TOKENS = re.compile(rf'"([^"]*)"|({WORDS.pattern})|([^\W\d][^\W₀-₉]*)([₀-₉]*)|(.)')
 DIGITS = str.maketrans("₀₁₂₃₄₅₆₇₈₉", "0123456789")
 
 
@@ -109,7 +109,8 @@ def _format_sort(sort: ir.Sort) -> str:
     """Format a sort as the set of its values."""
     match sort:
         case ir.EnumSort():
-            return f"{{{', '.join(sort.members)}}}"
+            members = (format_member(sort, i) for i in range(len(sort.members)))
+            return f"{{{', '.join(members)}}}"
         case ir.UnionSort():
             return " ∪ ".join(map(str, sort.records))
         case ir.OptionSort():
@@ -150,7 +151,9 @@ def _typeset_line(line: str, note: str = "") -> str:
 
 def _to_math_mode(line: str) -> str:
     def convert_token(found: re.Match[str]) -> str:
-        word, name, index, sign = found.groups()
+        string, word, name, index, sign = found.groups()
+        if string is not None:
+            return rf"\text{{``{_escape_first_paragraph(string)}''}}"
         if word:
             return r"\ " * bool(found.start()) + rf"\textbf{{{word.strip()}}}\ "
         if name:

@@ -70,6 +70,19 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
     return None
 
 
+# --------------------------------------------------------------------------------------- loops
+def advise_on_deleting_loop(loop: ast.For) -> str | None:
+    """Suggest a comprehension for an unordered loop that only deletes its keys from a dict."""
+    match loop:
+        case ast.For(ast.Name(x), keys, [ast.Delete([ast.Subscript(entries, ast.Name(y))])]) if (
+            x == y
+        ):
+            d, removed = ast.unparse(entries), ast.unparse(keys)
+            return f"write `{d} = {{k: v for k, v in {d}.items() if k not in {removed}}}`"
+        case _:
+            return None
+
+
 # ---------------------------------------------------------------------------------- parameters
 def sends_parameter(action: ast.AST, field: str, name: str) -> bool:
     """Return whether an action puts a parameter into a field, which is then not its source."""

@@ -8,6 +8,7 @@ import sys
 import zlib
 from collections.abc import Callable, Sequence
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from importlib.util import decode_source
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import ClassVar
@@ -103,7 +104,9 @@ class _UncachedLoader(SourceFileLoader):
     and so misses a quick edit of one character."""
 
     def get_code(self, fullname: str) -> CodeType:
-        code: CodeType = self.source_to_code(self.get_data(self.path), self.path)
+        data = self.get_data(self.path)
+        decode_source(data)  # Python overlooks a wrong byte in a comment, but then has no source
+        code: CodeType = self.source_to_code(data, self.path)
         return code
 
 

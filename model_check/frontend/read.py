@@ -171,7 +171,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         tuple(d.functions.values()),
         properties,
         refinements,
-        doc=inspect.getdoc(protocol) or "",
+        doc="" if (doc := inspect.getdoc(protocol)) == inspect.getdoc(Protocol) else doc or "",
         span=at,
     )
 

@@ -35,6 +35,7 @@ __all__ = [
     "is_subsort",
     "member_of_string",
     "records_of",
+    "spell_member",
     "string_of_member",
 ]
 
@@ -193,6 +194,18 @@ def member_of_string(text: str) -> str:
 def string_of_member(name: str) -> str:
     """Return the string for which a member stands."""
     return bytes.fromhex(name[1:]).decode(errors="surrogatepass") if name[0] == "_" else name
+
+
+def spell_member(sort: EnumSort, index: int) -> str:
+    """Return the text of a member in an export: a string as it is written, if it needs no escapes.
+
+    >>> spell_member(EnumSort(STRINGS, (member_of_string("pre-vote"),)), 0)
+    'pre-vote'
+    """
+    name = sort.members[index]
+    text = string_of_member(name) if sort.name == STRINGS else name
+    is_plain = text.isascii() and text.isprintable() and not {*text} & {*'"\\'}
+    return text if is_plain and not text.startswith("_") else name
 
 
 def records_of(sort: Sort) -> tuple[RecordSort, ...]:

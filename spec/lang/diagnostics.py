@@ -287,7 +287,7 @@ class Diagnostic(Enum):
     ASSIGN_TO_OTHER_STATE = (
         "BP207",
         "only the state `self` can be changed",
-        "the state after a step is read-only",
+        "the state after a step is read-only: compute the value in a local",
     )
     LOOP_ORDER = (
         "BP208",
@@ -318,7 +318,8 @@ class Diagnostic(Enum):
     MATCH_PATTERN = (
         "BP213",
         "this pattern is outside the specification language",
-        "use class patterns `case Promise(ballot=b)`, enum members, None, names, `|` and `_`",
+        "use class patterns `case Promise(ballot=b)`, enum members, None, names, `|` and `_`; "
+        "test a sequence or a dict with `if`",
     )
     MATCH_SUBJECT = (
         "BP214",
@@ -496,7 +497,8 @@ class Diagnostic(Enum):
     MIN_MAX = (
         "BP319",
         "{name}() needs two values or a comprehension, of an ordered type",
-        "write `max(a, b)` or `max((m.ballot for m in ...), default=None)`",
+        "write `max(a, b)` or `max((m.ballot for m in ...), default=None)`; a sort is "
+        "ordered if it extends TotalOrder",
     )
     SUM_OF = (
         "BP320",
@@ -645,7 +647,7 @@ class Diagnostic(Enum):
     NOT_INDEXABLE = (
         "BP407",
         "{type} cannot be indexed",
-        "index a map or a sequence",
+        "index a map or a sequence; for a set, write `sorted(...)[i]`",
     )
     BRANCHES_DIFFER = (
         "BP408",

@@ -253,7 +253,7 @@ class Model:
         """Return the quorums of a sort, as distinct sets of indices."""
         at = self.at("quorums", sort.__name__)
         try:
-            sets = self.quorums.get(sort, majority)(nodes)
+            sets = [frozenset(q) for q in self.quorums.get(sort, majority)(nodes)]
             outside = [j for q in sets for j in q if not 0 <= j < nodes]
         except SpecError:
             raise

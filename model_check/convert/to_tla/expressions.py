@@ -15,6 +15,7 @@ from ...ir.sorts import (
     BoolSort,
     ElementSort,
     EnumSort,
+    spell_member,
     MapSort,
     OptionSort,
     RecordSort,
@@ -117,7 +118,8 @@ class ExpressionWriter:
             case ElementSort() | SubsetSort():
                 return self.names.sorts[sort.name]
             case EnumSort():
-                return "{" + ", ".join(f'"{m}"' for m in sort.members) + "}"
+                members = (spell_member(sort, i) for i in range(len(sort.members)))
+                return "{" + ", ".join(f'"{m}"' for m in members) + "}"
             case OptionSort():
                 return f"({self.write_sort(sort.of)} \\cup {{{NOTHING}}})"
             case TupleSort():
@@ -300,7 +302,7 @@ class ExpressionWriter:
         if isinstance(sort, OptionSort):
             sort = sort.of
         if isinstance(sort, EnumSort):
-            return f'"{sort.members[value]}"'
+            return f'"{spell_member(sort, value)}"'
         if isinstance(value, bool):
             return "TRUE" if value else "FALSE"
         return str(value) if value >= 0 else f"({value})"

@@ -14,6 +14,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
+from ..advice import advise_on_deleting_loop
 from ..aliasing import record_set_locals
 from ..builders import assertion, number
 from ..coercion import is_ordered_domain, merge_narrowings
@@ -135,9 +136,10 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
         reason = find_order_dependence(loop.name, loop.body, kept, m.declared.functions.__getitem__)
         if reason is not None:
             shown = ast.unparse(node.iter)
-            raise m.make_error(
+            error = m.make_error(
                 Diagnostic.LOOP_ORDER, keyword_node(node, "for"), reason=reason, domain=shown
             )
+            raise error.advised(advise_on_deleting_loop(node))
     return [*before, loop]
 
 

@@ -7,7 +7,9 @@
 | record | ``{"is": "Vote", "source": "s1", ...}`` |
 | ``Map`` | ``{"s1": ..., "s2": ...}``; keys of two parts as ``"s1, s2"`` |
 | tuple | ``[...]``, or only ``{"length": 3}`` |
-| set, bag, network | ``{"has": [...], "lacks": [...]}`` |
+| set, bag, network | ``{"has": [...], "lacks": [...]}``; a set also as ``[...]``, in full |
+| ``dict`` | as a ``Map``, or as a set of pairs |
+| named tuple | as a record, or ``[...]`` |
 
 A log may be partial: an object need not have all keys, and ``has`` need not list all elements.
 """
@@ -24,12 +26,13 @@ from typing import Any, Union, get_args, get_origin
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
-from ...answers.rendering import is_record, record_fields, render, render_key
+from ...answers.rendering import is_record, record_fields, render, render_key, sort_values
 
 __all__ = [
     "decode_if_unambiguous",
     "elements_by_name",
     "encode_value",
+    "lists_entries",
     "matches_value",
     "mismatches",
     "strings_in",
@@ -126,6 +129,11 @@ def _keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
     return {render_key(key): key for key in keys}
 
 
+def lists_entries(said: Any) -> bool:
+    """Return whether a logged set of pairs is written as a dict."""
+    return isinstance(said, dict) and not said.keys() <= {"has", "lacks"}
+
+
 def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
     """Yield the ways in which the logged ``said`` differs from a value."""
     match value:
@@ -136,6 +144,20 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                     yield from mismatches(x, value[keys[key]], f"{place}[{key}]")
                 else:
                     yield f"{place} has no {key}"
+        case frozenset() if lists_entries(said):
+            entries = {k if isinstance(k, str) else render_key(k): x for k, x in value}
+            for key, x in said.items():
+                if key in entries:
+                    yield from mismatches(x, entries[key], f"{place}[{key}]")
+                else:
+                    yield f"{place} has {key} in the log, but not in the specification"
+        case Set() | frozenset() if isinstance(said, list):
+            yield from mismatches({"has": said}, value, place)
+            for y in sort_values(value):
+                if not any(matches_value(x, y) for x in said):
+                    yield f"{place} has {render(y)} in the specification, but not in the log"
+        case tuple() if is_record(value) and isinstance(said, list):
+            yield from mismatches(said, tuple(value), place)
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
             for x in said.get("has", ()):
                 if not any(matches_value(x, y) for y in value):

@@ -15,9 +15,10 @@ from typing import Any, Union, get_args, get_origin
 
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
+from ....spec.lang.stored_types import is_named_tuple
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...answers.suggestions import suggest_word
-from .json_values import elements_by_name, type_origin_and_args
+from .json_values import elements_by_name, lists_entries, type_origin_and_args
 
 __all__ = ["action_argument_errors", "value_type_errors"]
 
@@ -45,6 +46,15 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         yield from _union_errors(said, parts, place)
     elif origin is Map:
         yield from _map_errors(said, parts, place)
+    elif origin is frozenset and lists_entries(said) and _is_pair(parts[0]):
+        yield from _dict_errors(said, get_args(parts[0]), place)
+    elif origin in (Set, frozenset) and isinstance(said, list):
+        yield from _set_errors({"has": said}, parts[0], place)
+    elif is_named_tuple(annotation) and isinstance(said, list):
+        yield from _sequence_errors(said, list(hints_of(annotation).values()), place)
+    elif annotation is str:
+        if not isinstance(said, str):
+            yield f"{place} is a string, not {_describe_json(said)}"
     elif origin in (Set, Bag, Network, frozenset):
         yield from _set_errors(said, parts[0], place)
     elif origin is tuple:
@@ -89,6 +99,21 @@ def _map_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
             yield from value_type_errors(x, value, f"{place}[{k}]")
         else:
             yield f"{place} has no key {k}; there are {_list_briefly(list(known))}"
+
+
+def _is_pair(annotation: Any) -> bool:
+    parts = get_args(annotation)
+    return get_origin(annotation) is tuple and len(parts) == 2 and parts[1] is not Ellipsis
+
+
+def _dict_errors(said: dict[str, Any], parts: Sequence[Any], place: str) -> Iterator[str]:
+    key, value = parts
+    for k, x in said.items():
+        if key is int and not k.removeprefix("-").isdecimal():
+            yield f"a key of {place} is a whole number, not {_describe_json(k)}"
+        elif isinstance(key, type) and issubclass(key, Sort | Enum):
+            yield from value_type_errors(k, key, f"a key of {place}")
+        yield from value_type_errors(x, value, f"{place}[{k}]")
 
 
 def _set_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
