@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.cli import main
+from ballotproof.model_check.cli import main
 
 TEXT = Path(__file__).with_name("replicas.txt").read_text(encoding="utf-8")
 MODEL = "replicas.py::Plain/m"
@@ -79,7 +79,7 @@ def test_a_log_has_values_as_json_libraries_write_them(state: dict[str, Any], co
     lines = [
         {"spec": "replicas.py::Plain", "unseen": []},
         {"step": "lead", "with": {"n": "n1", "how": "vote"}},
-        {"step": "take", "with": {"m": {"entries": [[1, "n1"]]}}, "state": state},
+        {"step": "take", "with": {"m": {"dest": "n2", "entries": [[1, "n1"]]}}, "state": state},
     ]
     Path("log.ndjson").write_text("".join(f"{json.dumps(x)}\n" for x in lines), encoding="utf-8")
     run(code, "conform", "log.ndjson")

@@ -74,9 +74,7 @@ def test_a_copy_in_one_place_repairs_sequence_paxos() -> None:
 def test_a_check_warns_and_a_proof_states_the_assumption() -> None:
     text = Idiom(fields="xs: list[int]\nys: list[int]", init="self.xs = []\nself.ys = self.xs", step="self.xs.append(1)", claim="not self.ys").text  # fmt: skip
     with loaded(text) as (model,):
-        warnings = [
-            x for x in check(model).verdict.evidence.warnings if "share" in x.message
-        ]
+        warnings = [x for x in check(model).verdict.evidence.warnings if "share" in x.message]
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol)
         (restriction,) = scope_of(conditions_of(proof)).restrictions
     assert [x.advice for x in warnings] == ["copy it here, as in `list(x)`"]

@@ -15,7 +15,6 @@ from ...ir.sorts import (
     BoolSort,
     ElementSort,
     EnumSort,
-    spell_member,
     MapSort,
     OptionSort,
     RecordSort,
@@ -25,6 +24,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
     records_of,
+    spell_member,
 )
 from .names import NameTable
 
