@@ -309,7 +309,7 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
     return m.declared.annotations.value_sort(returns, m.error_factory(m.node.returns))
 
 
-def _returns_value(function: ast.FunctionDef) -> bool:
+def _returns_value(function: ast.FunctionDef | ast.AsyncFunctionDef) -> bool:
     return any(isinstance(x, ast.Return) and x.value is not None for x in statements_in(function))
 
 

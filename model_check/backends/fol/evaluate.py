@@ -605,7 +605,8 @@ class SymbolicEvaluator:
             case n.Op.SET:
                 return self._evaluate_set_comprehension(e, env)
             case n.Op.LOOP:
-                self.raise_unsupported(e, "a local that a loop changes")
+                what = "a local that a loop changes, or a lookup in a dict that may lack keys"
+                self.raise_unsupported(e, what)
             case n.Op.SUM:
                 self.raise_unsupported(e, f"a sum, unless it is a count and {COUNTABLE}")
             case n.Op.MIN | n.Op.MAX:

@@ -1,25 +1,20 @@
-"""Two fields are set by one statement."""
+"""One statement would give two fields the same list."""
 
 from __future__ import annotations
 
-from ballotproof.spec.lang import Model, Protocol, Sort, action, require
+from ballotproof.spec.lang import Model, Protocol, action
 
 
-class Server(Sort):
-    """A member of the cluster."""
-
-
-class Election(Protocol):
-    leader: Server | None
-    candidate: Server | None
+class Log(Protocol):
+    memory: list[int]
+    disk: list[int]
 
     def init(self) -> None:
-        self.leader = self.candidate = None
+        self.memory = self.disk = []
 
     @action
-    def elect(self, s: Server) -> None:
-        require(self.leader is None)
-        self.leader = s
+    def flush(self) -> None:
+        self.disk = list(self.memory)
 
 
-MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})
+MODEL = Model(name="one log", protocol=Log)

@@ -53,7 +53,6 @@ FIELDS = {
 STATEMENTS = {
     "self.lead = Node(1)": "choose an element with a parameter, as in `def init(self, first: ",
     "self.lead = Node.first()": "write `class Node(TotalOrder):`, if its elements have an order",
-    "self.n = self.m = 0": "write `self.n = 0` and `self.m = 0`, on separate lines",
     "print(self.n)": "remove it: `ballotproof simulate --sample` shows a run",
     "raise ValueError": "write `require(...)` instead",
     "self.log[x].append(1)": "write `self.log[x] = self.log[x] + (1,)`",
