@@ -13,13 +13,7 @@ from ..answers.verdict import ExitCode
 from ..files import write_text
 from ..observed.history.events import to_hashable_value
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
-from ..observed.history.objects import (
-    KEY_VALUE,
-    OBJECTS,
-    TRANSACTIONS,
-    SharedObject,
-    with_initial_value,
-)
+from ..observed.history.objects import OBJECTS, TRANSACTIONS, SharedObject, with_initial_value
 from ..observed.history.picture import picture
 from ..observed.history.read import read_history_file
 from ..observed.history.values import format_value
@@ -46,9 +40,7 @@ def run_linearize(
     if initial is not None and model != "linearizable":
         raise UsageError("--initial is only for linearizability; leave it out, or --model")
     found = read_history_file(Path(file), None if of is None else OBJECTS[of])
-    shared = found.detect_object(Path(file)) if of is None else OBJECTS[of]
-    if shared is KEY_VALUE and of is None and initial is None:
-        found.refuse_other_workloads(Path(file))
+    shared = OBJECTS[of] if of else found.detect_object(Path(file), has_initial=initial is not None)
     if initial is not None:
         try:
             shared = with_initial_value(shared, to_hashable_value(msgspec.json.decode(initial)))

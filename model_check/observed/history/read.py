@@ -41,7 +41,7 @@ import msgspec
 from ....spec.lang.errors import UsageError
 from .events import Event, EventReader, to_hashable_value
 from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
-from .objects import SharedObject, UnknownOperation, detect_object
+from .objects import KEY_VALUE, SharedObject, UnknownOperation, detect_object
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
 from .transactions import parse_transaction
 from .values import PLAIN, MapValue, SetValue, format_value, values_equal
@@ -72,8 +72,9 @@ class HistoryFile:
     cut: int | None
     names: dict[str, int] = field(default_factory=dict)
 
-    def detect_object(self, path: Path) -> SharedObject:
-        """Return the object that the history uses. **Errors** UsageError if there is none."""
+    def detect_object(self, path: Path, *, has_initial: bool = False) -> SharedObject:
+        """Return the object that the history uses. With ``has_initial``, reads may return a value
+        that nothing writes. **Errors** UsageError if there is none."""
         names, line = list(self.names), 1
         try:
             for n, name in enumerate(names):  # finds the first operation that fits no object
@@ -85,9 +86,11 @@ class HistoryFile:
                 shared.check(op)
         except UnknownOperation as error:
             raise UsageError(f"{path}:{line}: {error}") from None
+        if shared is KEY_VALUE and not has_initial:
+            self._refuse_other_workloads(path)
         return shared
 
-    def refuse_other_workloads(self, path: Path) -> None:
+    def _refuse_other_workloads(self, path: Path) -> None:
         """Refuse reads that are not of a register, although their names fit one, such as those of
         a bank's accounts. **Errors** UsageError."""
         writes = [op.argument for op in self.history if op.name != "read"]
@@ -101,7 +104,7 @@ class HistoryFile:
             if isinstance(op.result, foreign):
                 raise UsageError(
                     f"{path}:{op.called}: unknown workload: this read returns a collection, and "
-                    "nothing writes one; name the object with --of, as in `--of kv`"
+                    "nothing writes one; to check it as a register, name the object `kv` (--of kv)"
                 )
 
 
