@@ -113,7 +113,8 @@ class ActionTranslator:
         """
         t, risks = self.t, self.t.risks
         test = t.translate_set_or_condition(e, scope)
-        if t.risks > risks and not self.may_assign(e, scope) and self.has_choice(e, scope):
+        may_fail = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
+        if may_fail and not self.may_assign(e, scope) and self.has_choice(e, scope):
             self.enter_method(m)
             if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
                 return [

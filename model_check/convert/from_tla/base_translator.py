@@ -43,6 +43,7 @@ from .values import ValueBuilder
 
 __all__ = ["BaseTranslator", "FieldTypes", "RecursiveCall"]
 
+MAY_BE_UNDEFINED = s.Apply | s.Choose | s.FieldAccess | s.FunctionApplication
 DEEPEST = 60
 LONGEST = 20_000
 MOST_PARTS = 30_000
@@ -123,6 +124,7 @@ class BaseTranslator(ValueBuilder, ABC):
         ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
+        self.risky_texts: list[str] = []  # the innermost expressions that may be undefined
         self.work = 0
         self.notes: set[str] = set()
         self.narrowing = Restrictions(machine)
@@ -149,6 +151,15 @@ class BaseTranslator(ValueBuilder, ABC):
             yield
         finally:
             self.state = before
+
+    @contextmanager
+    def evaluated_elsewhere(self) -> Iterator[None]:
+        """Translate code that need not be part of the current text, such as a helper's body."""
+        earlier = len(self.risky_texts)
+        try:
+            yield
+        finally:
+            del self.risky_texts[earlier:]
 
     def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
         names = {name: LocalBinding(name) for name in things}
@@ -231,7 +242,7 @@ class BaseTranslator(ValueBuilder, ABC):
             self.work += 1
             if self.work > MOST_PARTS:
                 raise cannot_import("an expression that is very long when it is written out")
-            risks = self.risks
+            risks, earlier = self.risks, len(self.risky_texts)
             try:
                 made = self.translate_node(e, scope)
             except UnreachableCode as unreachable:
@@ -249,9 +260,10 @@ class BaseTranslator(ValueBuilder, ABC):
                 raise
             if isinstance(made, SymbolicFunction):
                 return made
-            if (made is TRUE or made is FALSE) and self.risks > risks and e.at is not s.NOWHERE:
-                self.risks = risks  # the types have decided it, and an operand was dropped
-                self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
+            if self.risks > risks and e.at is not s.NOWHERE:
+                self.record_dropped_operands(e, made, earlier)
+                if made is TRUE or made is FALSE:
+                    self.risks = risks
             if len(made.text) > LONGEST:
                 raise cannot_import("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
@@ -260,6 +272,16 @@ class BaseTranslator(ValueBuilder, ABC):
                 value = self.constant_value(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
+
+    def record_dropped_operands(self, e: s.Expr, made: TypedCode, earlier: int) -> None:
+        """Declare it if the text of ``e`` has lost an operand that may be undefined, as when
+        ``<<0, f[x]>>[1]`` becomes ``0``. Its operands are the risky texts from ``earlier`` on."""
+        operands = self.risky_texts[earlier:]
+        if made is TRUE or made is FALSE or any(x not in made.text for x in operands):
+            self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
+            del self.risky_texts[earlier:]
+        elif not operands and isinstance(e, MAY_BE_UNDEFINED):
+            self.risky_texts.append(made.text)
 
     @abstractmethod
     def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
@@ -388,7 +410,7 @@ class BaseTranslator(ValueBuilder, ABC):
             inner, body, risks = scope.child_scope({}), definition.body, self.risks
             inner.names[definition.name] = DefinedOperator(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                with suppress(UnreachableCode, TlaError):
+                with suppress(UnreachableCode, TlaError), self.evaluated_elsewhere():
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
                     plain = plain and definition.at not in self.types.lessons.inlined

@@ -139,7 +139,7 @@ class ConfigurationGenerator:
 
     def _near(self, value: int) -> list[int]:
         around = [x + step for x in self._numbers for step in (1, 0, -1)]
-        return [value + 1, value - 1, *around, value + 2, 1, 0, -1]
+        return [value + 1, value - 1, *around, value + 2, 1, 0, -1, *range(2, LARGEST_SORT + 1)]
 
     def _resized(self, members: list[Value]) -> list[frozenset[Value]]:
         """List larger and smaller sorts. Each keeps the elements that a fixed constant has."""

@@ -57,15 +57,18 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     if body is None:
         raise cannot_import("an instance as a value")
     if is_recursive(defined):
-        if (terms := recognise_sum(definition)) is None:
-            return t.evaluate_as_literal(e, scope) or call_recursive_helper(t, defined, e, scope)
-        total = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
-        return total or call_recursive_helper(t, defined, e, scope)
+        with t.evaluated_elsewhere():
+            if (terms := recognise_sum(definition)) is None:
+                made = t.evaluate_as_literal(e, scope)
+            else:
+                made = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
+            return made or call_recursive_helper(t, defined, e, scope)
     level = t.levels.definition_level(defined)
     if level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
-        risks, things = t.risks, [t.translate(a, scope) for a in e.args]
+        with t.evaluated_elsewhere():  # TLC evaluates an argument only where it is used
+            risks, things = t.risks, [t.translate(a, scope) for a in e.args]
         lazy = t.types.lessons.careful and t.risks > risks
         if not lazy and not any(
             isinstance(x, SymbolicFunction) or is_incomplete(x.type) for x in things
@@ -96,7 +99,10 @@ def build_helper(
         p.name: t.declare_local(p.name, x.type)
         for p, x in zip(definition.parameters, args, strict=True)
     }
-    lines, made = t.translate_body(definition.body, t.bind(defined.scope, given), tables=bool(args))
+    with t.evaluated_elsewhere():
+        lines, made = t.translate_body(
+            definition.body, t.bind(defined.scope, given), tables=bool(args)
+        )
     if (
         isinstance(made, SymbolicFunction)
         or made is TRUE
