@@ -203,8 +203,9 @@ class _Run:
             self.start = replace(self.start, models=[*own, *resized])
         if real := self.check_models():
             return self.refuted(real)
+        sorts = " and ".join(sort.__name__ for sort in violation.model.quorums)
         return self.give_up(
-            f"{', '.join(violation.claims)} needs more of the module's quorums than the import "
+            f"{', '.join(violation.claims)} needs more facts about {sorts} than the import "
             f"keeps: it fails in `{violation.model.name}`"
         )
 

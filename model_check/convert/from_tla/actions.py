@@ -34,6 +34,7 @@ from .statements import (
     GuardOrLocal,
     ParameterChoice,
     Statement,
+    StatementScheduler,
     reachability_condition,
 )
 from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, locate_errors
@@ -113,6 +114,10 @@ class ActionTranslator:
         """
         t, risks = self.t, self.t.risks
         test = t.translate_set_or_condition(e, scope)
+        if test is FALSE and m.body:  # the case is dropped, with all that TLC evaluates before
+            before = "\n".join(StatementScheduler(t.helpers).schedule(m.body))
+            if any(text in before for text in t.risky_texts):
+                t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
         may_fail = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
         if may_fail and not self.may_assign(e, scope) and self.has_choice(e, scope):
             self.enter_method(m)

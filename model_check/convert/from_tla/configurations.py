@@ -26,8 +26,8 @@ Constants = dict[str, Value]
 class ConfigurationGenerator:
     """Varies the ``general`` ones of the ``configured`` constants.
 
-    ``sorts`` are those of the import. ``numbers`` are the module's literals: it is likely to behave
-    differently on either side of each.
+    ``sorts`` are those of the import. The module is likely to behave differently on either side of
+    each of the ``numbers``.
 
     >>> made = ConfigurationGenerator({"N": 2, "Fixed": 1}, {"N"}, [], [6], random.Random(0))
     >>> [x["N"] for x in made.single_changes()]

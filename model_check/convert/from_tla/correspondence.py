@@ -14,6 +14,7 @@ from ....spec import lang
 from ....spec.lang.quorum import explicit
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
+from ...tla.evaluate.order_dependence import model_values
 from ...tla.evaluate.sets import LazySet, Subsets
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import Function, Value, function, show
@@ -81,6 +82,16 @@ class ImportedInstance:
     @property
     def largest_sort(self) -> int:
         return max(map(len, self._members.values()), default=0)
+
+    def keeps_types(self, configured: Value, value: Value) -> bool:
+        """Whether a constant whose ``configured`` value is part of a sort still is."""
+        sorts = {self._t.types.sort_of(x) for x in model_values(configured)}
+        return all(
+            x in self._members[s]
+            for s in sorts
+            if s and len(sorts) == 1
+            for x in model_values(value)
+        )
 
     @property
     def meets_conditions(self) -> bool:

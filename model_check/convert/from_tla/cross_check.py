@@ -26,14 +26,12 @@ from ...backends.codec import Codec
 from ...backends.codec import State as PythonState
 from ...frontend.read import read
 from ...ir import nodes as n
-from ...tla import syntax as s
 from ...tla.assumptions import find_false_assumption
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.levels import children
+from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
-from ...tla.model import Model
 from ...tla.names import Constant
 from ...tla.system import TlaState, TlaSystem, unwrap
 from ...validation.proofs.random_states import RandomStateGenerator
@@ -41,6 +39,7 @@ from ...validation.reference import PythonReference
 from .configurations import ConfigurationGenerator
 from .correspondence import Correspondence, ImportedInstance, NoCounterpart
 from .restrictions import format_location
+from .thresholds import literals_in, thresholds_of
 
 __all__ = ["CrossChecked", "ImportDisagrees", "ModuleFails", "cross_check_import"]
 
@@ -54,7 +53,7 @@ SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
 LARGEST_NUMBER, LARGEST_BOUND = 10_000, 128
-"""The greatest literal near which constants are chosen; the second if numbers can bound loops."""
+"""The greatest number near which constants are chosen; the second if numbers can bound loops."""
 LARGEST_SORT = 130
 EVALUATOR_WORK = 20
 """The evaluator's budget in one configuration, in the units of ``limit_work``."""
@@ -127,7 +126,10 @@ def _choose_configurations(
 ) -> list[dict[str, Value]]:
     """Return the configured constants, followed by other admissible ones."""
     largest = LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
-    numbers = sorted((x for x in _literals(of.t.machine.model) if 1 < x <= largest), reverse=True)
+    source = of.t.machine.model
+    integers = sorted(name for name in of.general if type(of.configured[name]) is int)
+    numbers = [x for name in integers for x in thresholds_of(source, name, largest) if x > 1]
+    numbers += sorted((x for x in literals_in(source) if 1 < x <= largest), reverse=True)
     sorts = of.t.types.sorts.values()
     generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
     seen = [dict(of.configured)]
@@ -144,16 +146,6 @@ def _choose_configurations(
         *islice(admissible(generator.single_changes()), SINGLE_CHANGES),
         *islice(admissible(generator.random_changes()), RANDOM_CHANGES),
     ]
-
-
-def _literals(model: Model) -> set[int]:
-    """Return the numbers in the definitions and assumptions of the module."""
-    modules = model.root.library.read.values()
-    parts = [d.body for m in modules for d in m.definitions if not isinstance(d.body, s.Instance)]
-    parts += [e for _, e, _ in model.root.assumptions]
-    for part in parts:  # grows while it is read
-        parts += [x for x, _ in children(part)]
-    return {x.value for x in parts if isinstance(x, s.Number) and type(x.value) is int}
 
 
 def _assignments(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
@@ -177,12 +169,13 @@ def _bound(of: Correspondence, constants: Mapping[str, Value]) -> Iterator[Evalu
 
 
 def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str, Value]) -> bool:
-    """Whether the assumptions hold, and the sorts are of sizes that a proof covers and that can be
-    searched."""
+    """Whether the assumptions and types hold, and no sort is of size 0 or too large to search."""
     with _bound(of, constants) as machine, suppress(TlaError, BudgetExceeded), limit_work(1):
         if find_false_assumption(machine):
             return False
         instance = ImportedInstance(of, model, machine)
+        if not all(instance.keeps_types(of.configured[x], constants[x]) for x in of.general):
+            return False
         changed = (x for name, x in constants.items() if x != of.configured[name])
         is_size_zero = any(x <= 0 if type(x) is int else x == frozenset() for x in changed)
         return (
@@ -211,6 +204,11 @@ def _successors(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
     return {unwrap(target): name for name, _, target in steps if module.allows(state, target)}
 
 
+def _shuffled(states: Sequence[TlaState], chance: random.Random) -> list[TlaState]:
+    """Shuffle reproducibly: the order in which the evaluator finds states differs between runs."""
+    return chance.sample(sorted(states, key=lambda x: TlcOrder.current.key(x.values)), len(states))
+
+
 def _find_violation(
     module: TlaSystem, omitted: Container[str], budget: int, chance: random.Random
 ) -> tuple[str, list[TlaState]] | None:
@@ -221,7 +219,7 @@ def _find_violation(
     """
     initial = _initial_states(module)
     for is_deep in (False, True, True):
-        starts = chance.sample(initial, min(len(initial), SEARCHED_INITIAL))
+        starts = _shuffled(initial, chance)[:SEARCHED_INITIAL]
         waiting, seen, work = [[x] for x in starts], set(starts), 0
         while waiting and work < budget / 3:
             path = waiting.pop(-1 if is_deep else 0)
@@ -233,7 +231,7 @@ def _find_violation(
             if broken := [name for name in broken if name not in omitted]:
                 return broken[0], path
             new = [x for x in targets if x not in seen]
-            waiting += [[*path, x] for x in chance.sample(new, len(new))]
+            waiting += [[*path, x] for x in _shuffled(new, chance)]
             seen.update(new)
             work += 2 + len(targets)
         if not waiting and len(starts) == len(initial):

@@ -68,6 +68,10 @@ class ProtocolWriter:
         found = methods.translate_conjunct(*step, PartialMethod("Next"))
         for e, scope in cuts:
             found = methods.translate_conjuncts([e], scope, found)
+        for m in found:
+            if len(m.nexts) < len(self.t.names):  # an error in TLC, and unchanged in Python
+                self.t.narrowing.assume(f"no step of {m.name} leaves a variable unspecified")
+                self.t.narrowing.assumes_values = True
         self.steps = dict(zip(self.add_actions(found), found, strict=True))
         self.asserts = methods.asserts
 

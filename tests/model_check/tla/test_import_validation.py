@@ -1,21 +1,25 @@
 """``prove Foo.tla`` claims no more than is true when expressions coincide in the configured model.
 
-Each module holds as configured and fails with other constants. The search of neighbouring
-configurations finds that; without it, the translation alone gives no unconditional proof.
+Each module holds as configured and fails with other constants. Translation validation
+finds that; without it, the translation alone gives no unconditional proof.
 """
 
+import inspect
+import json
 import shlex
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
+from ballotproof.model_check.models import FoundModule, TlaModel
 
-from .test_command import run
+from .test_command import MODULES, run
 from .test_native import put
 
-HEAD = "EXTENDS Integers, FiniteSets\n"
+HEAD = "EXTENDS Integers, FiniteSets, Sequences\n"
 CASES = {
     "a literal is the whole sort": (
         r"""CONSTANTS Node, Primary, Backup  VARIABLE s
@@ -170,6 +174,15 @@ Inv == y = 1 /\ x[1] \in Int""", "N = 2", "each use of the operands at It.tla:6 
 Init == x = 0
 Next == x' = 0
 Inv == x = 0 /\ 10 \div (6 - N) \in Int""", "N = 2", "the operands at It.tla:6 has a value"),
+    *[(f"CONSTANT N  VARIABLE x\nInit == x = 0\nNext == {step}\nInv == x = 0", "N = 2", condition)
+      for step, condition in [
+        (r"x' = [a |-> 0, b |-> 1 \div (30 - N)].a", "the operands at It.tla:5 has a value"),
+        (r"x' = <<0, 1 \div (30 - N)>>[1]", "the operands at It.tla:5 has a value"),
+        (r"x' = IF 1 \div (30 - N) > 0 THEN 0 ELSE 0", "the operands at It.tla:5 has a value"),
+        (r"x' = 0 \/ (1 \div (30 - N) > 0 /\ x \notin Int /\ x' = 1)", "conjuncts before It.tla:5"),
+        (r"(x \in Int \/ 1 \div (30 - N) > 0) /\ x' = 0", None),
+        (r"(x = 0 \/ 1 \div (30 - N) > 0) /\ x' = 0", None),
+    ]],
 ])  # fmt: skip
 def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
     buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
@@ -179,3 +192,81 @@ def test_failures_far_from_the_configuration(text, constants, condition, tmp_pat
     output = " ".join(done.output.split())
     assert done.exit_code == (0 if condition else 14), output
     assert condition in output if condition else "proved for" not in output
+
+
+def test_the_verdict_says_how_much_was_compared():
+    (proof,) = json.loads(run("prove", f"{MODULES}/Vote.tla", "--json").stdout)["proofs"]
+    states, configurations = proof["import_states"], proof["import_configurations"]
+    assert (states, configurations) == (0, 0)
+    said = f"{states} states in {configurations} configurations cross-checked against the TLA+"
+    assert said in run("prove", f"{MODULES}/Vote.tla").output
+
+
+def test_every_kind_of_value_has_its_counterpart(tmp_path):
+    text = r"""CONSTANTS Node, Voter, Nil, N  VARIABLES table, log, sent, mixed, pairs
+ASSUME N \in 0..3
+Init == /\ table = [n \in Voter |-> [p \in Node \X Node |-> Nil]] /\ log = [i \in 0..N |-> "new"]
+        /\ sent = {} /\ mixed = {0} /\ pairs = <<>>
+Next == \E n \in Voter, m \in Node :
+        /\ table' = [table EXCEPT ![n][m, n] = m] /\ log' = [i \in 0..N |-> "old"]
+        /\ sent' = sent \cup {[type |-> "ask", to |-> <<m, N>>]}
+        /\ mixed' = (IF m = n THEN {Nil} ELSE {N}) /\ pairs' = [k \in sent |-> n]
+Inv == \A x \in sent : x.to[2] = N"""
+    path = write(tmp_path, text, "Node = {a, b} Voter = {a} Nil = Nil N = 1")
+    found = tla_import.import_proof(FoundModule("It", TlaModel(Path(path))))
+    assert found.import_cross_checked == (0, 0)
+
+
+def test_a_threshold_that_no_literal_shows_is_found(tmp_path):
+    text = r"""CONSTANT N  VARIABLE x
+Init == x = 0
+Next == x' = 0
+Inv == x = 0 /\ (N + N = 900 => x # "a")"""
+    done = run("prove", write(tmp_path, text, "N = 2"))
+    assert (done.exit_code, "because with N = 450: " in done.output) == (12, True), done.output
+
+
+def test_an_error_that_only_the_module_has_is_refused_with_its_state(tmp_path):
+    text = r"""VARIABLES x, q
+Init == x = 0 /\ q = <<0>>
+Next == x' = q[1] /\ Len(q) > 0 /\ UNCHANGED q
+Inv == x = 0 /\ (q = <<>> \/ q = <<0>>)"""
+    done = run("prove", write(tmp_path, text, ""))
+    assert done.exit_code == 65, done.output
+    assert "It.tla:5:14: error[TLA300]: no proof can exclude this error" in done.output
+    assert "    q = <<>>\n" in done.output
+    assert run("prove", write(tmp_path, text.replace(r"q = <<>> \/ ", ""), "")).exit_code == 0
+
+
+def test_an_error_at_a_later_element_of_a_guard_becomes_a_proof_obligation(tmp_path):
+    text = r"""VARIABLE q
+Init == q = <<0, 0>>
+Next == (\E i \in 1..2 : q[i] = 0) /\ UNCHANGED q
+Inv == Len(q) > 0 /\ q[1] = 0"""
+    protocol = tla_import.import_proof(FoundModule("It", TlaModel(Path(write(tmp_path, text, "")))))
+    assert list(inspect.signature(protocol.proof.of.Next).parameters) == ["self", "i"]
+
+
+def test_an_action_that_may_leave_a_variable_unspecified_is_named(tmp_path):
+    text = "CONSTANT N  VARIABLE x\nInit == x = 0\nNext == x > N \\/ x' = 0\nInv == x = 0"
+    done = run("prove", write(tmp_path, text + "\nASSUME N > 0", "N = 2"))
+    assert "if no step of Next leaves a variable unspecified" in done.output
+
+
+def test_a_constant_stays_in_a_sort_that_other_constants_define(tmp_path):
+    text = r"""CONSTANTS A, B, Boss  VARIABLE s
+Node == {A, B}
+Init == s = Node
+Next == \E n \in Node : s' = s \cup {n}
+Inv == Boss \in s"""
+    done = run("prove", write(tmp_path, text, "A = a B = b Boss = a"))
+    assert done.exit_code == 0, done.output
+
+
+def test_a_module_without_quorums_is_not_told_about_quorums(tmp_path):
+    text = r"""CONSTANT Node  VARIABLE x
+Init == x = {}
+Next == \E n \in Node : x' = x \cup {n}
+Inv == \E S \in SUBSET Node : S = x"""
+    done = run("prove", write(tmp_path, text, "Node = {a, b}"))
+    assert "Inv needs more facts about NodeSet than the import keeps" in done.output

@@ -1,0 +1,94 @@
+"""Find the numbers near which a module may behave differently (boundary-value analysis)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from ...tla import syntax as s
+from ...tla.errors import TlaError
+from ...tla.evaluate.evaluator import Evaluator
+from ...tla.evaluate.levels import children
+from ...tla.evaluate.values import Value
+from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
+from ...tla.model import Model
+from ...tla.names import Variable
+
+__all__ = ["literals_in", "thresholds_of"]
+
+COMPARISONS = ("=", "#", "/=", "<", ">", "<=", "=<", "\\leq", ">=", "\\geq")
+ARITHMETIC = ("+", "-", "-.", "*", "\\div", "%")
+MOST_THRESHOLDS = 2
+"""For each expression: one such as ``N % 2 = 0`` changes at every number."""
+
+
+def literals_in(model: Model) -> set[int]:
+    """Return the numbers in the definitions and assumptions of a module."""
+    return {
+        x.value for x in _subexpressions(model) if isinstance(x, s.Number) and type(x.value) is int
+    }
+
+
+def thresholds_of(model: Model, name: str, largest: int) -> list[int]:
+    """Return values of an integer constant at which a comparison of constants, or the sign of a
+    divisor, changes. For ``N * N > 50`` that is 8."""
+    root, found = model.root, list[int]()
+    tests = [
+        x for e in _subexpressions(model) for x in _tests_in(e) if _is_arithmetic(x, model, name)
+    ]
+    before, declared = dict(root.replaced), root.constants[name]
+    root.replaced[id(declared)] = Variable(name, 0, declared.at)  # so that it is compiled only once
+    try:
+        machine = Evaluator(replace(model, symmetry=[], levels=None))
+        for test in tests:
+            with suppress(TlaError, BudgetExceeded), limit_work(1):
+                function = machine.compile_function((test, root.scope))
+                found += _changes(function, largest)
+    finally:
+        root.replaced.clear()
+        root.replaced.update(before)
+    return list(dict.fromkeys(found))
+
+
+def _subexpressions(model: Model) -> list[s.Expr]:
+    modules = model.root.library.read.values()
+    parts = [d.body for m in modules for d in m.definitions if not isinstance(d.body, s.Instance)]
+    parts += [e for _, e, _ in model.root.assumptions]
+    for part in parts:  # grows while it is read
+        parts += [x for x, _ in children(part)]
+    return parts
+
+
+def _tests_in(e: s.Expr) -> Iterator[s.Expr]:
+    if isinstance(e, s.Apply) and e.name in COMPARISONS:
+        yield e
+    elif isinstance(e, s.Apply) and e.name in ("\\div", "%"):
+        yield s.Apply(">", (e.args[1], s.Number(0)))
+        yield s.Apply("<", (e.args[1], s.Number(0)))
+
+
+def _is_arithmetic(test: s.Expr, model: Model, name: str) -> bool:
+    """Whether the operands of a test consist of numbers and constants, of which one is ``name``."""
+    parts, names = [x for x, _ in children(test)], set[str]()
+    for part in parts:  # grows while it is read
+        if isinstance(part, s.Apply) and part.name in ARITHMETIC:
+            parts += part.args
+        elif isinstance(part, s.Apply) and part.name in model.root.constants and not part.args:
+            names.add(part.name)
+        elif not isinstance(part, s.Number):
+            return False
+    return name in names
+
+
+def _changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
+    found: list[int] = []
+    previous = None
+    for number in range(largest + 1):
+        with suppress(ArithmeticError, TypeError, TlaError):
+            value = test((number,))
+            found += [number] if previous not in (None, value) else []
+            previous = value
+        if len(found) == MOST_THRESHOLDS:
+            break
+    return found
