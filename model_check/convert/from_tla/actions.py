@@ -132,8 +132,11 @@ class ActionTranslator:
         match e:
             case s.Apply("\\/", parts):
                 return len(parts) > 1 or self.has_choice(parts[0], scope)
-            case s.Quantified("\\E"):
-                return self.t.types.lessons.careful
+            case s.Quantified("\\E", bounds):  # in a set, Python lets no element raise an error
+                domains = (self.t.expand_aliases(b.domain or e, scope)[0] for b in bounds)
+                return self.t.types.lessons.careful or any(
+                    isinstance(x, s.Apply) and x.name in ("..", "DOMAIN") for x in domains
+                )
             case s.Apply("/\\", parts):
                 return any(self.has_choice(part, scope) for part in parts)
             case s.Apply("=>", (_, then)):

@@ -47,8 +47,8 @@ SINGLE_CHANGES, RANDOM_CHANGES = 24, 8
 """The greatest numbers of configurations that change one constant, and several."""
 CALLS = 8_000
 """The calls of the import's methods that all configurations share."""
-MOST_STATES = 40
-"""The states that are compared in one configuration, apart from their successors."""
+CALLS_PER_TURN = 8
+"""A turn of the comparison counts as at least this many calls."""
 SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
@@ -276,7 +276,7 @@ class _Comparison:
         self.done.configurations += 1
         mutator = RandomStateGenerator(self.python.codec, chance)
         limit, known, ahead = self.python.calls + calls, list[_Pair](), initial
-        for turn in range(MOST_STATES * 2):
+        for turn in range(calls // CALLS_PER_TURN):
             if turn % 2 == 0:
                 fresh = [x for x in ahead if x.python not in self.successors]
                 known.append(chance.choice(fresh or ahead or initial))
@@ -285,7 +285,7 @@ class _Comparison:
                 with suppress(NoCounterpart):
                     state = mutator.mutate_state(chance.choice(known).python, chance.randint(1, 3))
                     known += self.compare_state(self.pair_of(state))[:1]
-            if len(self.successors) >= MOST_STATES or (self.python.calls > limit and turn > 4):
+            if self.python.calls > limit and turn > 4:
                 break
 
     def pair_of(self, state: PythonState) -> _Pair:

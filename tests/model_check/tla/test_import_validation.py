@@ -197,7 +197,7 @@ def test_failures_far_from_the_configuration(text, constants, condition, tmp_pat
 def test_the_verdict_says_how_much_was_compared():
     (proof,) = json.loads(run("prove", f"{MODULES}/Vote.tla", "--json").stdout)["proofs"]
     states, configurations = proof["import_states"], proof["import_configurations"]
-    assert (states, configurations) == (0, 0)
+    assert (states, configurations) == (242, 18)
     said = f"{states} states in {configurations} configurations cross-checked against the TLA+"
     assert said in run("prove", f"{MODULES}/Vote.tla").output
 
@@ -214,7 +214,7 @@ Next == \E n \in Voter, m \in Node :
 Inv == \A x \in sent : x.to[2] = N"""
     path = write(tmp_path, text, "Node = {a, b} Voter = {a} Nil = Nil N = 1")
     found = tla_import.import_proof(FoundModule("It", TlaModel(Path(path))))
-    assert found.import_cross_checked == (0, 0)
+    assert found.import_cross_checked == (405, 21)
 
 
 def test_a_threshold_that_no_literal_shows_is_found(tmp_path):
@@ -243,8 +243,8 @@ def test_an_error_at_a_later_element_of_a_guard_becomes_a_proof_obligation(tmp_p
 Init == q = <<0, 0>>
 Next == (\E i \in 1..2 : q[i] = 0) /\ UNCHANGED q
 Inv == Len(q) > 0 /\ q[1] = 0"""
-    protocol = tla_import.import_proof(FoundModule("It", TlaModel(Path(write(tmp_path, text, "")))))
-    assert list(inspect.signature(protocol.proof.of.Next).parameters) == ["self", "i"]
+    found = tla_import.import_proof(FoundModule("It", TlaModel(Path(write(tmp_path, text, "")))))
+    assert list(inspect.signature(found.proof.of.Next).parameters) == ["self", "i"]
 
 
 def test_an_action_that_may_leave_a_variable_unspecified_is_named(tmp_path):
