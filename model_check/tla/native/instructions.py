@@ -87,6 +87,10 @@ INSTRUCTIONS = dict([
         %qs = load <8 x i32>, ptr %q.at, align 4
         %found = icmp ne <8 x i32> %ps, %qs
         {_return_lane_mask(8)}"""),
+    _define_function("find8", "p x", f"""{_broadcast(8)}
+        %ps = load <8 x i32>, ptr %p.at, align 4
+        %found = icmp eq <8 x i32> %ps, %xs
+        {_return_lane_mask(8)}"""),
     _define_function("find16", "p x", f"""{_broadcast(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp eq <16 x i32> %ps, %xs

@@ -19,10 +19,13 @@ from .values import (
     finish_draft,
     finish_set_draft,
     intern_queue,
+    item,
     items,
     next_draft,
+    shape,
+    size,
 )
-from .words import ctz, invoke_node, ld, ld32, sto, sto32
+from .words import ctz, find8, invoke_node, ld, ld32, sto, sto32
 
 
 def count_work(m: int, work: int) -> None:
@@ -194,6 +197,55 @@ def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
                 f = ld32(functions, lane)
                 if f & 1 or ld(heap + 4 * f, -1) != last:
                     break
+
+
+def do_apply(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Apply a function to an argument. Usually it has the small domain of the one before."""
+    functions = evaluate_operand(m, n, 0, lanes, count, free)
+    arguments = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
+    end = lanes + 4 * count
+    while lanes < end:
+        lane = ld32(lanes, 0)
+        f = ld32(functions, lane)
+        place = argument_index(m, f, ld32(arguments, lane))
+        sto32(out, lane, BAD if place < 0 else item(m, f, place))
+        lanes += 4
+        if shape(m, f) == at.TUPLE:
+            lanes = apply_tuples(m, functions, arguments, lanes, end, out)
+        elif shape(m, f) > at.FUNCTION and size(m, f) <= 8:
+            lanes = apply_on_domain(m, shape(m, f), functions, arguments, lanes, end, out)
+
+
+def apply_tuples(m: int, functions: int, arguments: int, lanes: int, end: int, out: int) -> int:
+    """Apply tuples to indices, and return the address of the first lane that has anything else."""
+    while lanes < end:
+        lane = ld32(lanes, 0)
+        f = ld32(functions, lane)
+        index = ld32(arguments, lane)
+        if shape(m, f) != at.TUPLE or not index & 1:
+            break
+        place = (index >> 1) - 1
+        within = (~place & place - size(m, f)) >> 63
+        sto32(out, lane, item(m, f, place & within) & within)
+        lanes += 4
+    return lanes
+
+
+def apply_on_domain(
+    m: int, domain: int, functions: int, arguments: int, lanes: int, end: int, out: int
+) -> int:
+    """The same for functions on one domain of at most eight elements."""
+    keys = items(m, domain)
+    count = size(m, domain)
+    while lanes < end:
+        lane = ld32(lanes, 0)
+        f = ld32(functions, lane)
+        place = ctz(find8(keys, ld32(arguments, lane)) | 256)
+        if f & 1 or ld32(items(m, 0) - ITEMS, f) != domain:
+            break
+        sto32(out, lane, item(m, f, place) & place - count >> 63)
+        lanes += 4
+    return lanes
 
 
 def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

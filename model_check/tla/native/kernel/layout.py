@@ -17,6 +17,7 @@ the nodes; what a node changes lies in the OWN memory of each.
 BAD, DRAFT, FALSE, TRUE, FIRST_VALUE = 0, 2, 4, 8, 32
 LARGEST = (1 << 30) - 1
 LONGEST = 1 << 21
+MOST_RANKED = 96  # elements that are sorted by counting the smaller ones
 ITEMS = 8  # bytes before the first item
 
 NONE, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = range(8)
@@ -124,6 +125,7 @@ FEWEST_SERIAL = 24  # lanes for which a quantifier over a constant set takes one
 # The counters and the table of a memoising node.
 ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)
 FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
+PREFETCHED_RESULTS = 1 << 11
 
 # A packed state begins with a tag, and a bit that tells it from an empty entry.
 TAG_BITS = 10

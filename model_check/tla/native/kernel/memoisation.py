@@ -13,22 +13,24 @@ from .control import evaluate_into, evaluate_operands
 from .layout import BAD, COUNT, OPERANDS, X
 from .threads import main_thread
 from .values import copy, mix_hash
-from .words import div, ld, ld32, load_acquire, lshr, sto, sto32, store_release
+from .words import div, ld, ld32, load_acquire, lshr, prefetch_l2, sto, sto32, store_release
 
 
 def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
     """Like ``look_up_results``, for one key. An entry is one word, so other threads may read it."""
     mask = load_acquire(books, at.MASK)
     table = load_acquire(books, at.TABLE)
+    for i in range(count if mask >= at.PREFETCHED_RESULTS else 0):
+        prefetch_l2(table + 8 * (lshr(mix_hash(0, ld32(key, ld32(lanes, i))), 40) & mask))
     missed = 0
     for i in range(count):
         lane = ld32(lanes, i)
         a = ld32(key, lane)
         entry = load_acquire(table, lshr(mix_hash(0, a), 40) & mask) ^ a << 32
-        entry &= -(lshr(entry, 32) == 0)
+        entry &= lshr(entry, 32) - 1 >> 63  # a comparison would become a jump
         sto32(out, lane, entry)
-        missed |= entry == BAD
-    return lanes_equal_to(out, BAD, lanes, count, to) if missed else 0
+        missed |= entry - 1
+    return lanes_equal_to(out, BAD, lanes, count, to) if missed < 0 else 0
 
 
 def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, out: int) -> int:
@@ -46,7 +48,8 @@ def look_up_results(
 ) -> int:
     """List and count the lanes whose results are not known. Specialised for widths 3 to 5.
 
-    They are listed in a second pass, so that no address in this loop waits for a table entry.
+    The entries are prefetched, then compared, and then the lanes are listed: so no address waits
+    for a table entry.
     """
     table = ld(books, at.TABLE)
     mask = ld(books, at.MASK)
@@ -54,24 +57,24 @@ def look_up_results(
     second = ld(keys, 2)
     third = ld(keys, 3)
     fourth = ld(keys, 4)
+    for i in range(count):
+        lane = ld32(lanes, i)
+        h = mix_hash(mix_hash(0, ld32(first, lane)), ld32(second, lane))
+        h = mix_hash(h, ld32(third, lane)) if width > 3 else h
+        h = mix_hash(h, ld32(fourth, lane)) if width > 4 else h
+        for j in range(5, width):
+            h = mix_hash(h, ld32(ld(keys, j), lane))
+        place = width * (lshr(h, 40) & mask)
+        sto32(to, i, place)
+        prefetch_l2(table + 4 * place)
     missed = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        a = ld32(first, lane)
-        b = ld32(second, lane)
-        c = ld32(third, lane) if width > 3 else 0
-        d = ld32(fourth, lane) if width > 4 else 0
-        h = mix_hash(0, a)
-        h = mix_hash(h, b)
-        h = mix_hash(h, c) if width > 3 else h
-        h = mix_hash(h, d) if width > 4 else h
-        for j in range(5, width):
-            h = mix_hash(h, ld32(ld(keys, j), lane))
-        entry = table + 4 * width * (lshr(h, 40) & mask)
-        differs = ld32(entry, 1) ^ a
-        differs |= ld32(entry, 2) ^ b
-        differs |= ld32(entry, 3) ^ c if width > 3 else 0
-        differs |= ld32(entry, 4) ^ d if width > 4 else 0
+        entry = table + 4 * ld32(to, i)
+        differs = ld32(entry, 1) ^ ld32(first, lane)
+        differs |= ld32(entry, 2) ^ ld32(second, lane)
+        differs |= ld32(entry, 3) ^ ld32(third, lane) if width > 3 else 0
+        differs |= ld32(entry, 4) ^ ld32(fourth, lane) if width > 4 else 0
         for j in range(5, width):
             differs |= ld32(entry, j) ^ ld32(ld(keys, j), lane)
         v = ld32(entry, 0) & -(differs == 0)

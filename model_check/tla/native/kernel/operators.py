@@ -250,11 +250,6 @@ def op_ordered(m: int, a: int, to: int) -> int:
 
 
 # --------------------------------------------------------------------------------- functions
-def op_apply(m: int, a: int, b: int) -> int:
-    i = argument_index(m, a, b)
-    return BAD if i < 0 else item(m, a, i)
-
-
 def op_has(m: int, x: int, a: int, b: int) -> int:
     """With X, BAD if the argument clashes with an element of the domain."""
     i = argument_index(m, a, b)

@@ -10,6 +10,7 @@ from . import layout as at
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
 from .threads import acquire, main_thread, release
 from .words import (
+    below16,
     copy8,
     ctz,
     differ8,
@@ -21,6 +22,7 @@ from .words import (
     ld32,
     load_acquire,
     lshr,
+    popcount,
     prefetch,
     sto,
     sto32,
@@ -335,9 +337,32 @@ def sort_many(p: int, count: int) -> None:
         to = other
 
 
+def sort_by_rank(p: int, count: int) -> int:
+    """Sort a short list without jumps, and return its length without duplicates. The place of an
+    item is the number of smaller ones, so duplicates leave gaps, which are then closed."""
+    gap = -1 << 31
+    ranked = p + 4 * count + at.SLACK
+    fill(p + 4 * count, (1 << 31) - 1, 16)
+    fill(ranked, gap, count)
+    for i in range(count):
+        v = ld32(p, i)
+        rank = 0
+        for j in range(count + 15 >> 4):
+            rank += popcount(below16(p + 64 * j, v))
+        sto32(ranked, rank, v)
+    kept = 0
+    for i in range(count):
+        sto32(p, kept, ld32(ranked, i))
+        kept += ld32(ranked, i) != gap
+    return kept
+
+
 def finish_set_draft(m: int, to: int, count: int) -> int:
     """Sort and deduplicate the items of a draft, and make it a set."""
     p = to + ITEMS
+    if 2 < count <= at.MOST_RANKED:
+        sto(m, at.WORK, ld(m, at.WORK) + 3 * count)
+        return finish_draft(to, SET, sort_by_rank(p, count))
     sort(m, p, count, 0)
     kept = min(count, 1)
     for i in range(1, count):

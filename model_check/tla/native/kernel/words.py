@@ -22,6 +22,7 @@ __all__ = [
     "digest8",
     "div",
     "fill8",
+    "find8",
     "find16",
     "gather",
     "invoke",
@@ -129,6 +130,10 @@ def fill8(to: int, x: int) -> None:
 
 def differ8(p: int, q: int) -> int:
     return sum((ld32(p, i) != ld32(q, i)) << i for i in range(8))
+
+
+def find8(p: int, x: int) -> int:
+    return sum((ld32(p, i) == x) << i for i in range(8))
 
 
 def find16(p: int, x: int) -> int:
