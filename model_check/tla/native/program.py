@@ -83,6 +83,7 @@ class NodeProgram:
         words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
         words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS, sparse=False)
         words[at.POSITION_KINDS] = heap.allocate(1 << at.POSITION_BITS - 1)
+        words[at.MISSED_KEYS] = heap.allocate(1 << at.MISSED_KEY_BITS - 1)
         words[at.OWN] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
         words[at.ARENA] = words[at.OWN] + MOST_OWNED
         words[at.ARENA_END] = words[at.ARENA] + 8 * arena

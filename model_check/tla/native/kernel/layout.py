@@ -56,7 +56,8 @@ COPIED = range(48, 82)
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
     STEPS, STEPS_USED, STEPS_ROOM, SUMMARIES, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
     TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED, POSITION_KINDS, IMAGE_HASHES,
-) = range(88, 123)  # fmt: skip
+    MISSED_KEYS,
+) = range(88, 124)  # fmt: skip
 
 # The same three kinds for packed states. FLIPPING is the function that notes steps then, else 0.
 CODED, BORN, SURPLUS = range(43, 46)
@@ -123,9 +124,10 @@ MOST_ELEMENTS = 4 * LANES
 FEWEST_SERIAL = 24  # lanes for which a quantifier over a constant set takes one element at a time
 
 # The counters and the table of a memoising node.
-ASKED, MISSED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(9)
-FIRST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 12, 1 << 20
+ASKED, MISSED, REPEATED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(10)
+FIRST_RESULTS, FEWEST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 10, 1 << 12, 1 << 20
 PREFETCHED_RESULTS = 1 << 11
+MISS_SAMPLING, MISSED_KEY_BITS = 16, 16
 
 # A packed state begins with a tag, and a bit that tells it from an empty entry.
 TAG_BITS = 10

@@ -3,6 +3,10 @@
 The node's first operand is a function of the others, its keys. X is the offset of its bookkeeping
 in OWN. The TABLE has MASK + 1 entries, each a result and its keys; a later entry replaces an
 earlier one. A table that saves less work than it costs is suspended for a while.
+
+A larger table helps only with keys that were replaced, not with new ones. To tell them apart, a
+sample of the missed keys leaves its hashes in MISSED_KEYS, which remembers further back than any
+table (set sampling with shadow tags).
 """
 
 from __future__ import annotations
@@ -126,10 +130,9 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
         h = 0
         for j in range(1, width):
             h = mix_hash(h, ld32(ld(keys, j), lane))
-        h = lshr(h, 40)
         sto32(firsts, new, lane)
-        sto32(hashes, new, h)
-        place = h & (4 * at.LANES - 1)
+        sto32(hashes, new, lshr(h, 32))
+        place = lshr(h, 40) & (4 * at.LANES - 1)
         k = min(ld32(ld(m, at.TWINS), place), new)
         differs = 0
         for j in range(1, width):
@@ -146,10 +149,11 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
     evaluate_into(m, ld(n, OPERANDS), unknown, left, out, unknown + at.COLUMN)
     sto(books, at.SPENT, ld(books, at.SPENT) + ld(m, at.WORK) - work)
     sto(books, at.MISSED, ld(books, at.MISSED) + new)
+    sto(books, at.REPEATED, ld(books, at.REPEATED) + estimate_repeated_misses(m, n, hashes, new))
     if 4 * ld(books, at.MISSED) > ld(books, at.MASK):
         adapt_table_size(m, n, books)
     for i in range(new):
-        entry = ld(books, at.TABLE) + 4 * width * (ld32(hashes, i) & ld(books, at.MASK))
+        entry = ld(books, at.TABLE) + 4 * width * (ld32(hashes, i) >> 8 & ld(books, at.MASK))
         lane = ld32(firsts, i)
         if width == 2:
             store_release(entry, 0, ld32(ld(keys, 1), lane) << 32 | ld32(out, lane) & 0xFFFFFFFF)
@@ -161,20 +165,34 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
         sto32(out, ld32(lanes, i), ld32(out, ld32(twins, i)))
 
 
+def estimate_repeated_misses(m: int, n: int, hashes: int, count: int) -> int:
+    """Estimate how many of some missed keys the node has missed before."""
+    repeated = 0
+    for i in range(count):
+        if not ld32(hashes, i) & at.MISS_SAMPLING - 1:
+            h = mix_hash(ld(n, X) << 32, ld32(hashes, i))
+            place = lshr(h, 64 - at.MISSED_KEY_BITS)
+            repeated += ld32(ld(m, at.MISSED_KEYS), place) == ld32(hashes, i)
+            sto32(ld(m, at.MISSED_KEYS), place, ld32(hashes, i))
+    return repeated * at.MISS_SAMPLING
+
+
 def adapt_table_size(m: int, n: int, books: int) -> None:
     """Enlarge or suspend the table. The more a miss costs, the larger it may become."""
     each = div(ld(books, at.SPENT), ld(books, at.MISSED))
     saved = each * (ld(books, at.ASKED) - ld(books, at.MISSED))
-    if ld(books, at.MASK) + 1 < at.FEW_RESULTS:
+    is_too_small = 4 * ld(books, at.REPEATED) > ld(books, at.MISSED)
+    if ld(books, at.MASK) + 1 < (at.FEW_RESULTS if is_too_small else at.FEWEST_RESULTS):
         enlarge_table(m, n, books)
     elif saved < ld(books, at.LOOKUP):
         sto(books, at.NAP, min(2 * ld(books, at.NAP) + 2, 64))
         sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
     elif ld(books, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
-        if ld(books, at.SPENT) > ld(books, at.LOOKUP):
+        if is_too_small and ld(books, at.SPENT) > ld(books, at.LOOKUP):
             enlarge_table(m, n, books)
     sto(books, at.ASKED, 0)
     sto(books, at.MISSED, 0)
+    sto(books, at.REPEATED, 0)
     sto(books, at.SPENT, 0)
     sto(books, at.LOOKUP, 0)
 
