@@ -24,7 +24,7 @@ APART = (
     "evaluate_properties", "compute_missed_steps", "replay_cached_steps", "insert_keys",
     "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
     "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result", "values_clash",
-    "element_clashes", "word_rank", "ordered_key", "position_of_elements", "parts_fit",
+    "element_clashes", "word_rank", "ordered_key", "infer_element_position", "parts_fit",
     "hash_images",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
@@ -40,7 +40,8 @@ SEVERAL = re.compile(r" in \(|<=? .* <=? ")
 
 def generate_assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> str:
     source += "".join(
-        operator_node_source(*found) for found in re.findall(r"def op_(\w+)\((.*)\)", source)
+        operator_node_source(name, parameters, f"def prefetch_{name}(" in source)
+        for name, parameters in re.findall(r"def op_(\w+)\((.*)\)", source)
     )
     functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
     text = PROSE.sub("", "".join(functions.values()))
@@ -78,8 +79,9 @@ def desugar(text: str) -> Iterator[str]:
             yield margin + ("return 0" if said == "return" else said)
 
 
-def operator_node_source(name: str, parameters: str) -> str:
-    """Return the source of the node that computes an operator in each lane."""
+def operator_node_source(name: str, parameters: str, prefetches: bool) -> str:
+    """Return the source of the node that computes an operator in each lane. If it ``prefetches``,
+    it first calls ``prefetch_<name>`` with the operands of each."""
     names: list[str] = re.findall(r"(\w+):", parameters)
     operands = [x for x in names if x in "abc"]
     meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
@@ -92,6 +94,9 @@ def operator_node_source(name: str, parameters: str) -> str:
 def do_{name}(m, n, lanes, count, out, free):
     {columns}
     x = ld(n, X)
+    {"for i in range(count):" * prefetches}
+        {"lane = ld32(lanes, i)" * prefetches}
+        {f"prefetch_{name}(m, {', '.join(meant[x] for x in operands)})" * prefetches}
     {"queue = free + 3 * COLUMN" * drafts}
     {"waiting = clear_queue(queue)" * drafts}
     for i in range(count):

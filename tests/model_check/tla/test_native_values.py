@@ -3,6 +3,7 @@
 Method: both get the same random values, whose seed is the parameter.
 """
 
+from array import array
 from contextlib import suppress
 from itertools import combinations
 from random import Random
@@ -17,6 +18,7 @@ from ballotproof.model_check.tla.evaluate.values import ModelValue, function
 from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
+from ballotproof.model_check.tla.native.kernel.words import invoke_node, ld, ld32, sto32
 
 from .test_native import checked, outcome, put
 
@@ -92,6 +94,75 @@ def test_inferred_types_hide_no_clash(seed, kernel):
                 assert not (fits and clash), (x, s)
                 clashes, skipped = clashes + clash, skipped + fits
     assert min(clashes, skipped) > 20
+
+
+def in_lanes(kernel, op, lanes, *data):
+    """Return the results of a node for each of some tuples of operands, computed in one call."""
+    program, words = kernel.program, kernel.words
+    slots = range(at.CONSTANTS - len(lanes[0]), at.CONSTANTS)
+    for slot, column in zip(slots, zip(*lanes, strict=True), strict=True):
+        numbers = [*map(kernel.heap.encode, column), *[0] * (len(lanes) % 2)]
+        words[slot] = program.store_bytes(array("i", numbers).tobytes())
+    node, out = program.emit_node(op, slots, *data), words[at.STACK]
+    invoke_node(ld(node, 0), kernel.heap.m, node, words[at.EVERY], len(lanes), out, out + at.COLUMN)
+    return [ld32(out, lane) for lane in range(len(lanes))]
+
+
+def test_runs_of_lanes_with_one_domain_are_applied_like_single_ones(kernel):
+    random, lanes = Random(0), []
+    keys = [*range(-1, 11), *"abcdefghij", (), ModelValue.named("pa")]
+    while len(lanes) < at.LANES - 9:
+        among = random.choice([keys[:12], keys[12:22], range(1, 11)])
+        domain = among[: random.randrange(11)]
+        for _ in range(random.randint(1, 9)):
+            f = function({key: random.randrange(99) for key in domain})
+            other = random.choice([f] * 9 + [5, frozenset(domain), "ab"])
+            lanes.append((other, random.choice([*domain, *random.sample(keys, 3)])))
+
+    def expected(f, key):
+        entries = dict(enumerate(f, 1)) if isinstance(f, tuple) else f
+        is_defined = isinstance(entries, dict) and key in entries
+        return kernel.heap.encode(entries[key]) if is_defined else at.BAD
+
+    assert in_lanes(kernel, "apply", lanes) == [expected(*lane) for lane in lanes]
+
+
+def test_membership_in_many_lanes_is_that_in_single_ones(kernel):
+    random, lanes = Random(0), []
+    while len(lanes) < 400:
+        draw = draw_type(random, 2)
+        s = frozenset(draw(0) for _ in range(random.randrange(20)))
+        for x in (draw(0), draw(0.3), draw(0), draw(0.3)):
+            with suppress(NotCompilable):
+                kernel.heap.encode(x)
+                lanes.append((x, s))
+    found = in_lanes(kernel, "in", lanes)
+    assert found == [apply(kernel, "subset", frozenset([x]), s) for x, s in lanes]
+    assert [v == at.TRUE for v in found] == [x in s for x, s in lanes]
+    assert set(found) == {at.BAD, at.FALSE, at.TRUE}
+
+
+def test_sets_of_every_size_are_sorted_and_have_no_duplicates(kernel):
+    random = Random(0)
+    sizes = range(at.MOST_RANKED + 20)
+    lists = [random.choices([-at.LARGEST, at.LARGEST, *range(-n, n)], k=n) for n in sizes]
+    found = in_lanes(kernel, "range", [(tuple(items),) for items in lists])
+    assert found == [kernel.heap.encode(frozenset(items)) for items in lists]
+
+
+@pytest.mark.parametrize(("rounds", "grows"), [(1, False), (6, True)])
+def test_a_memo_table_grows_only_for_keys_that_return(rounds, grows, kernel):
+    program, words, t = kernel.program, kernel.words, kernel.specialiser.t
+    x = kernel.specialiser.now[0]
+    node = program.operand(t("size", t("subsets", t("set", x, t.constant(-1))), data=(at.SET,)))
+    counters, out = words[at.OWN] + ld(node, at.X), words[at.STACK]
+    for first in [*range(0, 10 * at.LANES, at.LANES)] * rounds:
+        for lane in range(at.LANES):
+            sto32(words[at.SLOTS], lane, 2 * (first + lane) + 1)
+        lanes = words[at.EVERY], at.LANES
+        invoke_node(ld(node, 0), kernel.heap.m, node, *lanes, out, out + at.COLUMN)
+        assert {ld32(out, lane) for lane in range(at.LANES)} == {kernel.heap.encode(4)}
+    assert (ld(counters, at.MASK) >= at.FEWEST_RESULTS) == grows
 
 
 def draw_orbits(kernel, seed, count):

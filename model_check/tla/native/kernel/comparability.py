@@ -57,7 +57,7 @@ def element_clashes(m: int, s: int, v: int) -> int:
             if category(m, item(m, s, i)):  # the other elements are of this kind too
                 return category(m, item(m, s, i)) != of
         return 0
-    if size(m, s) > at.FEW_ELEMENTS and has_element_type(m, s, v):
+    if has_element_type(m, s, v):
         return 0
     for i in range(size(m, s)):
         x = item(m, s, i)
@@ -83,18 +83,30 @@ def elements_clash(m: int, s: int) -> int:
 
 # -------------------------------------------------------------------------------------- types
 def has_element_type(m: int, s: int, v: int) -> int:
-    """Whether a value and all elements of a set that is not empty fit one position."""
-    key = s << 32 | at.ELEMENT_POSITION_KEY
-    entry = derived_entry(m, key)
-    if ld(entry, 0) != key:
-        sto(entry, 1, position_of_elements(m, s))
-        sto(entry, 0, key)
-    return ld(entry, 1) >= 0 and fits_position(m, v, ld(entry, 1))
+    """Whether a value and all elements of a set fit one position."""
+    position = element_position(m, s)
+    return position >= 0 and fits_position(m, v, position)
 
 
-def position_of_elements(m: int, s: int) -> int:
-    """Return a position that all elements fit, or -1. It is chosen by the look of the first
-    element, so that sets of different types seldom compete for one."""
+def element_position_key(s: int) -> int:
+    return s << 32 | at.ELEMENT_POSITION_KEY
+
+
+def element_position(m: int, s: int) -> int:
+    """Return a position that all elements of a set fit; -1 if there is none, or the set is
+    small."""
+    if size(m, s) <= at.FEW_ELEMENTS:
+        return -1
+    entry = derived_entry(m, element_position_key(s))
+    if ld(entry, 0) != element_position_key(s):
+        sto(entry, 1, infer_element_position(m, s))
+        sto(entry, 0, element_position_key(s))
+    return ld(entry, 1)
+
+
+def infer_element_position(m: int, s: int) -> int:
+    """The position is chosen by the categories in the first element, so that sets of different
+    types seldom compete for one."""
     first = item(m, s, 0)
     position = category(m, first)
     for i in range(min(size(m, first), at.MOST_FIELDS) if has_parts(position) else 0):

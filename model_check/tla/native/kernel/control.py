@@ -10,14 +10,19 @@ from __future__ import annotations
 
 from . import layout as at
 from .columns import lanes_equal_to, lanes_not_equal_to
+from .comparability import element_clashes, element_position, element_position_key, fits_position
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
 from .values import (
     argument_index,
     call_host,
+    category,
     clear_queue,
+    derived_entry,
+    element_index,
     enqueue_draft,
     finish_draft,
     finish_set_draft,
+    has_parts,
     intern_queue,
     item,
     items,
@@ -25,7 +30,7 @@ from .values import (
     shape,
     size,
 )
-from .words import ctz, find8, invoke_node, ld, ld32, sto, sto32
+from .words import ctz, find8, invoke_node, ld, ld32, lshr, prefetch_l2, sto, sto32
 
 
 def count_work(m: int, work: int) -> None:
@@ -246,6 +251,37 @@ def apply_on_domain(
         sto32(out, lane, item(m, f, place) & place - count >> 63)
         lanes += 4
     return lanes
+
+
+def do_in(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Test membership in all lanes, and then look for clashes where the value is absent."""
+    values = evaluate_operand(m, n, 0, lanes, count, free)
+    sets = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
+    absent = free + 2 * COLUMN
+    left = 0
+    for i in range(count):
+        lane = ld32(lanes, i)
+        s = ld32(sets, lane)
+        sto32(out, lane, BAD)
+        if ld32(values, lane) != BAD and shape(m, s) == at.SET:
+            is_absent = lshr(element_index(m, s, ld32(values, lane)), 63)
+            sto32(out, lane, TRUE >> is_absent)
+            sto32(absent, left, lane)
+            left += is_absent
+            prefetch_l2(derived_entry(m, element_position_key(s)))
+    s = BAD
+    position = -1
+    for i in range(left):
+        lane = ld32(absent, i)
+        v = ld32(values, lane)
+        if has_parts(category(m, v)):
+            if ld32(sets, lane) != s:
+                s = ld32(sets, lane)
+                position = element_position(m, s)
+            if position >= 0 and fits_position(m, v, position):
+                continue
+        if element_clashes(m, ld32(sets, lane), v):
+            sto32(out, lane, BAD)
 
 
 def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

@@ -122,10 +122,6 @@ def is_element(m: int, s: int, v: int) -> int:
     return BAD if element_clashes(m, s, v) else FALSE
 
 
-def op_in(m: int, a: int, b: int) -> int:
-    return is_element(m, b, a) if a and shape(m, b) == SET else BAD
-
-
 def op_subset(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD

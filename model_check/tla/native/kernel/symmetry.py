@@ -16,6 +16,7 @@ from .layout import BAD, FUNCTION, ITEMS, SET, TUPLE
 from .values import (
     apply_permutation,
     copy,
+    derived_entry,
     fill,
     finish_draft,
     item,
@@ -26,18 +27,23 @@ from .values import (
     shape,
     size,
 )
-from .words import add_pair_hashes8, fill8, ld, ld32, lshr, sto, sto32
+from .words import add_pair_hashes8, fill8, ld, ld32, lshr, prefetch_l2, sto, sto32
 
 
 def may_be_permuted(m: int, v: int) -> int:
     return shape(m, v) >= SET
 
 
+def cached_vector(m: int, v: int) -> int:
+    """Return the address that a value's hash vector has in the cache."""
+    place = lshr(mix_hash(0, v), 32) * ld(m, at.VECTORS) >> 32
+    return ld(m, at.IMAGE_HASHES) + ld(m, at.VECTOR_BYTES) * place
+
+
 def image_hashes(m: int, v: int, free: int) -> int:
     """Return the address of a value's hash vector, which is valid until the next call."""
     length = ld(m, at.VECTOR_BYTES)
-    place = lshr(mix_hash(0, v), 32) * ld(m, at.VECTORS) >> 32
-    entry = ld(m, at.IMAGE_HASHES) + length * place
+    entry = cached_vector(m, v)
     if ld32(entry + length, -1) != v:
         hash_images(m, v, free)
         copy(entry, free, length >> 2)
@@ -113,6 +119,17 @@ def keep_least_numbers(m: int, exchanges: int, count: int, v: int) -> int:
     return kept
 
 
+def count_prefetched_items(m: int, v: int) -> int:
+    """The elements of a set are shared by many states, and so are in the processor's cache."""
+    return min(size(m, v), 8) if shape(m, v) > SET else 0
+
+
+def prefetch_least(m: int, a: int, b: int) -> None:
+    for i in range(count_prefetched_items(m, b) if size(m, a) > 1 else 0):
+        prefetch_l2(items(m, item(m, b, i)) - ITEMS)
+        prefetch_l2(cached_vector(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
+
+
 def op_least(m: int, x: int, a: int, b: int, to: int) -> int:
     """Those of a tuple of exchanges that give the least image of a value: by hash if X is set, and
     then by number."""
@@ -126,6 +143,11 @@ def op_least(m: int, x: int, a: int, b: int, to: int) -> int:
     if count > 1:
         count = keep_least_numbers(m, to + ITEMS, count, b)
     return finish_draft(to, TUPLE, count)
+
+
+def prefetch_exchanged(m: int, a: int, b: int) -> None:
+    for i in range(count_prefetched_items(m, b)):
+        prefetch_l2(derived_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
 
 
 def op_exchanged(m: int, a: int, b: int, to: int) -> int:

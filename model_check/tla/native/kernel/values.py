@@ -15,6 +15,7 @@ from .words import (
     ctz,
     differ8,
     digest8,
+    div,
     fill8,
     find16,
     invoke,
@@ -123,14 +124,14 @@ def hash_items(p: int, count: int) -> int:
 
 # ------------------------------------------------------------------------------------ making
 def grow_values(m: int, more: int) -> None:
-    """Make the table of values at most half full with ``more`` further entries. Other threads may
-    go on reading the old table."""
+    """Make the table of values at most half full with ``more`` further entries, or three quarters
+    if it is large. Other threads may go on reading the old table."""
     old = ld(main_thread(m), at.VALUES) >> 6
     bits = ld(main_thread(m), at.VALUES) & 63
-    needed = 2 * (ld(main_thread(m), at.VALUES_USED) + more)
+    needed = div((8 if bits > 18 else 12) * (ld(main_thread(m), at.VALUES_USED) + more), 6)
     if needed <= 1 << bits or ld(m, at.FULL):
         return
-    wider = bits + (2 if bits < 20 else 1)
+    wider = bits + (2 if bits < 18 else 1)
     while needed > 1 << wider:
         wider += 1
     new = call_host(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
