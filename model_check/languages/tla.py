@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -57,6 +58,9 @@ NO_SYMMETRY = UnusedCodeWarning(
 )
 NOTHING_CACHED = "--no-cache has no effect: only the kernel that all modules share is ever cached"
 MORE_MEMORY = "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY"
+
+WORTH_RELEASING = 200_000
+"""The states of a search whose memory is worth a garbage collection."""
 
 
 class LoadedModule(LoadedModel[TlaSystem]):
@@ -223,6 +227,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._confirm_in_tlc_order(found)
         if not (hidden := self.system.formulas.rival_variables):
             return found
+        self._release_states(found)
         system = self._build_system(symmetry=True, also_shown=hidden)
         limits = replace(self.limits, states=_state_budget_without_view(found.states))
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
@@ -241,6 +246,12 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._search_in_tlc_order(system, self._select_properties(system), self.limits)
         self._rests_on_view = not again.complete
         return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
+
+    def _release_states(self, found: Exploration) -> None:
+        """Free the memory of a large search before the next, unless liveness checking needs it."""
+        if found.states >= WORTH_RELEASING and not self.claims.liveness:
+            found.expanded = ()
+            gc.collect()  # the kernel and its callbacks refer to each other
 
     def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
         """Repeat a search in TLC's order, and return that result if it differs."""
@@ -282,6 +293,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
         """Search again without SYMMETRY, for the verdict. Unless that finds a violation, the counts
         stay those with SYMMETRY, which are TLC's."""
+        self._release_states(found)
         system = self._build_system(symmetry=False)
         again = self._run_engine(system, self._select_properties(system), resources)
         self.unreduced = system, again
