@@ -66,19 +66,22 @@ def min_or_max(t: TermFactory, s: Term, *, greatest: bool) -> Term:
 
 def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
     front = t("sub_seq", b, t.constant(1), length(t, a))
-    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("compared", front, a))
+    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("checked_equal", front, a))
 
 
 def for_tuples_only(name: str, make: Operator) -> Operator:
     """For an operator of SequencesExt that also takes strings, which are left to Python."""
     slow = MODULES["SequencesExt"][name]
     return lambda t, *args: t(
-        "if", t("is", args[0], data=(1 << at.TUPLE,)), make(t, *args), t.python_call(slow, *args)
+        "if",
+        t("has_kind", args[0], data=(1 << at.TUPLE,)),
+        make(t, *args),
+        t.python_call(slow, *args),
     )
 
 
 def copies_in_bag(t: TermFactory, x: Term, bag: Term) -> Term:
-    return t("if", t("has", bag, x), t.application(bag, x), t.constant(0))
+    return t("if", t("in_domain", bag, x), t.application(bag, x), t.constant(0))
 
 
 def bag_of(t: TermFactory, over: Term, count: Operator) -> Term:
@@ -95,7 +98,7 @@ def bag_remove(t: TermFactory, bag: Term, x: Term) -> Term:
     others = t("minus", t("domain", bag), t("set", x))
     rest = t.loop("function", others, lambda y: t.application(bag, y))
     is_last = t("equal", t.application(bag, x), t.constant(1))
-    return t("if", t("has", bag, x), t("if", is_last, rest, add_copies(t, bag, x, -1)), bag)
+    return t("if", t("in_domain", bag, x), t("if", is_last, rest, add_copies(t, bag, x, -1)), bag)
 
 
 def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:

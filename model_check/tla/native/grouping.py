@@ -93,7 +93,7 @@ class TermGrouper:
             return pieces[0]
         if acts:
             return t.junction("or", pieces)
-        return t("pairwise", *[x if x.is_boolean else t("truth", x) for x in pieces])
+        return t("strict_and", *[x if x.is_boolean else t("as_boolean", x) for x in pieces])
 
     def split_recursively(self, term: Term, acts: bool) -> list[Term]:
         leaves = self.reads(term)

@@ -20,7 +20,7 @@ def view_components(view: Term) -> list[Term]:
 def canonical_key(
     t: TermFactory,
     parts: Sequence[Term],
-    exchanges: tuple[Value, ...],
+    permutations: tuple[Value, ...],
     first: Mapping[Term, Value],
     by_hash: bool,
 ) -> Term:
@@ -30,7 +30,7 @@ def canonical_key(
     the ``first`` state come first, so that few permutations remain for the large ones. Values are
     ranked ``by_hash``, or else by their numbers alone; see :mod:`.kernel.symmetry`.
     """
-    if len(exchanges) == 1:
+    if len(permutations) == 1:
         return t("key", *parts)
     ordered = sorted(parts, key=lambda part: estimate_growth(first.get(part, ())))
 
@@ -40,14 +40,14 @@ def canonical_key(
         return t.let(
             ordered[len(images)],
             lambda x: t.let(
-                t("least", left, x, data=(by_hash,)),
-                lambda few: minimise_remaining(few, [*images, t("exchanged", few, x)]),
+                t("least_permutations", left, x, data=(by_hash,)),
+                lambda few: minimise_remaining(few, [*images, t("permuted", few, x)]),
                 needed=False,
             ),
             needed=False,
         )
 
-    return minimise_remaining(t.constant(exchanges), [])
+    return minimise_remaining(t.constant(permutations), [])
 
 
 def estimate_growth(value: Value) -> float:

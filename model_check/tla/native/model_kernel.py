@@ -88,7 +88,7 @@ class ModelKernel:
     def choose_row_layout(self, *, reduced: bool) -> None:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
         formulas, words = self.formulas, self.words
-        words[at.EXCHANGES] = self.heap.encode(((), *map(function_of, formulas.group)))
+        words[at.PERMUTATIONS] = self.heap.encode(((), *map(function_of, formulas.group)))
         words[at.VECTOR_BYTES] = 32 * ((len(formulas.group) + 1) // 8 + 1)
         words[at.VECTORS] = max(IMAGE_HASH_BYTES // words[at.VECTOR_BYTES], FEWEST_VECTORS)
         if reduced and formulas.view:
@@ -144,12 +144,12 @@ class ModelKernel:
         if not self._key_parts:
             return
         t, now, formulas = self.specialiser.t, self.specialiser.now, self.formulas
-        exchanges = self.heap.decode(self.words[at.EXCHANGES])
+        exchanges = self.heap.decode(self.words[at.PERMUTATIONS])
         values = dict(zip(now, self.decode(first), strict=True))
         key = canonical_key(t, self._key_parts, exchanges, values, self.ranks_by_hash)
         if formulas.view and formulas.within:
             # A state outside stands for no other: its key is of a kind that no view has.
-            alone = [t("built", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
+            alone = [t("construct", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
             key = t("if", self.term_of_formula(formulas.within), key, t("key", *alone))
         self.words[at.KEYS] = self.program.operand(key)
 

@@ -48,16 +48,16 @@ def record(t: TermFactory, fields: Mapping[str, Term]) -> Term:
 
 
 def has_kind(t: TermFactory, x: Term, *kinds: int) -> Term:
-    return t("is", x, data=(sum(1 << kind for kind in kinds),))
+    return t("has_kind", x, data=(sum(1 << kind for kind in kinds),))
 
 
 def equal(t: TermFactory, a: Term, b: Term) -> Term:
     """Build ``a = b``, which is undefined for values that clash."""
     if a.op == b.op == "tuple" and len(a.args) == len(b.args):
-        return t("pairwise", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
+        return t("strict_and", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
     if any(isinstance(x.value, values.ModelValue) and x.value.type is None for x in (a, b)):
         return t("equal", a, b)
-    return t("compared", a, b)
+    return t("checked_equal", a, b)
 
 
 def function_set(t: TermFactory, domain: Term, to: Term) -> Term:
@@ -93,7 +93,7 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
             if is_range(s.value, low):
                 return t("between", t.constant(low), x, t.constant(low + len(s.value) - 1))
     if s.op == "domain":
-        return t("has", s.args[0], x, data=(1,))
+        return t("in_domain", s.args[0], x, data=(1,))
     if not s.is_lazy_set:
         return t("in", x, s)
     return t.let(x, lambda named: is_in_described_set(t, expand_lazy_constant(t, s), named))
@@ -106,14 +106,14 @@ def is_range(s: Value, low: int) -> bool:
 def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
     def if_kind(kinds: Sequence[int], then: Term, sample: Value) -> Term:
         """A value of another kind is compared with a sample, which is false or undefined."""
-        return t("if", has_kind(t, x, *kinds), then, t("compared", x, t.constant(sample)))
+        return t("if", has_kind(t, x, *kinds), then, t("checked_equal", x, t.constant(sample)))
 
     match s.op, s.args:
         case "subsets", (of,):
             return t("if", has_kind(t, x, at.SET), subset(t, x, of), t.bad)
         case "sequences", (of,):
             indices = t("interval", t.constant(1), t("size", t("domain", x), data=(at.SET,)))
-            other = if_kind([at.FUNCTION], t("compared", t("domain", x), indices), ())
+            other = if_kind([at.FUNCTION], t("checked_equal", t("domain", x), indices), ())
             return t("if", has_kind(t, x, at.TUPLE), values_in(t, x, of), other)
         case "cup", (a, b):
             return t("either_true", contains(t, a, x), contains(t, b, x))
@@ -127,7 +127,7 @@ def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
                 domain = t.constant(frozenset(keys))
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
                 parts = [contains(t, part, t.application(x, key)) for key, part in pairs]
-            same = if_kind([at.TUPLE, at.FUNCTION], t("compared", t("domain", x), domain), ())
+            same = if_kind([at.TUPLE, at.FUNCTION], t("checked_equal", t("domain", x), domain), ())
             if domain.is_constant and not domain.is_lazy_set and is_range(domain.value, 1):
                 size = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(domain.value)))
                 same = t("if", has_kind(t, x, at.TUPLE), size, same)
@@ -172,7 +172,7 @@ DIRECT: dict[object, str] = {
     operator.lt: "less", operator.le: "at_most", operator.add: "plus", operator.mul: "times",
     operator.sub: "subtract",
     operator.floordiv: "quotient", strict.cup: "cup", operators.remainder: "remainder",
-    operators.put: "put", operators.union: "union", values.domain: "domain",
+    operators.put: "except", operators.union: "union", values.domain: "domain",
     sets.interval: "interval", sets.Subsets: "subsets", sets.Sequences: "sequences",
     standard_modules.head: "head", standard_modules.tail: "tail", standard_modules.concat: "concat",
     standard_modules.sub_seq: "sub_seq", standard_modules.merge_functions: "merge",
@@ -184,7 +184,7 @@ DIRECT: dict[object, str] = {
 COMPOSED: dict[object, Callable[..., Term]] = {
     strict.equal: equal,
     strict.unchanged: equal,
-    strict.truth: lambda t, x: x if x.is_boolean else t("truth", x),
+    strict.truth: lambda t, x: x if x.is_boolean else t("as_boolean", x),
     strict.number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),

@@ -260,22 +260,22 @@ class PackedStore:
         """Its address. What is found directly may take about ``room`` words."""
         program, made = self.kernel.program, [0] * at.GROUP
         made[at.NODE] = program.compile_action(term) if acts else program.boolean_operand(term)
-        made[at.KEPT], made[at.DIRECT_BITS] = program.reserve_thread_local(8 * at.GROUP_BOOKS), -1
+        made[at.KEPT], made[at.DIRECT_BITS] = program.reserve_thread_local(8 * at.GROUP_HEADER), -1
         most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
         if (needed := self.parts.mask(leaves).bit_count()) <= most:
             bits = made[at.DIRECT_BITS] = min(max(needed + 3, 22), most)
-            index, books = (1 << bits >> 6 + acts) + 8, [0] * at.GROUP_BOOKS
-            lists = books[at.LISTS_ROOM] = acts * min(room + at.FIRST_LIST, MOST_LISTED)
+            index, header = (1 << bits >> 6 + acts) + 8, [0] * at.GROUP_HEADER
+            lists = header[at.LISTS_ROOM] = acts * min(room + at.FIRST_LIST, MOST_LISTED)
             made[at.DIRECT] = self.heap.allocate(index + lists)
-            books[at.LISTS], books[at.LISTED] = made[at.DIRECT] + 8 * index, at.FIRST_LIST
-            made[at.COMMON] = program.store_words(books)
+            header[at.LISTS], header[at.LISTED] = made[at.DIRECT] + 8 * index, at.FIRST_LIST
+            made[at.COMMON] = program.store_words(header)
         return program.store_words(made)
 
     def release_group_cache(self, group: int) -> None:
         self.heap.release(ld(group, at.DIRECT))
         for own in self.runner.threads:
             for register in (at.TABLE, at.LISTS):
-                self.heap.release(ld(own[at.OWN] + ld(group, at.KEPT), register))
+                self.heap.release(ld(own[at.THREAD_LOCAL] + ld(group, at.KEPT), register))
 
     # ------------------------------------------------------------------------------ search
     def expand_level(self, level: range, most_states: int) -> bool:

@@ -40,10 +40,11 @@ MADE_OF = {
     "any_of_all": at.ANY | SETS | at.STRICT,
 }  # fmt: skip
 WORK = {
-    "recall": 0, "shared": 0, "field": 2, "apply": 3, "in": 4, "has": 3, "loop": 6,
-    "constant_loop": 2, "put": 6,
-    "with": 12, "cup": 25, "sifted": 20, "subset": 12, "merge": 50, "ordered": 6, "exchanged": 8,
-    "watched": 50, "built": 4, "same": 2, "compared": 2, "python": 10_000,
+    "memo": 0, "shared_path": 0, "field": 2, "apply": 3, "in": 4, "in_domain": 3, "loop": 6,
+    "constant_loop": 2, "except": 6,
+    "set_insert": 12, "cup": 25, "cap_or_minus": 20, "subset": 12, "merge": 50, "ordered": 6,
+    "permuted": 8, "order_dependent": 50, "construct": 4, "equal_to_atom": 2, "checked_equal": 2,
+    "python": 10_000,
 }  # fmt: skip
 """Rough nanoseconds per lane, where not 1, without the work that the kernel counts itself."""
 
@@ -71,7 +72,7 @@ class NodeProgram:
         self.chunk, self.used = 0, CHUNK
         self.owned = 0
         self.has_many_lanes = True  # false for Init, whose loops have to fill the lanes
-        heap.words[at.EVERY] = self.store_bytes(array("i", range(at.LANES)).tobytes())
+        heap.words[at.ALL_LANES] = self.store_bytes(array("i", range(at.LANES)).tobytes())
         heap.words[at.LEVELS] = self.reserve_words(2 * at.COLUMN // 8)
         self.constant_slot(at.BAD)
         self.constant_slot(at.TRUE)
@@ -84,12 +85,12 @@ class NodeProgram:
         words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS, sparse=False)
         words[at.POSITION_KINDS] = heap.allocate(1 << at.POSITION_BITS - 1)
         words[at.MISSED_KEYS] = heap.allocate(1 << at.MISSED_KEY_BITS - 1)
-        words[at.OWN] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
-        words[at.ARENA] = words[at.OWN] + MOST_OWNED
+        words[at.THREAD_LOCAL] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
+        words[at.ARENA] = words[at.THREAD_LOCAL] + MOST_OWNED
         words[at.ARENA_END] = words[at.ARENA] + 8 * arena
-        words[at.TWINS] = self.reserve_words(2 * at.LANES)
-        words[at.LOOK_AT] = at.BETWEEN_LOOKS
-        words[at.SLOTS + 2 * width] = heap.words[at.EVERY]
+        words[at.LANE_BY_KEY] = self.reserve_words(2 * at.LANES)
+        words[at.POLL_AT] = at.BETWEEN_POLLS
+        words[at.SLOTS + 2 * width] = heap.words[at.ALL_LANES]
         columns = self.reserve_words(2 * width * at.COLUMN // 8 + 16) + 63 & -64
         for i in range(2 * width):
             words[at.SLOTS + i] = columns + i * at.COLUMN
@@ -120,7 +121,7 @@ class NodeProgram:
         """Write a node, and return its address."""
         if len(operands) > at.MOST_OPERANDS:
             raise NotCompilable(f"an expression of more than {at.MOST_OPERANDS:,} parts")
-        head = function_address(f"do_{op}"), len(operands), WORK.get(op, 1)
+        head = function_address(f"evaluate_{op}_node"), len(operands), WORK.get(op, 1)
         node = self.store_words([*head, *(*data, 0, 0, 0)[:3], *operands])
         self.nodes.append((node, op))
         return node
@@ -130,7 +131,7 @@ class NodeProgram:
         optimise()
         while self.nodes:
             node, op = self.nodes.pop()
-            sto(node, 0, function_address(f"do_{op}"))
+            sto(node, 0, function_address(f"evaluate_{op}_node"))
 
     # ------------------------------------------------------------------------------ values
     def operand(self, term: Term, around: Keys | None = None) -> int:
@@ -144,14 +145,16 @@ class NodeProgram:
         if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
             return self.memoised_operand(term, around)
         operands = [self.memoised_operand(term, keys), *map(self.operand, keys or [self.t.true])]
-        books = self.reserve_thread_local(8 * at.BOOKS + 4 * at.FIRST_RESULTS * len(operands))
-        self.remembered[term] = self.emit_node("recall", operands, books)
+        header = self.reserve_thread_local(
+            8 * at.MEMO_HEADER + 4 * at.FIRST_RESULTS * len(operands)
+        )
+        self.remembered[term] = self.emit_node("memo", operands, header)
         return self.remembered[term]
 
     def boolean_operand(self, term: Term, around: Keys | None = None) -> int:
         """Compile an operand that is BAD unless it is TRUE or FALSE."""
         found = self.operand(term, around)
-        return found if term.is_boolean else self.emit_node("truth", [found])
+        return found if term.is_boolean else self.emit_node("as_boolean", [found])
 
     def invariant_operand(self, term: Term) -> int:
         """Compile an operand that is TRUE where a conjunction is; elsewhere the evaluator decides.
@@ -173,7 +176,7 @@ class NodeProgram:
             found = self.compile_term(term, around)
             if term.path and term.args and not term.slots >> 2 * self.width:
                 found = self.emit_node(
-                    "shared", [found], self.reserve_thread_local(64 + at.COLUMN) + 64
+                    "shared_path", [found], self.reserve_thread_local(64 + at.COLUMN) + 64
                 )
             self.operands[term] = found
         return self.operands[term]
@@ -196,32 +199,32 @@ class NodeProgram:
                 op, data = "junction", (at.BAD,)
             case "not" | "if":
                 truths = 1
-            case "open":
+            case "guard_bits":
                 truths = len(args)
-            case "compared" if args[1].is_constant and has_no_parts(args[1].value):
+            case "checked_equal" if args[1].is_constant and has_no_parts(args[1].value):
                 number = self.encode_value(args[1].value)
                 kind = at.INTEGER if number & 1 else self.heap.halves[number]
                 kinds = 1 << kind | (kind == at.TUPLE) << at.FUNCTION
                 if number != at.BAD:
-                    op, args, data = "same", args[:1], (number << 8 | kinds,)
+                    op, args, data = "equal_to_atom", args[:1], (number << 8 | kinds,)
             case "field":
                 args, data = args[:1], (self.encode_value(args[1].value),)
             case "cup" if (only := self.singleton_element(args[1])) is not None:
-                op, args = "with", (args[0], only)
+                op, args = "set_insert", (args[0], only)
             case "cap" | "minus":
-                op, data = "sifted", (op == "cap",)
+                op, data = "cap_or_minus", (op == "cap",)
             case "set" | "tuple":
-                op, data = "built", (at.SET if op == "set" else at.TUPLE,)
+                op, data = "construct", (at.SET if op == "set" else at.TUPLE,)
             case "record":
                 fields = dict(zip(map(self.heap.encode, data), args, strict=True))
                 args = tuple(fields[key] for key in sorted(fields))
-                op, data = "built", (self.heap.intern(at.SET, sorted(fields)),)
+                op, data = "construct", (self.heap.intern(at.SET, sorted(fields)),)
             case "call":
                 data = (at.SLOTS + data[0].first, self.compile_procedure(data[0]))
             case "python":
                 args, data = tuple(a for a in args if not a.is_constant), (len(self.python),)
                 self.python.append(term)
-            case "watched":
+            case "order_dependent":
                 data = (self.watched.setdefault(data[0], self.reserve_words(1)),)
             case "let":
                 data = (at.SLOTS + data[0], data[1])
@@ -338,7 +341,7 @@ class NodeProgram:
     # -------------------------------------------------------------------------------- keys
     def memo_keys(self, term: Term) -> Keys:
         """Return paths whose values determine that of the term."""
-        if term.op == "open" or term in self.of_elements:
+        if term.op == "guard_bits" or term in self.of_elements:
             return tuple(map(self.t.slot, slots_of(term.slots)))
         by_root: dict[Term, list[Term]] = {}
         for path in self.read_paths(term):
@@ -393,14 +396,14 @@ class NodeProgram:
         match term.op:
             case _ if not term.acts:  # it is false, or an error
                 return self.emit_node(
-                    "when", [self.boolean_operand(term), self.emit_node("fail", [])]
+                    "guard", [self.boolean_operand(term), self.emit_node("fail", [])]
                 )
             case "step":
                 action, changed = self.action_numbers[data[0]], self.store_words(data[1:])
                 return self.emit_node("step", [*map(self.operand, args)], action, changed)
             case "and":
                 return self.emit_node(
-                    "when",
+                    "guard",
                     [
                         self.boolean_operand(args[0]),
                         self.compile_action(self.t.conjunction(*args[1:])),
@@ -408,7 +411,7 @@ class NodeProgram:
                 )
             case "if":
                 return self.emit_node(
-                    "when", [self.boolean_operand(args[0]), *map(self.compile_action, args[1:])]
+                    "guard", [self.boolean_operand(args[0]), *map(self.compile_action, args[1:])]
                 )
             case "let":
                 operands = self.operand(args[0]), self.compile_action(args[1])
@@ -419,7 +422,7 @@ class NodeProgram:
                 assert term.op == "or"
                 starts = range(0, len(args), MOST_GUARDS)
                 parts = [self.compile_disjunction(args[i : i + MOST_GUARDS]) for i in starts]
-                return parts[0] if len(parts) == 1 else self.emit_node("either", parts)
+                return parts[0] if len(parts) == 1 else self.emit_node("choice", parts)
 
     def compile_disjunction(self, actions: Sequence[Term]) -> int:
         """Compile a disjunction. First guards that read the same slots are evaluated together."""
@@ -433,12 +436,14 @@ class NodeProgram:
             if len(group) > 2:
                 bits = sum(1 << i for i in group)
                 guarded |= bits
-                guards = t("open", *[actions[i].args[0] for i in group], data=(bits,))
+                guards = t("guard_bits", *[actions[i].args[0] for i in group], data=(bits,))
                 opens.append(self.operand(guards))
                 for i in group:
                     rests[i] = t.conjunction(*actions[i].args[1:])
         operands = [*map(self.compile_action, rests), *opens]
-        return self.emit_node("select" if opens else "either", operands, len(rests), guarded)
+        return self.emit_node(
+            "guarded_choice" if opens else "choice", operands, len(rests), guarded
+        )
 
 
 def conjuncts(term: Term) -> list[Term]:

@@ -74,7 +74,7 @@ class ReadSetAnalysis:
                 return read | more, known
             case "field" | "apply":
                 return self.analyse_application(args[0], args[1], names)
-            case "put":
+            case "except":
                 read, old = self.analyse_application(args[0], args[1], names)
                 read |= self.analyse_update(old, args[2], names)
                 known = self.analyse(args[0], names)[1]
@@ -83,7 +83,7 @@ class ReadSetAnalysis:
                 (yes, a), (no, b) = self.analyse(args[1], names), self.analyse(args[2], names)
                 either = a if a is b else parts_of(a) | parts_of(b)
                 return self.all_leaves_read(args[0], names) | yes | no, either
-            case "domain" | "size" | "is":
+            case "domain" | "size" | "has_kind":
                 read, known = self.analyse(args[0], names)
                 return read | leaves_of(known, inner=False), DECIDED
             case "step":

@@ -16,7 +16,7 @@ from .specialise import Specialiser
 
 __all__ = ["KernelRunner"]
 
-WORTH_OPTIMISING = 3 * at.BETWEEN_LOOKS
+WORTH_OPTIMISING = 3 * at.BETWEEN_POLLS
 
 
 class KernelRunner:
@@ -31,7 +31,7 @@ class KernelRunner:
         self.error: BaseException | None = None
         self.callback = BINARY(self.handle_callback)
         self.heap = heap = Heap(room)
-        heap.words[at.ASK] = cast(self.callback, c_void_p).value or 0
+        heap.words[at.HOST_CALLBACK] = cast(self.callback, c_void_p).value or 0
         self.threads = [heap.words]  # the registers of each
         self.evaluator = Lock()
         self.retired: list[int] = []
@@ -110,7 +110,7 @@ class KernelRunner:
                 with self.evaluator:
                     word = heap.decode(of)
                     return self.order.rank(word if isinstance(word, str) else word.name)
-            case at.LOOK:
+            case at.POLL:
                 with self.evaluator:
                     self.look()
                     if self.work_done > WORTH_OPTIMISING:

@@ -303,7 +303,7 @@ class Specialiser:
             case "watched", [ast.Constant(line), over]:
                 return t.let(
                     self.translate_expression(over, names),
-                    lambda s: t("watched", s, s, data=(line,)),
+                    lambda s: t("order_dependent", s, s, data=(line,)),
                 )
             case _:
                 return None
@@ -322,8 +322,8 @@ class Specialiser:
             if field:
                 seen = t.loop("image", fitting, lambda x: t.application(x, t.constant(field)))
                 one = t("equal", t("size", seen, data=(at.SET,)), t.constant(1))
-                return t("watched", t("if", one, seen, fitting), found, data=(line,))
-            return t("watched", fitting, found, data=(line,))
+                return t("order_dependent", t("if", one, seen, fitting), found, data=(line,))
+            return t("order_dependent", fitting, found, data=(line,))
 
         return t.let(t.loop("filter", over, test), choose_among, needed=False)
 
@@ -354,7 +354,7 @@ class Specialiser:
         if keys:
             run = [(p[1:], e) for p, e in takewhile(lambda u: u[0][:1] == keys[:1], updates)]
             inner = self.apply_updates(t.application(f, keys[0]), run, names)
-            updated, rest = t("put", f, keys[0], inner, data=(1,)), updates[len(run) :]
+            updated, rest = t("except", f, keys[0], inner, data=(1,)), updates[len(run) :]
         else:
             updated, rest = self.apply_lambda(new, f, names), updates[1:]
         return t.let(updated, lambda g: self.apply_updates(g, rest, names)) if rest else updated

@@ -32,9 +32,9 @@ LOOPS = frozenset(
 """These iterate over their first argument. In the second, slot ``data[0]`` has the element."""
 
 TRUTHS = frozenset({
-    "and", "or", "not", "equal", "pairwise", "is", "less", "at_most", "between", "in", "subset",
-    "has", "any", "all", "all_values", "key", "truth", "bad", "compared", "any_of_all",
-    "either_true",
+    "and", "or", "not", "equal", "strict_and", "has_kind", "less", "at_most", "between", "in",
+    "subset", "in_domain", "any", "all", "all_values", "key", "as_boolean", "bad", "checked_equal",
+    "any_of_all", "either_true",
 })  # fmt: skip
 """Terms that are TRUE, FALSE or undefined."""
 
@@ -44,12 +44,13 @@ ROUNDS = 6
 """The assumed number of iterations of a loop, for estimating costs."""
 
 COSTS = {
-    **dict.fromkeys(("set", "tuple", "record", "put", "append", "tail", "interval", "concat"), 8),
+    **dict.fromkeys(("set", "tuple", "record", "except", "append", "tail", "interval"), 8),
+    "concat": 8,
     **dict.fromkeys(("cup", "cap", "minus", "range", "sub_seq", "filter", "image", "function"), 12),
     "cardinality": 3,
-    "in": 2, "domain": 3, "ordered": 3, "least": 50, "exchanged": 10, "watched": 50,
-    "subset": 8, "merge": 30, "union": 30, "subsets": 200,
-    "product": 200, "call": 200, "python": 5_000, "slot": 0, "constant": 0,
+    "in": 2, "domain": 3, "ordered": 3, "least_permutations": 50, "permuted": 10,
+    "order_dependent": 50, "subset": 8, "merge": 30, "union": 30, "subsets": 200, "product": 200,
+    "call": 200, "python": 5_000, "slot": 0, "constant": 0,
 }  # fmt: skip
 """Rough times of the nodes that do not take one unit, which is a few nanoseconds."""
 
@@ -206,7 +207,7 @@ class TermFactory:
         tests = [self.negation(part) for part in parts if part is not self.false]
         if len(tests) < 2 or all(test.is_constant for test in tests):
             return self.junction("or", parts)
-        return self.negation(self("pairwise", *tests))
+        return self.negation(self("strict_and", *tests))
 
     def conjunction(self, *parts: Term) -> Term:
         return self.junction("and", parts)

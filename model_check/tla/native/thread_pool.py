@@ -52,7 +52,7 @@ class ThreadPool:
         words[at.ACQUIRE] = cast(pythonapi.PyThread_acquire_lock, c_void_p).value or 0
         words[at.UNLOCK] = cast(pythonapi.PyThread_release_lock, c_void_p).value or 0
         words[at.SPINS] = SPINS if self.wanted <= count_processors() else 0
-        words[at.MAKING], words[at.TURN] = self._new_lock(), self._new_lock()
+        words[at.INTERN_LOCK], words[at.TURN] = self._new_lock(), self._new_lock()
         with suppress(MemoryError):
             for i in range(1, self.wanted):
                 own = words[i * at.SLOTS_END :]

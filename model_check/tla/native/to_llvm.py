@@ -12,7 +12,7 @@ from .kernel import layout
 
 __all__ = ["generate_assembly"]
 
-APART = (
+NOT_INLINED = (
     "digest_items", "try_elements_in_band", "list_branches_in_band", "check_drawn_steps",
     "grow_values", "intern_queue", "sort", "sort_many", "finish_set_draft", "draft_interval",
     "set_union", "permute_or_order", "compare_values", "apply_permutation", "evaluate_node",
@@ -31,6 +31,7 @@ APART = (
 
 
 FUNCTION = re.compile(r"^def (\w+).*\n(?:[ )].*\n|\n)*", re.MULTILINE)
+NODE = re.compile(r"evaluate_\w+_node")
 CALL = re.compile(r"\b(\w+)\(")
 PROSE = re.compile(r'"""[^"]*"""|#.*')
 CONSTANT = re.compile(r"\b(?:at\.)?([A-Z][A-Z_]*)\b")
@@ -41,16 +42,16 @@ SEVERAL = re.compile(r" in \(|<=? .* <=? ")
 def generate_assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> str:
     source += "".join(
         operator_node_source(name, parameters, f"def prefetch_{name}(" in source)
-        for name, parameters in re.findall(r"def op_(\w+)\((.*)\)", source)
+        for name, parameters in re.findall(r"def apply_(\w+)_operator\((.*)\)", source)
     )
     functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
     text = PROSE.sub("", "".join(functions.values()))
     text = "\n".join(desugar(CONSTANT.sub(lambda x: str(getattr(layout, x[1], x[0])), text)))
-    exported = [*called, *(x for x in functions if nodes and x.startswith("do_"))]
+    exported = [*called, *(x for x in functions if nodes and NODE.fullmatch(x))]
     reached = list(exported)
     for name in reached:  # grows while it is read
         reached += sorted({*CALL.findall(functions[name])} & functions.keys() - {*reached})
-    exported += [name for name in APART if name in reached]
+    exported += [name for name in NOT_INLINED if name in reached]
     return to_llvm(text, tuple(exported), inlined=tuple(functions), given=INSTRUCTIONS)
 
 
@@ -91,7 +92,7 @@ def operator_node_source(name: str, parameters: str, prefetches: bool) -> str:
     )
     drafts = "to" in names
     return f"""
-def do_{name}(m, n, lanes, count, out, free):
+def evaluate_{name}_node(m, n, lanes, count, out, free):
     {columns}
     x = ld(n, X)
     {"for i in range(count):" * prefetches}
@@ -101,7 +102,7 @@ def do_{name}(m, n, lanes, count, out, free):
     {"waiting = clear_queue(queue)" * drafts}
     for i in range(count):
         lane = ld32(lanes, i)
-        v = op_{name}({", ".join(meant.get(x, x) for x in names)})
+        v = apply_{name}_operator({", ".join(meant.get(x, x) for x in names)})
         sto32(out, lane, v)
         {"if v == DRAFT:" * drafts}
             {"waiting = enqueue_draft(m, queue, waiting, lane, out)" * drafts}

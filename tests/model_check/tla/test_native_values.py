@@ -104,7 +104,9 @@ def in_lanes(kernel, op, lanes, *data):
         numbers = [*map(kernel.heap.encode, column), *[0] * (len(lanes) % 2)]
         words[slot] = program.store_bytes(array("i", numbers).tobytes())
     node, out = program.emit_node(op, slots, *data), words[at.STACK]
-    invoke_node(ld(node, 0), kernel.heap.m, node, words[at.EVERY], len(lanes), out, out + at.COLUMN)
+    invoke_node(
+        ld(node, 0), kernel.heap.m, node, words[at.ALL_LANES], len(lanes), out, out + at.COLUMN
+    )
     return [ld32(out, lane) for lane in range(len(lanes))]
 
 
@@ -155,11 +157,11 @@ def test_a_memo_table_grows_only_for_keys_that_return(rounds, grows, kernel):
     program, words, t = kernel.program, kernel.words, kernel.specialiser.t
     x = kernel.specialiser.now[0]
     node = program.operand(t("size", t("subsets", t("set", x, t.constant(-1))), data=(at.SET,)))
-    counters, out = words[at.OWN] + ld(node, at.X), words[at.STACK]
+    counters, out = words[at.THREAD_LOCAL] + ld(node, at.X), words[at.STACK]
     for first in [*range(0, 10 * at.LANES, at.LANES)] * rounds:
         for lane in range(at.LANES):
             sto32(words[at.SLOTS], lane, 2 * (first + lane) + 1)
-        lanes = words[at.EVERY], at.LANES
+        lanes = words[at.ALL_LANES], at.LANES
         invoke_node(ld(node, 0), kernel.heap.m, node, *lanes, out, out + at.COLUMN)
         assert {ld32(out, lane) for lane in range(at.LANES)} == {kernel.heap.encode(4)}
     assert (ld(counters, at.MASK) >= at.FEWEST_RESULTS) == grows
@@ -188,14 +190,18 @@ def test_all_images_of_a_state_have_one_of_them_as_their_key(seed, vectors, kern
 
 def test_a_collision_of_hashes_separates_no_images(kernel):
     """The kernel runs as Python here, with one hash for all sets and one for all functions."""
-    m, every = kernel.heap.m, kernel.words[at.EXCHANGES]
+    m, every = kernel.heap.m, kernel.words[at.PERMUTATIONS]
     to = kernel.words[at.STACK]
     with patch.object(symmetry, "add_pair_hashes8", lambda *_: None):
         for orbit in draw_orbits(kernel, 0, 12):
             least = set()
             for v, _ in orbit:
-                few = values.intern_if_draft(m, symmetry.op_least(m, 1, every, v, to), to)
-                least.add(values.intern_if_draft(m, symmetry.op_exchanged(m, few, v, to), to))
+                few = values.intern_if_draft(
+                    m, symmetry.apply_least_permutations_operator(m, 1, every, v, to), to
+                )
+                least.add(
+                    values.intern_if_draft(m, symmetry.apply_permuted_operator(m, few, v, to), to)
+                )
             assert len(least) == 1
 
 

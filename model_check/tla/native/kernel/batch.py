@@ -61,7 +61,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
 def filter_allowed_steps(m: int, listed: int) -> int:
     """Check the properties of the steps in ORDER, and keep those that ACTION_CONSTRAINT allows.
     Return how many are kept, or -1 if a property is in doubt."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     lanes = ld(m, at.STACK)
     free = lanes + COLUMN
     kept = 0
@@ -93,7 +93,7 @@ def filter_allowed_steps(m: int, listed: int) -> int:
 
 def compute_keys(m: int, listed: int) -> int:
     """Give the steps in ORDER their keys, and return whether all have one."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     set_level(m, 1)
     for part in range(count_batches(listed) if ld(m, at.KEYS) else 0):
         count = min(listed - LANES * part, LANES)
@@ -202,7 +202,7 @@ def append_buffered(m: int, first: int, count: int) -> int:
 
 def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> None:
     """Evaluate the constraint and the invariants of some rows, and write a verdict for each."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     within = ld(m, at.STACK)
     free = within + COLUMN
     set_level(m, 1)
@@ -222,13 +222,13 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
 
 def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
     """Whether a permutation of SYMMETRY makes two states agree in the listed variables."""
-    exchanges = ld(m, at.EXCHANGES)
-    for k in range(size(m, exchanges)):
+    permutations = ld(m, at.PERMUTATIONS)
+    for k in range(size(m, permutations)):
         j = 1
         while j <= ld(variables, 0):
             own = ld32(a, ld(variables, j))
             if k:
-                own = permute_or_order(m, own, item(m, exchanges, k), ld(m, at.STACK))
+                own = permute_or_order(m, own, item(m, permutations, k), ld(m, at.STACK))
             if own != ld32(b, ld(variables, j)):
                 break
             j += 1

@@ -1,9 +1,9 @@
 """The control-flow nodes of the vectorised interpreter: logic, bindings, calls and actions.
 
-``do_x`` evaluates the node ``n`` of a term ``x`` for ``count`` ``lanes`` in ascending order. It
-writes only these lanes of the column ``out``, and may use the stack from ``free`` on. A node that
-binds a slot restores it afterwards. The nodes of an action have no value: they record steps, or set
-FAILED.
+``evaluate_x_node`` evaluates the node ``n`` of a term ``x`` for ``count`` ``lanes`` in ascending
+order. It writes only these lanes of the column ``out``, and may use the stack from ``free`` on. A
+node that binds a slot restores it afterwards. The nodes of an action have no value: they record
+steps, or set FAILED.
 """
 
 from __future__ import annotations
@@ -35,9 +35,9 @@ from .words import ctz, find8, invoke_node, ld, ld32, lshr, prefetch_l2, sto, st
 
 def count_work(m: int, work: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + work)
-    if ld(m, at.WORK) > ld(m, at.LOOK_AT):
-        sto(m, at.LOOK_AT, ld(m, at.WORK) + at.BETWEEN_LOOKS)
-        call_host(m, at.LOOK, 0)
+    if ld(m, at.WORK) > ld(m, at.POLL_AT):
+        sto(m, at.POLL_AT, ld(m, at.WORK) + at.BETWEEN_POLLS)
+        call_host(m, at.POLL, 0)
 
 
 def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
@@ -79,7 +79,7 @@ def evaluate_operands(m: int, n: int, first: int, lanes: int, count: int, free: 
 
 
 # ------------------------------------------------------------------------------------- logic
-def do_junction(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_junction_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Yield the first operand that is not X, or else the last."""
     for i in range(ld(n, COUNT)):
         if i:
@@ -90,7 +90,7 @@ def do_junction(m: int, n: int, lanes: int, count: int, out: int, free: int) -> 
         evaluate_into(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
 
 
-def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_if_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
     no = lanes_equal_to(out, FALSE, lanes, count, free)
     yes = lanes_equal_to(out, TRUE, lanes, count, free + COLUMN)
@@ -98,7 +98,7 @@ def do_if(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     evaluate_into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
-def do_either_true(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_either_true_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Evaluate a disjunction of two parts that is true if one is, even if the other is BAD."""
     evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
     count = lanes_not_equal_to(out, TRUE, lanes, count, free)
@@ -109,7 +109,7 @@ def do_either_true(m: int, n: int, lanes: int, count: int, out: int, free: int) 
             sto32(out, lane, ld32(second, lane))
 
 
-def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_strict_and_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Evaluate a conjunction in which every part must be defined."""
     evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
     for j in range(1, ld(n, COUNT)):
@@ -120,7 +120,7 @@ def do_pairwise(m: int, n: int, lanes: int, count: int, out: int, free: int) -> 
 
 
 # ------------------------------------------------------------------------------------- names
-def do_let(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_let_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Evaluate the second operand with the first in slot X.
 
     With Y, the first may be BAD if it is not used. With Z, the second is an action.
@@ -144,7 +144,7 @@ def swap(p: int, q: int, count: int) -> None:
         sto(q, i, before)
 
 
-def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+def evaluate_call_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
     """Evaluate the operand at address Y, with the arguments in the slots from X on."""
     if ld(m, at.CALLS) >= at.DEEPEST or free > ld(m, at.STACK) + at.STACK_DEEP:
         sto(m, at.CALLS, at.DEEPEST)
@@ -159,14 +159,14 @@ def do_call(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
     return out
 
 
-def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+def evaluate_shared_path_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
     """Evaluate a part of the state that is read in several places.
 
-    If many lanes need it, it is computed for all into column X of OWN. The word before that column
-    is the FRAME for which it is valid.
+    If many lanes need it, it is computed for all into column X of THREAD_LOCAL. The word before
+    that column is the FRAME for which it is valid.
     """
     frame = ld(m, at.FRAME)
-    column = ld(m, at.OWN) + ld(n, X)
+    column = ld(m, at.THREAD_LOCAL) + ld(n, X)
     if not frame or (ld(column, -1) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
         return evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     if ld(column, -1) != frame:
@@ -178,7 +178,7 @@ def do_shared(m: int, n: int, lanes: int, count: int, out: int, free: int) -> in
 
 
 # -------------------------------------------------------------------------- values with parts
-def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Apply a function to the constant X. Usually it has the shape and size of the one before."""
     functions = evaluate_operand(m, n, 0, lanes, count, free)
     heap = items(m, 0)
@@ -204,7 +204,7 @@ def do_field(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
                     break
 
 
-def do_apply(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_apply_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Apply a function to an argument. Usually it has the small domain of the one before."""
     functions = evaluate_operand(m, n, 0, lanes, count, free)
     arguments = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
@@ -253,7 +253,7 @@ def apply_on_domain(
     return lanes
 
 
-def do_in(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Test membership in all lanes, and then look for clashes where the value is absent."""
     values = evaluate_operand(m, n, 0, lanes, count, free)
     sets = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
@@ -284,7 +284,7 @@ def do_in(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
             sto32(out, lane, BAD)
 
 
-def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Build the value of shape X whose items are the operands."""
     queue = evaluate_operands(m, n, 0, lanes, count, free)
     waiting = clear_queue(queue)
@@ -300,7 +300,7 @@ def do_built(m: int, n: int, lanes: int, count: int, out: int, free: int) -> Non
     intern_queue(m, queue, waiting, out)
 
 
-def do_python(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_python_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Call Python function number X of the evaluator with the operands."""
     to = evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
@@ -311,16 +311,16 @@ def do_python(m: int, n: int, lanes: int, count: int, out: int, free: int) -> No
 
 
 # ----------------------------------------------------------------------------------- actions
-def do_either(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_choice_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     for i in range(ld(n, COUNT)):
         evaluate_node(m, ld(n, OPERANDS + i), lanes, count, out, free)
 
 
-def do_fail(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_fail_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     sto(m, at.FAILED, 1)
 
 
-def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_guard_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Run the second operand where the first is true, and the third, if any, elsewhere."""
     guard = evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     no = 0
@@ -342,7 +342,7 @@ def do_when(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
         evaluate_node(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
-def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_guard_bits_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Compute an integer with those of the bits X whose guards, the operands, are true.
 
     It is negative if a guard is undefined.
@@ -360,7 +360,9 @@ def do_open(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
         bits &= bits - 1
 
 
-def do_select(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_guarded_choice_node(
+    m: int, n: int, lanes: int, count: int, out: int, free: int
+) -> None:
     """Run the first X operands; those among the bits Y only where the other operands enable
     them."""
     lists = free + 8 * 32

@@ -46,7 +46,7 @@ def index_of(m: int, group: int, lane: int) -> int:
 
 
 def select_all_lanes(m: int) -> int:
-    copy(scratch_address(m, at.SIFTED), ld(m, at.EVERY), ld(m, at.SHOWN_COUNT))
+    copy(scratch_address(m, at.SIFTED), ld(m, at.ALL_LANES), ld(m, at.SHOWN_COUNT))
     return ld(m, at.SHOWN_COUNT)
 
 
@@ -143,26 +143,26 @@ def list_uncached_lanes(m: int, group: int) -> int:
     return scan_uncached(m, group, 1) if w == 1 else scan_uncached(m, group, w)
 
 
-def intern_result(books: int, source: int, result: int, span: int) -> int:
+def intern_result(header: int, source: int, result: int, span: int) -> int:
     """Copy a result to the shared LISTS, unless an equal one is there.
 
     Most results recur, so there is a table of hints by hash between an empty block and the
     FIRST_LIST.
     """
-    lists = ld(books, at.LISTS)
+    lists = ld(header, at.LISTS)
     count = result & 0xFFFFFFFF
     if not count:
         return 1 << 32
     steps = source + 8 * (result >> 32)
     hint = max(hash_items(steps, 2 * span * count) & at.FIRST_LIST - 1, 32)
     place = ld(lists, hint) >> 32
-    fits = ld(lists, hint) & 0xFFFFFFFF == count and place + span * count <= ld(books, at.LISTED)
+    fits = ld(lists, hint) & 0xFFFFFFFF == count and place + span * count <= ld(header, at.LISTED)
     if not fits or not items_equal(lists + 8 * place, steps, 2 * span * count):
-        place = ld(books, at.LISTED)
+        place = ld(header, at.LISTED)
         for j in range(span * count):
             sto(lists, place + j, ld(steps, j))
         sto(lists, hint, place << 32 | count)
-        sto(books, at.LISTED, place + span * count)
+        sto(header, at.LISTED, place + span * count)
     return ld(lists, hint)
 
 
@@ -174,23 +174,23 @@ def publish_steps(m: int, group: int, source: int, new: int) -> None:
     """Add the RESULTS of the ``new`` UNKNOWN lanes to the shared cache."""
     if not is_direct(group) or ld(group, at.CROWDED):
         return
-    books = ld(group, at.COMMON)
+    header = ld(group, at.COMMON)
     blocks = ld(group, at.DIRECT)
-    acquire(m, ld(m, at.MAKING))
+    acquire(m, ld(m, at.INTERN_LOCK))
     for k in range(new):
         lane = ld32(scratch_address(m, at.UNKNOWN), k)
         result = ld(ld(scratch_address(m, at.RESULTS), lane), 0)
         count = result & 0xFFFFFFFF
-        needed = ld(books, at.LISTED) + count * ld(m, at.SPAN) + at.SLACK
-        if count > TAG or needed > ld(books, at.LISTS_ROOM):
+        needed = ld(header, at.LISTED) + count * ld(m, at.SPAN) + at.SLACK
+        if count > TAG or needed > ld(header, at.LISTS_ROOM):
             sto(group, at.CROWDED, 1)
             break
         i = index_of(m, group, lane)
         if not ld32(blocks, i >> 6):
-            publish_half(blocks, i >> 6, 2 * ld(books, at.LISTED))
-            sto(books, at.LISTED, ld(books, at.LISTED) + 32)
+            publish_half(blocks, i >> 6, 2 * ld(header, at.LISTED))
+            sto(header, at.LISTED, ld(header, at.LISTED) + 32)
         entry = ld32(blocks, i >> 6) + (i & 63)
-        if not ld32(ld(books, at.LISTS), entry):
-            place = intern_result(books, source, result, ld(m, at.SPAN)) >> 32
-            publish_half(ld(books, at.LISTS), entry, place << at.TAG_BITS | count)
-    release(m, ld(m, at.MAKING))
+        if not ld32(ld(header, at.LISTS), entry):
+            place = intern_result(header, source, result, ld(m, at.SPAN)) >> 32
+            publish_half(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
+    release(m, ld(m, at.INTERN_LOCK))

@@ -112,7 +112,7 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
     key = ld(leaf, at.NUMBER) << 32 | v & 0xFFFFFFFF
     entry = load_acquire(find_entry(ld(m, at.CODES), key, at.CODE_BITS), 0)
     if entry >> at.CODE_BITS != key:
-        acquire(m, ld(m, at.MAKING))
+        acquire(m, ld(m, at.INTERN_LOCK))
         place = find_entry(ld(m, at.CODES), key, at.CODE_BITS)
         code = ld(leaf, at.SIZE)
         new = not ld(place, 0) and ld(main_thread(m), at.CODED) < 1 << at.CODE_BITS
@@ -123,7 +123,7 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
             sto(leaf, at.SIZE, code + 1)
             sto(main_thread(m), at.CODED, ld(main_thread(m), at.CODED) + 1)
         entry = ld(place, 0)
-        release(m, ld(m, at.MAKING))
+        release(m, ld(m, at.INTERN_LOCK))
     return entry & (1 << at.CODE_BITS) - 1 if entry else -1
 
 
@@ -149,8 +149,8 @@ def encode(m: int, part: int, v: int, to: int) -> None:
 
 def encode_images(m: int, variable: int, v: int, to: int, free: int) -> None:
     zero_words(to, ld(m, at.SPAN))
-    for k in range(size(m, ld(m, at.EXCHANGES))):
-        image = permute_or_order(m, v, item(m, ld(m, at.EXCHANGES), k), free) if k else v
+    for k in range(size(m, ld(m, at.PERMUTATIONS))):
+        image = permute_or_order(m, v, item(m, ld(m, at.PERMUTATIONS), k), free) if k else v
         encode(m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS))
 
 
@@ -219,7 +219,7 @@ def unpack(m: int, lanes: int, count: int) -> None:
     if ld(m, at.SEATED):
         return
     if 3 * count > ld(m, at.SHOWN_COUNT):
-        lanes = ld(m, at.EVERY)
+        lanes = ld(m, at.ALL_LANES)
         count = ld(m, at.SHOWN_COUNT)
         sto(m, at.SEATED, 1)
     w = ld(m, at.WORDS)

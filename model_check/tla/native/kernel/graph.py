@@ -114,7 +114,7 @@ def mark_action(m: int, rows: int, parents: int, action: int, bit: int, anything
 
 def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int:
     """Flag the edges out of the states in which an atom is true. Return whether it has a value."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     first = 0
     while first < ld(m, at.LINKED):
         first = load_parents(m, rows, parents, first, ld(m, at.LINKED))
@@ -134,7 +134,7 @@ def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int
 def mark_step_atom(m: int, rows: int, _: int, atom: int, bit: int) -> int:
     """Flag the edges on which an atom about steps is true. Return whether it has a value."""
     states = rows + ld(m, at.STATE_OFFSET)
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     sources = ld(m, at.POSITIONS)
     first = 0
     v = 0

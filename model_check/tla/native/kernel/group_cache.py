@@ -1,9 +1,9 @@
 """Cache the results of actions and properties by the bits of a packed state that they read.
 
-A **group** is a mask of those bits, a NODE, and the offset in OWN of its bookkeeping. An entry of
-its hash table is the masked state and a result. A property's result is its value. An action's
-result is an offset in its LISTS above a number of steps. A step is the bits that it flips, tagged
-with its action.
+A **group** is a mask of those bits, a NODE, and the offset in THREAD_LOCAL of its bookkeeping. An
+entry of its hash table is the masked state and a result. A property's result is its value. An
+action's result is an offset in its LISTS above a number of steps. A step is the bits that it flips,
+tagged with its action.
 
 Each thread has its own tables, which are consulted only when :mod:`.direct_cache` misses.
 """
@@ -44,7 +44,8 @@ from .words import (
 
 
 def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Record a step as the bits that it flips. This replaces ``do_step`` for packed states."""
+    """Record a step as the bits that it flips. This replaces ``evaluate_step_node`` for packed
+    states."""
     used = ld(m, at.STEPS_USED)
     span = ld(m, at.SPAN)
     sto(m, at.STEPS_USED, used + count)
@@ -79,67 +80,67 @@ def evaluate_group(m: int, group: int, lanes: int, count: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ tables
-def entry_for(group: int, books: int, state: int, w: int) -> int:
+def entry_for(group: int, header: int, state: int, w: int) -> int:
     """Return the address of a state's result, which is 0 if the entry is new."""
     first = ld(state, 0) & ld(group, 0) | PRESENT
     place = lshr(masked_hash(first, state, group, w), 40)
     while True:
-        entry = ld(books, at.TABLE) + 8 * (w + 1) * (place & ld(books, at.MASK))
+        entry = ld(header, at.TABLE) + 8 * (w + 1) * (place & ld(header, at.MASK))
         if not ld(entry, 0):
             masked_copy(entry, first, state, group, w)
-            sto(books, at.MISSED, ld(books, at.MISSED) + 1)
+            sto(header, at.MISSED, ld(header, at.MISSED) + 1)
         if not masked_differ(entry, first, state, group, w):
             return entry + 8 * w
         place += 1
 
 
-def rebuild_cache(m: int, group: int, books: int) -> None:
+def rebuild_cache(m: int, group: int, header: int) -> None:
     """Enlarge a full table, or clear it.
 
     A table with few hits is cleared and suspended. One that has its SHARE of memory, or whose
     results are all cached directly, is cleared.
     """
     w = ld(m, at.WORDS)
-    old = ld(books, at.TABLE)
-    count = ld(books, at.MASK) + 1 if old else 0
-    useless = ld(books, at.ASKED) < 2 * ld(books, at.MISSED) and count > ld(m, at.TRIAL)
-    sto(books, at.MISSED, 0)
-    large = max(2 * count * (w + 1), ld(books, at.LISTED)) > ld(m, at.SHARE)
+    old = ld(header, at.TABLE)
+    count = ld(header, at.MASK) + 1 if old else 0
+    useless = ld(header, at.ASKED) < 2 * ld(header, at.MISSED) and count > ld(m, at.TRIAL)
+    sto(header, at.MISSED, 0)
+    large = max(2 * count * (w + 1), ld(header, at.LISTED)) > ld(m, at.SHARE)
     if old and (useless or large or (is_direct(group) and not ld(group, at.CROWDED))):
         if useless:
-            sto(books, at.NAP, min(2 * ld(books, at.NAP) + 4, 256))
-            sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
+            sto(header, at.SUSPENSION_FACTOR, min(2 * ld(header, at.SUSPENSION_FACTOR) + 4, 256))
+            sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
         zero_words(old, count * (w + 1))
-        sto(books, at.LISTED, 0)
-        sto(books, at.ASKED, 0)
+        sto(header, at.LISTED, 0)
+        sto(header, at.ASKED, 0)
         return
     wider = max(count << 1 + (count < 1 << 15), 2 * at.LANES)
     new = call_host(m, at.ALLOCATE, wider * (w + 1))
     if not new:
         sto(m, at.FULL, 1)
         return
-    sto(books, at.TABLE, new)
-    sto(books, at.MASK, wider - 1)
+    sto(header, at.TABLE, new)
+    sto(header, at.MASK, wider - 1)
     for i in range(count):
         entry = old + 8 * (w + 1) * i
         if ld(entry, 0):
-            sto(entry_for(group, books, entry, w), 0, ld(entry, w))
+            sto(entry_for(group, header, entry, w), 0, ld(entry, w))
     call_host(m, at.RELEASE, old)
 
 
-def is_cache_active(m: int, group: int, books: int) -> int:
-    if 3 * ld(books, at.MISSED) >= ld(books, at.MASK) or ld(books, at.LISTED) > ld(m, at.SHARE):
-        rebuild_cache(m, group, books)
-    if ld(books, at.ASLEEP) > 0 or ld(m, at.FULL):
-        sto(books, at.ASLEEP, ld(books, at.ASLEEP) - ld(m, at.SHOWN_COUNT))
+def is_cache_active(m: int, group: int, header: int) -> int:
+    if 3 * ld(header, at.MISSED) >= ld(header, at.MASK) or ld(header, at.LISTED) > ld(m, at.SHARE):
+        rebuild_cache(m, group, header)
+    if ld(header, at.SUSPENDED_LANES) > 0 or ld(m, at.FULL):
+        sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENDED_LANES) - ld(m, at.SHOWN_COUNT))
         return 0
-    sto(books, at.ASKED, ld(books, at.ASKED) + ld(m, at.SHOWN_COUNT))
+    sto(header, at.ASKED, ld(header, at.ASKED) + ld(m, at.SHOWN_COUNT))
     return 1
 
 
-def scan_misses(m: int, group: int, books: int, count: int, w: int) -> int:
-    table = ld(books, at.TABLE)
-    mask = ld(books, at.MASK)
+def scan_misses(m: int, group: int, header: int, count: int, w: int) -> int:
+    table = ld(header, at.TABLE)
+    mask = ld(header, at.MASK)
     read = ld(group, 0)
     states = ld(m, at.SHOWN)
     results = scratch_address(m, at.RESULTS)
@@ -163,7 +164,7 @@ def scan_misses(m: int, group: int, books: int, count: int, w: int) -> int:
         missed += (differs != 0) | (ld(entry, w) == 0)
     for i in range(missed):
         lane = ld32(lanes, i)
-        result = entry_for(group, books, states + 8 * w * lane, w)
+        result = entry_for(group, header, states + 8 * w * lane, w)
         sto(results, lane, result)
         if not ld(result, 0):
             sto(result, 0, 1 << 32)
@@ -172,22 +173,22 @@ def scan_misses(m: int, group: int, books: int, count: int, w: int) -> int:
     return new
 
 
-def list_missed_lanes(m: int, group: int, books: int, count: int) -> int:
+def list_missed_lanes(m: int, group: int, header: int, count: int) -> int:
     """Look up the RESULTS of the SIFTED lanes. List and count one UNKNOWN lane for each miss."""
     if ld(m, at.WORDS) == 1:
-        return scan_misses(m, group, books, count, 1)
-    return scan_misses(m, group, books, count, ld(m, at.WORDS))
+        return scan_misses(m, group, header, count, 1)
+    return scan_misses(m, group, header, count, ld(m, at.WORDS))
 
 
 # -------------------------------------------------------------------------------- properties
-def evaluate_property_group(m: int, group: int, books: int, count: int) -> int:
+def evaluate_property_group(m: int, group: int, header: int, count: int) -> int:
     """Return a column with the value of a property in the SIFTED lanes."""
     sifted = scratch_address(m, at.SIFTED)
     results = scratch_address(m, at.RESULTS)
     lanes = scratch_address(m, at.UNKNOWN)
-    if not is_cache_active(m, group, books):
+    if not is_cache_active(m, group, header):
         return evaluate_group(m, group, sifted, count)
-    new = list_missed_lanes(m, group, books, count)
+    new = list_missed_lanes(m, group, header, count)
     found = evaluate_group(m, group, lanes, new)
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
@@ -203,9 +204,9 @@ def evaluate_properties(m: int, groups: int) -> int:
     fill(out, at.TRUE, ld(m, at.SHOWN_COUNT))
     while ld(groups, 0):
         group = ld(groups, 0)
-        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
         count = list_unconfirmed_lanes(m, group)
-        found = evaluate_property_group(m, group, books, count)
+        found = evaluate_property_group(m, group, header, count)
         noting = is_direct(group)
         for i in range(count):
             lane = ld32(sifted, i)
@@ -219,23 +220,23 @@ def evaluate_properties(m: int, groups: int) -> int:
 
 
 # ----------------------------------------------------------------------------------- actions
-def has_room(m: int, books: int, more: int) -> int:
+def has_room(m: int, header: int, more: int) -> int:
     """Grow the LISTS by ``more`` words if necessary, and return whether that was possible."""
-    needed = ld(books, at.LISTED) + more + at.FIRST_LIST + at.SLACK
-    if needed > ld(books, at.LISTS_ROOM):
+    needed = ld(header, at.LISTED) + more + at.FIRST_LIST + at.SLACK
+    if needed > ld(header, at.LISTS_ROOM):
         new = call_host(m, at.ALLOCATE, 2 * needed)
         if not new:
             sto(m, at.FULL, 1)
             return 0
-        if ld(books, at.LISTS):
-            copy(new, ld(books, at.LISTS), 2 * ld(books, at.LISTED))
-            call_host(m, at.RELEASE, ld(books, at.LISTS))
-        sto(books, at.LISTS, new)
-        sto(books, at.LISTS_ROOM, 2 * needed)
+        if ld(header, at.LISTS):
+            copy(new, ld(header, at.LISTS), 2 * ld(header, at.LISTED))
+            call_host(m, at.RELEASE, ld(header, at.LISTS))
+        sto(header, at.LISTS, new)
+        sto(header, at.LISTS_ROOM, 2 * needed)
     return 1
 
 
-def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
+def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
     """Compute the steps of the UNKNOWN lanes, move them to the LISTS, and return whether they
     fit."""
     span = ld(m, at.SPAN)
@@ -248,12 +249,12 @@ def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, 0)
     failed = ld(m, at.FULL) | ld(m, at.FAILED)
-    if end > at.MOST_STEPS or failed or not has_room(m, books, span * (end - before)):
+    if end > at.MOST_STEPS or failed or not has_room(m, header, span * (end - before)):
         return 0
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
         sto(result, 0, ld(result, 0) + span)
-    used = max(ld(books, at.LISTED), at.FIRST_LIST)
+    used = max(ld(header, at.LISTED), at.FIRST_LIST)
     for i in range(new):
         result = ld(results, ld32(lanes, i))
         words = ld(result, 0)
@@ -263,13 +264,13 @@ def compute_missed_steps(m: int, group: int, books: int, new: int) -> int:
         result = ld(results, ld32(origins, i))
         place = (ld(result, 0) >> 32) + span * (ld(result, 0) & 0xFFFFFFFF)
         for j in range(span):
-            sto(ld(books, at.LISTS), place + j, ld(ld(m, at.FLIPS), span * i + j))
+            sto(ld(header, at.LISTS), place + j, ld(ld(m, at.FLIPS), span * i + j))
         sto(result, 0, ld(result, 0) + 1)
-    sto(books, at.LISTED, max(ld(books, at.LISTED), at.FIRST_LIST))
+    sto(header, at.LISTED, max(ld(header, at.LISTED), at.FIRST_LIST))
     for i in range(new):
         result = ld(results, ld32(lanes, i))
-        sto(result, 0, intern_result(books, ld(books, at.LISTS), ld(result, 0), span))
-    publish_steps(m, group, ld(books, at.LISTS), new)
+        sto(result, 0, intern_result(header, ld(header, at.LISTS), ld(result, 0), span))
+    publish_steps(m, group, ld(header, at.LISTS), new)
     sto(m, at.STEPS_USED, before)
     return 1
 
@@ -281,14 +282,14 @@ def generate_group_steps(m: int, groups: int) -> int:
     sto(m, at.STEPS_USED, 0)
     while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
         group = ld(groups, 0)
-        books = ld(m, at.OWN) + ld(group, at.KEPT)
+        header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
         count = list_uncached_lanes(m, group)
-        if is_cache_active(m, group, books):
-            new = list_missed_lanes(m, group, books, count)
-            if not new or compute_missed_steps(m, group, books, new):
+        if is_cache_active(m, group, header):
+            new = list_missed_lanes(m, group, header, count)
+            if not new or compute_missed_steps(m, group, header, new):
                 for i in range(count):
                     sto(results, i, ld(ld(results, ld32(sifted, i)), 0))
-                replay_cached_steps(m, ld(books, at.LISTS), sifted, count)
+                replay_cached_steps(m, ld(header, at.LISTS), sifted, count)
         else:
             evaluate_group(m, group, sifted, count)
         groups += 8

@@ -10,7 +10,7 @@ A **draft** is laid out in the same way, outside of the heap.
 A **column** has a value for each lane; a **slot** holds the address of one. An **operand** is the
 number of a slot, or the address of a **node**: the function that computes it, the number of its
 operands, its cost for one lane, three words for that function, then the operands. Threads share
-the nodes; what a node changes lies in the OWN memory of each.
+the nodes; what a node changes lies in the THREAD_LOCAL memory of each.
 """
 
 # Values. BAD is what the kernel cannot compute: an error, a very large number, an infinite set.
@@ -41,18 +41,18 @@ STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
 EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)
 
 # Registers that the others copy from it before each task. With STUTTERS, a step that changes no
-# variable is a successor like any other. TURN and MAKING are locks.
+# variable is a successor like any other. TURN and INTERN_LOCK are locks.
 COPIED = range(48, 82)
 (
-    ASK, HEAP_ROOM, EVERY, EXCHANGES, WIDTH, KEY_WIDTH, STEP_BYTES, STATE_OFFSET, ROW_BYTES,
-    RECORD_BYTES, MOST_STATES, ACTIONS, COUNTS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED, KEYS,
-    DEADLOCK, STUTTERS, LEVELS, INIT, THREADS, FIRST, END, BATCH, ACQUIRE, UNLOCK, MAKING, TURN,
-    SPINS, VECTOR_BYTES, VECTORS,
+    HOST_CALLBACK, HEAP_ROOM, ALL_LANES, PERMUTATIONS, WIDTH, KEY_WIDTH, STEP_BYTES, STATE_OFFSET,
+    ROW_BYTES, RECORD_BYTES, MOST_STATES, ACTIONS, COUNTS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED,
+    KEYS, DEADLOCK, STUTTERS, LEVELS, INIT, THREADS, FIRST, END, BATCH, ACQUIRE, UNLOCK,
+    INTERN_LOCK, TURN, SPINS, VECTOR_BYTES, VECTORS,
 ) = COPIED  # fmt: skip
 
 # Registers of each thread. TALLY and TOTALS have three words for each action.
 (
-    OWN, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, LOOK_AT, DERIVED, TWINS,
+    THREAD_LOCAL, STACK, FULL, FAILED, CALLS, ARENA, ARENA_END, WORK, POLL_AT, DERIVED, LANE_BY_KEY,
     FRAME, FRAMES, FRAME_LANES, FRAME_COUNT, PARENTS, PARENT_COUNT, POSITIONS,
     STEPS, STEPS_USED, STEPS_ROOM, SUMMARIES, ORDER, TARGET, RECORDS, RECORDS_USED, RECORDS_ROOM,
     TALLY, TOTALS, DOUBT, LEFT, LEFT_END, UNDIVIDED, POSITION_KINDS, IMAGE_HASHES,
@@ -83,8 +83,8 @@ HEAP = MOST_THREADS * THREAD
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # The requests that the kernel makes of Python.
-COMPUTE, ALLOCATE, RELEASE, RETIRE, LOOK, WIDEN, RANK = range(7)
-BETWEEN_LOOKS = 1 << 25  # of WORK, whose unit is about a nanosecond
+COMPUTE, ALLOCATE, RELEASE, RETIRE, POLL, WIDEN, RANK = range(7)
+BETWEEN_POLLS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # The half words before the state of a step in the buffer: the lane of its parent, and its action.
 STEP_HEAD = 2
@@ -124,7 +124,18 @@ MOST_ELEMENTS = 4 * LANES
 FEWEST_SERIAL = 24  # lanes for which a quantifier over a constant set takes one element at a time
 
 # The counters and the table of a memoising node.
-ASKED, MISSED, REPEATED, SPENT, ASLEEP, NAP, LOOKUP, TABLE, MASK, BOOKS = range(10)
+(
+    ASKED,
+    MISSED,
+    REPEATED,
+    SPENT,
+    SUSPENDED_LANES,
+    SUSPENSION_FACTOR,
+    LOOKUP,
+    TABLE,
+    MASK,
+    MEMO_HEADER,
+) = range(10)
 FIRST_RESULTS, FEWEST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 10, 1 << 12, 1 << 20
 PREFETCHED_RESULTS = 1 << 11
 MISS_SAMPLING, MISSED_KEY_BITS = 16, 16
@@ -138,7 +149,7 @@ CODE_BITS, RECENT_BITS, AHEAD, FIRST_LIST = 18, 16, 32, 1 << 13
 # A part and a group begin with their masks. The SHAPE of a leaf is 0, its SIZE the codes it has.
 SHAPE, SIZE, NUMBER, MISFIT, CHILDREN = range(MOST_WORDS, MOST_WORDS + 5)
 NODE, KEPT, DIRECT, DIRECT_BITS, COMMON, CROWDED, GROUP = range(MOST_WORDS, MOST_WORDS + 7)
-LISTS, LISTED, LISTS_ROOM, GROUP_BOOKS = range(BOOKS, BOOKS + 4)
+LISTS, LISTED, LISTS_ROOM, GROUP_HEADER = range(MEMO_HEADER, MEMO_HEADER + 4)
 
 # The SCRATCH of a thread: a word for each lane or tag, half a word for each step, then the rest.
 (

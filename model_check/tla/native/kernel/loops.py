@@ -58,7 +58,7 @@ def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out:
             sto(m, ld(slots, j + 1), free)
             free += COLUMN
         sto(m, ld(n, X), elements + 4 * first)
-        evaluate_into(m, ld(n, OPERANDS + 1), ld(m, at.EVERY), count, out + 4 * first, free)
+        evaluate_into(m, ld(n, OPERANDS + 1), ld(m, at.ALL_LANES), count, out + 4 * first, free)
         first += count
     for j in range(ld(slots, 0)):
         sto(m, ld(slots, j + 1), ld(saved, j))
@@ -92,7 +92,7 @@ def reduce_quantifier(
     while total:
         count = min(total, LANES)
         total -= count
-        count = lanes_not_equal_to(found + 4 * total, usual, ld(m, at.EVERY), count, unusual)
+        count = lanes_not_equal_to(found + 4 * total, usual, ld(m, at.ALL_LANES), count, unusual)
         while count:
             count -= 1
             i = total + ld32(unusual, count)
@@ -140,7 +140,7 @@ def keep_guarded_elements(
         first = LANES * part
         chosen = found + 4 * total + at.SLACK
         count = min(total - first, LANES)
-        count = lanes_not_equal_to(found + 4 * first, FALSE, ld(m, at.EVERY), count, chosen)
+        count = lanes_not_equal_to(found + 4 * first, FALSE, ld(m, at.ALL_LANES), count, chosen)
         for j in range(count):
             i = first + ld32(chosen, j)
             sto32(elements, kept, ld32(elements, i))
@@ -185,7 +185,7 @@ def run_loop_range(
         count -= taken
 
 
-def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_loop_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Run a loop. One that may end early takes more and more elements at a time."""
     what = ld(n, Z) & 255
     over = evaluate_operand(m, n, 0, lanes, count, free)
@@ -223,12 +223,14 @@ def do_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
             sto32(out, ld32(lanes, i), BAD)
 
 
-def do_constant_loop(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_constant_loop_node(
+    m: int, n: int, lanes: int, count: int, out: int, free: int
+) -> None:
     """Run a quantifier or an action over a small constant set that is not empty, one element after
     the other. The lanes keep their numbers, so no bindings are copied."""
     what = ld(n, Z) & 255
     if what != at.EACH and count < at.FEWEST_SERIAL:
-        do_loop(m, n, lanes, count, out, free)
+        evaluate_loop_node(m, n, lanes, count, out, free)
         return
     s = ld32(ld(m, ld(n, OPERANDS)), 0)
     before = ld(m, ld(n, X))

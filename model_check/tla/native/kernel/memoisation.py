@@ -1,8 +1,8 @@
 """Memoising nodes.
 
 The node's first operand is a function of the others, its keys. X is the offset of its bookkeeping
-in OWN. The TABLE has MASK + 1 entries, each a result and its keys; a later entry replaces an
-earlier one. A table that saves less work than it costs is suspended for a while.
+in THREAD_LOCAL. The TABLE has MASK + 1 entries, each a result and its keys; a later entry replaces
+an earlier one. A table that saves less work than it costs is suspended for a while.
 
 A larger table helps only with keys that were replaced, not with new ones. To tell them apart, a
 sample of the missed keys leaves its hashes in MISSED_KEYS, which remembers further back than any
@@ -20,10 +20,10 @@ from .values import copy, mix_hash
 from .words import div, ld, ld32, load_acquire, lshr, prefetch_l2, sto, sto32, store_release
 
 
-def look_up_single_key(books: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
+def look_up_single_key(header: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
     """Like ``look_up_results``, for one key. An entry is one word, so other threads may read it."""
-    mask = load_acquire(books, at.MASK)
-    table = load_acquire(books, at.TABLE)
+    mask = load_acquire(header, at.MASK)
+    table = load_acquire(header, at.TABLE)
     for i in range(count if mask >= at.PREFETCHED_RESULTS else 0):
         prefetch_l2(table + 8 * (lshr(mix_hash(0, ld32(key, ld32(lanes, i))), 40) & mask))
     missed = 0
@@ -41,22 +41,22 @@ def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, o
     """Take results from the tables of other threads, and return how many lanes remain."""
     for i in range(ld(m, at.THREADS)):
         other = main_thread(m) + i * at.THREAD
-        books = ld(other, at.OWN) + ld(n, X)
-        if other != m and load_acquire(books, at.MASK):
-            count = look_up_single_key(books, key, lanes, count, out, lanes)
+        header = ld(other, at.THREAD_LOCAL) + ld(n, X)
+        if other != m and load_acquire(header, at.MASK):
+            count = look_up_single_key(header, key, lanes, count, out, lanes)
     return count
 
 
 def look_up_results(
-    books: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
+    header: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
 ) -> int:
     """List and count the lanes whose results are not known. Specialised for widths 3 to 5.
 
     The entries are prefetched, then compared, and then the lanes are listed: so no address waits
     for a table entry.
     """
-    table = ld(books, at.TABLE)
-    mask = ld(books, at.MASK)
+    table = ld(header, at.TABLE)
+    mask = ld(header, at.MASK)
     first = ld(keys, 1)
     second = ld(keys, 2)
     third = ld(keys, 3)
@@ -87,43 +87,43 @@ def look_up_results(
     return lanes_equal_to(out, BAD, lanes, count, to) if missed else 0
 
 
-def do_recall(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    books = ld(m, at.OWN) + ld(n, X)
-    if ld(books, at.ASLEEP) > 0:
-        sto(books, at.ASLEEP, ld(books, at.ASLEEP) - count)
+def evaluate_memo_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    header = ld(m, at.THREAD_LOCAL) + ld(n, X)
+    if ld(header, at.SUSPENDED_LANES) > 0:
+        sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENDED_LANES) - count)
         evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
         return
-    if not ld(books, at.TABLE):
-        sto(books, at.TABLE, books + 8 * at.BOOKS)
-        store_release(books, at.MASK, at.FIRST_RESULTS - 1)
+    if not ld(header, at.TABLE):
+        sto(header, at.TABLE, header + 8 * at.MEMO_HEADER)
+        store_release(header, at.MASK, at.FIRST_RESULTS - 1)
     width = ld(n, COUNT)
     work = ld(m, at.WORK)
     to = evaluate_operands(m, n, 1, lanes, count, free)
     if width == 2:
-        missed = look_up_single_key(books, ld(free, 1), lanes, count, out, to)
+        missed = look_up_single_key(header, ld(free, 1), lanes, count, out, to)
     elif width == 3:
-        missed = look_up_results(books, 3, free, lanes, count, out, to)
+        missed = look_up_results(header, 3, free, lanes, count, out, to)
     elif width == 4:
-        missed = look_up_results(books, 4, free, lanes, count, out, to)
+        missed = look_up_results(header, 4, free, lanes, count, out, to)
     else:
-        missed = look_up_results(books, max(width, 5), free, lanes, count, out, to)
+        missed = look_up_results(header, max(width, 5), free, lanes, count, out, to)
     sto(
         m,
         at.WORK,
-        ld(m, at.WORK) + count * (width + (ld(books, at.MASK) > 1 << 15)) + missed * (8 + width),
+        ld(m, at.WORK) + count * (width + (ld(header, at.MASK) > 1 << 15)) + missed * (8 + width),
     )
-    sto(books, at.LOOKUP, ld(books, at.LOOKUP) + ld(m, at.WORK) - work)
-    sto(books, at.ASKED, ld(books, at.ASKED) + count)
+    sto(header, at.LOOKUP, ld(header, at.LOOKUP) + ld(m, at.WORK) - work)
+    sto(header, at.ASKED, ld(header, at.ASKED) + count)
     if missed:
         compute_and_memoise(m, n, free, to, missed, out)
 
 
 def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: int) -> None:
-    """Compute the missing results, once for all lanes with equal keys, which TWINS finds."""
+    """Compute the missing results, once for all lanes with equal keys, which LANE_BY_KEY finds."""
     width = ld(n, COUNT)
     firsts = lanes + 4 * count
     hashes = firsts + 4 * count
-    twins = hashes + 4 * count
+    equal_lanes = hashes + 4 * count
     new = 0
     for i in range(count):
         lane = ld32(lanes, i)
@@ -133,27 +133,27 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
         sto32(firsts, new, lane)
         sto32(hashes, new, lshr(h, 32))
         place = lshr(h, 40) & (4 * at.LANES - 1)
-        k = min(ld32(ld(m, at.TWINS), place), new)
+        k = min(ld32(ld(m, at.LANE_BY_KEY), place), new)
         differs = 0
         for j in range(1, width):
             differs |= ld32(ld(keys, j), lane) ^ ld32(ld(keys, j), ld32(firsts, k))
         k += (new - k) * (differs != 0)
-        sto32(ld(m, at.TWINS), place, k)
-        sto32(twins, i, ld32(firsts, k))
+        sto32(ld(m, at.LANE_BY_KEY), place, k)
+        sto32(equal_lanes, i, ld32(firsts, k))
         new += k == new
     work = ld(m, at.WORK)
-    books = ld(m, at.OWN) + ld(n, X)
+    header = ld(m, at.THREAD_LOCAL) + ld(n, X)
     unknown = lanes + 16 * count
     copy(unknown, firsts, new)
     left = look_up_in_other_threads(m, n, ld(keys, 1), unknown, new, out) if width == 2 else new
     evaluate_into(m, ld(n, OPERANDS), unknown, left, out, unknown + at.COLUMN)
-    sto(books, at.SPENT, ld(books, at.SPENT) + ld(m, at.WORK) - work)
-    sto(books, at.MISSED, ld(books, at.MISSED) + new)
-    sto(books, at.REPEATED, ld(books, at.REPEATED) + estimate_repeated_misses(m, n, hashes, new))
-    if 4 * ld(books, at.MISSED) > ld(books, at.MASK):
-        adapt_table_size(m, n, books)
+    sto(header, at.SPENT, ld(header, at.SPENT) + ld(m, at.WORK) - work)
+    sto(header, at.MISSED, ld(header, at.MISSED) + new)
+    sto(header, at.REPEATED, ld(header, at.REPEATED) + estimate_repeated_misses(m, n, hashes, new))
+    if 4 * ld(header, at.MISSED) > ld(header, at.MASK):
+        adapt_table_size(m, n, header)
     for i in range(new):
-        entry = ld(books, at.TABLE) + 4 * width * (ld32(hashes, i) >> 8 & ld(books, at.MASK))
+        entry = ld(header, at.TABLE) + 4 * width * (ld32(hashes, i) >> 8 & ld(header, at.MASK))
         lane = ld32(firsts, i)
         if width == 2:
             store_release(entry, 0, ld32(ld(keys, 1), lane) << 32 | ld32(out, lane) & 0xFFFFFFFF)
@@ -162,7 +162,7 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
             for j in range(1, width):
                 sto32(entry, j, ld32(ld(keys, j), lane))
     for i in range(count if new < count else 0):
-        sto32(out, ld32(lanes, i), ld32(out, ld32(twins, i)))
+        sto32(out, ld32(lanes, i), ld32(out, ld32(equal_lanes, i)))
 
 
 def estimate_repeated_misses(m: int, n: int, hashes: int, count: int) -> int:
@@ -177,30 +177,30 @@ def estimate_repeated_misses(m: int, n: int, hashes: int, count: int) -> int:
     return repeated * at.MISS_SAMPLING
 
 
-def adapt_table_size(m: int, n: int, books: int) -> None:
+def adapt_table_size(m: int, n: int, header: int) -> None:
     """Enlarge or suspend the table. The more a miss costs, the larger it may become."""
-    each = div(ld(books, at.SPENT), ld(books, at.MISSED))
-    saved = each * (ld(books, at.ASKED) - ld(books, at.MISSED))
-    is_too_small = 4 * ld(books, at.REPEATED) > ld(books, at.MISSED)
-    if ld(books, at.MASK) + 1 < (at.FEW_RESULTS if is_too_small else at.FEWEST_RESULTS):
-        enlarge_table(m, n, books)
-    elif saved < ld(books, at.LOOKUP):
-        sto(books, at.NAP, min(2 * ld(books, at.NAP) + 2, 64))
-        sto(books, at.ASLEEP, ld(books, at.NAP) * ld(books, at.ASKED))
-    elif ld(books, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
-        if is_too_small and ld(books, at.SPENT) > ld(books, at.LOOKUP):
-            enlarge_table(m, n, books)
-    sto(books, at.ASKED, 0)
-    sto(books, at.MISSED, 0)
-    sto(books, at.REPEATED, 0)
-    sto(books, at.SPENT, 0)
-    sto(books, at.LOOKUP, 0)
+    each = div(ld(header, at.SPENT), ld(header, at.MISSED))
+    saved = each * (ld(header, at.ASKED) - ld(header, at.MISSED))
+    is_too_small = 4 * ld(header, at.REPEATED) > ld(header, at.MISSED)
+    if ld(header, at.MASK) + 1 < (at.FEW_RESULTS if is_too_small else at.FEWEST_RESULTS):
+        enlarge_table(m, n, header)
+    elif saved < ld(header, at.LOOKUP):
+        sto(header, at.SUSPENSION_FACTOR, min(2 * ld(header, at.SUSPENSION_FACTOR) + 2, 64))
+        sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
+    elif ld(header, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
+        if is_too_small and ld(header, at.SPENT) > ld(header, at.LOOKUP):
+            enlarge_table(m, n, header)
+    sto(header, at.ASKED, 0)
+    sto(header, at.MISSED, 0)
+    sto(header, at.REPEATED, 0)
+    sto(header, at.SPENT, 0)
+    sto(header, at.LOOKUP, 0)
 
 
-def enlarge_table(m: int, n: int, books: int) -> None:
+def enlarge_table(m: int, n: int, header: int) -> None:
     """Quadruple the number of entries, if there is room."""
-    old = ld(books, at.TABLE)
-    count = ld(books, at.MASK) + 1
+    old = ld(header, at.TABLE)
+    count = ld(header, at.MASK) + 1
     width = ld(n, COUNT)
     new = ld(m, at.ARENA)
     if new + 16 * width * count <= ld(m, at.ARENA_END):
@@ -212,5 +212,5 @@ def enlarge_table(m: int, n: int, books: int) -> None:
                     h = mix_hash(h, ld32(old, i * width + j))
                 for j in range(width):
                     sto32(new, width * (lshr(h, 40) & 4 * count - 1) + j, ld32(old, i * width + j))
-        store_release(books, at.TABLE, new)
-        store_release(books, at.MASK, 4 * count - 1)
+        store_release(header, at.TABLE, new)
+        store_release(header, at.MASK, 4 * count - 1)

@@ -1,8 +1,8 @@
 """The operators of TLA+, for one lane. Each gives BAD unless its operands are of the usual kinds.
 
-Of each ``op_x`` the library makes the node ``do_x``, by the names of its parameters: ``a``, ``b``
-and ``c`` are the operands, and ``x`` is the word X of the node. One that takes ``to`` may write a
-draft there, and say DRAFT.
+Of each ``apply_x_operator`` the library makes the node ``evaluate_x_node``, by the names of its
+parameters: ``a``, ``b`` and ``c`` are the operands, and ``x`` is the word X of the node. One that
+takes ``to`` may write a draft there, and say DRAFT.
 """
 
 from __future__ import annotations
@@ -37,20 +37,20 @@ from .values import (
 from .words import below16, ctz, div, mod, sto32
 
 
-def op_truth(a: int) -> int:
+def apply_as_boolean_operator(a: int) -> int:
     return a if a in (TRUE, FALSE) else BAD
 
 
-def op_not(a: int) -> int:
+def apply_not_operator(a: int) -> int:
     """Of a truth value, or BAD."""
     return (a << 1 | a >> 1) & (TRUE | FALSE)
 
 
-def op_equal(a: int, b: int) -> int:
+def apply_equal_operator(a: int, b: int) -> int:
     return FALSE * (a * b != BAD) << (a == b)
 
 
-def op_compared(m: int, a: int, b: int) -> int:
+def apply_checked_equal_operator(m: int, a: int, b: int) -> int:
     """BAD also if TLA+ does not say whether they are equal."""
     if a & b & 1:
         return encode_boolean(a == b)
@@ -59,7 +59,7 @@ def op_compared(m: int, a: int, b: int) -> int:
     return TRUE if a == b else BAD if values_clash(m, a, b) else FALSE
 
 
-def op_same(m: int, x: int, a: int) -> int:
+def apply_equal_to_atom_operator(m: int, x: int, a: int) -> int:
     """The same with a constant that has no parts: X has that, and below it a byte of the kinds
     that fit."""
     if x >> kind(m, a) & 1:
@@ -67,49 +67,49 @@ def op_same(m: int, x: int, a: int) -> int:
     return FALSE if a and not category(m, a) else BAD
 
 
-def op_is(m: int, x: int, a: int) -> int:
+def apply_has_kind_operator(m: int, x: int, a: int) -> int:
     """Whether the kind of a value is among the bits X."""
     return encode_boolean(x >> kind(m, a) & 1) if a else BAD
 
 
-def op_size(m: int, x: int, a: int) -> int:
+def apply_size_operator(m: int, x: int, a: int) -> int:
     return 2 * size(m, a) + 1 if shape(m, a) == x else BAD
 
 
 # ----------------------------------------------------------------------------------- numbers
-def op_less(a: int, b: int) -> int:
+def apply_less_operator(a: int, b: int) -> int:
     return encode_boolean(a < b) if a & b & 1 else BAD
 
 
-def op_at_most(a: int, b: int) -> int:
+def apply_at_most_operator(a: int, b: int) -> int:
     return encode_boolean(a <= b) if a & b & 1 else BAD
 
 
-def op_plus(a: int, b: int) -> int:
+def apply_plus_operator(a: int, b: int) -> int:
     return encode_integer((a >> 1) + (b >> 1)) if a & b & 1 else BAD
 
 
-def op_times(a: int, b: int) -> int:
+def apply_times_operator(a: int, b: int) -> int:
     return encode_integer((a >> 1) * (b >> 1)) if a & b & 1 else BAD
 
 
-def op_subtract(a: int, b: int) -> int:
+def apply_subtract_operator(a: int, b: int) -> int:
     return encode_integer((a >> 1) - (b >> 1)) if a & b & 1 else BAD
 
 
-def op_quotient(a: int, b: int) -> int:
+def apply_quotient_operator(a: int, b: int) -> int:
     return encode_integer(div(a >> 1, b >> 1)) if a & b & 1 and b >> 1 else BAD
 
 
-def op_remainder(a: int, b: int) -> int:
+def apply_remainder_operator(a: int, b: int) -> int:
     return encode_integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
 
 
-def op_interval(a: int, b: int, to: int) -> int:
+def apply_interval_operator(a: int, b: int, to: int) -> int:
     return draft_interval(a >> 1, b >> 1, to) if a & b & 1 else BAD
 
 
-def op_between(m: int, a: int, b: int, c: int) -> int:
+def apply_between_operator(m: int, a: int, b: int, c: int) -> int:
     if a & b & c & 1:
         return encode_boolean((a <= b) & (b <= c))
     return FALSE if a & c & (b != BAD) and (a > c or not category(m, b)) else BAD
@@ -122,7 +122,7 @@ def is_element(m: int, s: int, v: int) -> int:
     return BAD if element_clashes(m, s, v) else FALSE
 
 
-def op_subset(m: int, a: int, b: int) -> int:
+def apply_subset_operator(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     for i in range(size(m, a)):
@@ -132,12 +132,12 @@ def op_subset(m: int, a: int, b: int) -> int:
     return TRUE
 
 
-def op_cardinality(m: int, a: int) -> int:
+def apply_cardinality_operator(m: int, a: int) -> int:
     """BAD unless all elements are certainly different."""
     return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * size(m, a) + 1
 
 
-def op_with(m: int, a: int, b: int, to: int) -> int:
+def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
     """``a \\cup {b}``"""
     if shape(m, a) != SET or b == BAD:
         return BAD
@@ -153,7 +153,7 @@ def op_with(m: int, a: int, b: int, to: int) -> int:
     return finish_draft(to, SET, size(m, a) + 1)
 
 
-def op_cup(m: int, a: int, b: int, to: int) -> int:
+def apply_cup_operator(m: int, a: int, b: int, to: int) -> int:
     return set_union(m, a, b, to)
 
 
@@ -175,7 +175,7 @@ def set_union(m: int, a: int, b: int, to: int) -> int:
     return a if count == size(m, a) else finish_draft(to, SET, count)
 
 
-def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
+def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
     """With X the elements of a set that are in another, else those that are not."""
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
@@ -190,7 +190,7 @@ def op_sifted(m: int, x: int, a: int, b: int, to: int) -> int:
     return a if count == size(m, a) else finish_draft(to, SET, count)
 
 
-def op_union(m: int, a: int, to: int) -> int:
+def apply_union_operator(m: int, a: int, to: int) -> int:
     if shape(m, a) != SET:
         return BAD
     end = to + ITEMS
@@ -202,7 +202,7 @@ def op_union(m: int, a: int, to: int) -> int:
     return finish_set_draft(m, to, end - to - ITEMS >> 2)
 
 
-def op_subsets(m: int, a: int, to: int) -> int:
+def apply_subsets_operator(m: int, a: int, to: int) -> int:
     if shape(m, a) != SET or size(m, a) > 20:
         return BAD
     part = to + ITEMS + (4 << size(m, a))
@@ -215,7 +215,7 @@ def op_subsets(m: int, a: int, to: int) -> int:
     return finish_set_draft(m, to, 1 << size(m, a))
 
 
-def op_product(m: int, a: int, to: int) -> int:
+def apply_product_operator(m: int, a: int, to: int) -> int:
     """Of a function whose values are sets, all functions that choose an element of each."""
     if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
@@ -241,12 +241,12 @@ def op_product(m: int, a: int, to: int) -> int:
     return finish_set_draft(m, to, count)
 
 
-def op_ordered(m: int, a: int, to: int) -> int:
+def apply_ordered_operator(m: int, a: int, to: int) -> int:
     return permute_or_order(m, a, 0, to) if shape(m, a) == SET else BAD
 
 
 # --------------------------------------------------------------------------------- functions
-def op_has(m: int, x: int, a: int, b: int) -> int:
+def apply_in_domain_operator(m: int, x: int, a: int, b: int) -> int:
     """With X, BAD if the argument clashes with an element of the domain."""
     i = argument_index(m, a, b)
     if i == -1 and x and shape(m, a) == TUPLE:
@@ -256,18 +256,18 @@ def op_has(m: int, x: int, a: int, b: int) -> int:
     return BAD if i < -1 else encode_boolean(i >= 0)
 
 
-def op_domain(m: int, a: int, to: int) -> int:
+def apply_domain_operator(m: int, a: int, to: int) -> int:
     return domain_of(m, a, to)
 
 
-def op_range(m: int, a: int, to: int) -> int:
+def apply_range_operator(m: int, a: int, to: int) -> int:
     if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
     copy(to + ITEMS, items(m, a), size(m, a))
     return finish_set_draft(m, to, size(m, a))
 
 
-def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
+def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     """With X, the new value is needed only within the domain."""
     i = argument_index(m, a, b)
     if i == -1 and shape(m, a) != TUPLE and element_clashes(m, shape(m, a), b):
@@ -281,7 +281,7 @@ def op_put(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     return at.DRAFT
 
 
-def op_merge(m: int, a: int, b: int, to: int) -> int:
+def apply_merge_operator(m: int, a: int, b: int, to: int) -> int:
     first = intern_if_draft(m, domain_of(m, a, to), to)
     second = intern_if_draft(m, domain_of(m, b, to), to)
     domain = intern_if_draft(m, set_union(m, first, second, to), to)
@@ -299,14 +299,14 @@ def op_merge(m: int, a: int, b: int, to: int) -> int:
 
 
 # --------------------------------------------------------------------------------- sequences
-def op_append(m: int, a: int, b: int, to: int) -> int:
+def apply_append_operator(m: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != TUPLE:
         return BAD
     sto32(copy(to + ITEMS, items(m, a), size(m, a)), 0, b)
     return finish_draft(to, TUPLE, size(m, a) + 1)
 
 
-def op_concat(m: int, a: int, b: int, to: int) -> int:
+def apply_concat_operator(m: int, a: int, b: int, to: int) -> int:
     of = shape(m, a)
     if of == shape(m, b) and of in (TUPLE, at.STRING):
         copy(copy(to + ITEMS, items(m, a), size(m, a)), items(m, b), size(m, b))
@@ -314,18 +314,18 @@ def op_concat(m: int, a: int, b: int, to: int) -> int:
     return BAD
 
 
-def op_head(m: int, a: int) -> int:
+def apply_head_operator(m: int, a: int) -> int:
     return item(m, a, 0) if shape(m, a) == TUPLE and size(m, a) else BAD
 
 
-def op_tail(m: int, a: int, to: int) -> int:
+def apply_tail_operator(m: int, a: int, to: int) -> int:
     if shape(m, a) != TUPLE or not size(m, a):
         return BAD
     copy(to + ITEMS, items(m, a) + 4, size(m, a) - 1)
     return finish_draft(to, TUPLE, size(m, a) - 1)
 
 
-def op_sub_seq(m: int, a: int, b: int, c: int, to: int) -> int:
+def apply_sub_seq_operator(m: int, a: int, b: int, c: int, to: int) -> int:
     if shape(m, a) != TUPLE or not b & c & 1:
         return BAD
     if b > c:

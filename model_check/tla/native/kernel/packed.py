@@ -117,7 +117,7 @@ def admit_new_states(m: int, first: int, states: int, count: int) -> None:
     """
     c = main_thread(m)
     w = ld(m, at.WORDS)
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     lanes = scratch_address(m, at.UNKNOWN)
     load_lanes(m, states, count)
     if lanes_not_equal_to(

@@ -15,7 +15,7 @@ from . import layout as at
 from .control import evaluate_node, evaluate_operand
 from .layout import BAD, COLUMN, COUNT, FALSE, LANES, OPERANDS, SLOTS, WIDTH, Y, Z
 from .loops import evaluate_bodies
-from .steps import do_step, step_at
+from .steps import evaluate_step_node, step_at
 from .values import derived_entry, item, items_equal, mix_hash, shape, size
 from .words import ld, ld32, lshr, mod, sto, sto32
 
@@ -65,13 +65,14 @@ def random_word(m: int, n: int, lane: int) -> int:
     return scramble(ld(ld(m, at.STACK) + at.SALTS, walk), ld(n, Z))
 
 
-def do_draw_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Record a step as ``do_step`` does, unless the walk has rejected its target already. Rejected
-    steps are linked through the place of their parent, with their numbers plus 1."""
+def evaluate_draw_step_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Record a step as ``evaluate_step_node`` does, unless the walk has rejected its target
+    already. Rejected steps are linked through the place of their parent, with their numbers plus
+    1."""
     first = ld(m, at.STEPS_USED)
     width = ld(m, WIDTH)
     sto(m, at.FAILED, 0)
-    do_step(m, n, lanes, count, out, free)
+    evaluate_step_node(m, n, lanes, count, out, free)
     for i in range(count):
         v = BAD
         if first + i < ld(m, at.STEPS_USED):
@@ -107,7 +108,7 @@ def list_branches_in_band(
             branch -= prime * (branch >= prime)
 
 
-def do_draw_branch(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_draw_branch_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The value of the first operand that is not FALSE, in a random order for each lane."""
     left = free
     best = left + COLUMN
@@ -181,7 +182,7 @@ def try_elements_in_band(
                 sto32(best, lane, ld32(priorities, i))
 
 
-def do_draw_element(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_draw_element_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The first value of the body that is not FALSE, in a random order of the elements for each
     lane. The operands, X and Y are those of a loop."""
     over = evaluate_operand(m, n, 0, lanes, count, free)

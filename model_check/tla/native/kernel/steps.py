@@ -48,7 +48,7 @@ def set_level(m: int, deeper: int) -> None:
     sto(m, SLOTS + 2 * ld(m, WIDTH) + 1, ld(m, at.LEVELS) + deeper * COLUMN)
 
 
-def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_step_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Record a step of the action X. The first operand says which of the PARENTS it leaves; the
     others are the new values of the variables that Y lists."""
     if ld(m, at.FLIPPING):
@@ -85,7 +85,7 @@ def do_step(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None
                 sto(m, at.FAILED, 1)
 
 
-def do_key(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_key_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Write the keys of the steps that TARGET lists. It is true if all parts have values."""
     evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
@@ -117,7 +117,7 @@ def load_parents(m: int, rows: int, parents: int, first: int, end: int) -> int:
 def generate_steps(m: int, action: int, count: int) -> int:
     """Fill the buffer with the steps of an action out of the first PARENTS. Return whether all
     could be computed."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     sto(m, at.STEPS_USED, 0)
     sto(m, at.FAILED, 0)
     set_level(m, 0)
@@ -138,13 +138,13 @@ def evaluate_constant(m: int, x: int) -> int:
     """Return the value of an operand that reads no variable."""
     sto(m, at.CALLS, 0)
     return ld32(
-        evaluate_node(m, x, ld(m, at.EVERY), 1, ld(m, at.STACK), ld(m, at.STACK) + COLUMN), 0
+        evaluate_node(m, x, ld(m, at.ALL_LANES), 1, ld(m, at.STACK), ld(m, at.STACK) + COLUMN), 0
     )
 
 
 def evaluate_on_step(m: int, x: int) -> int:
     """Return the value of an operand on the step from the first of the PARENTS to the second."""
-    every = ld(m, at.EVERY)
+    every = ld(m, at.ALL_LANES)
     set_level(m, 0)
     bind_inputs(m, 0, ld(m, at.PARENTS), 0, every, every, 1)
     bind_inputs(m, 1, ld(m, at.PARENTS) + 4 * ld(m, WIDTH), 0, every, every, 1)

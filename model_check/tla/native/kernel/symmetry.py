@@ -5,7 +5,7 @@ ranked by a hash of their contents, which is computed for all permutations at on
 of the parts, eight to an instruction. Only an image with the least hash is built. If there are
 several, their numbers decide, so a collision never makes two symmetric states differ.
 
-A *hash vector* has half a word for each of the EXCHANGES, padded to VECTOR_BYTES. The cache
+A *hash vector* has half a word for each of the PERMUTATIONS, padded to VECTOR_BYTES. The cache
 IMAGE_HASHES has VECTORS of them, each with its value in the last half word.
 """
 
@@ -60,9 +60,9 @@ def hash_images(m: int, v: int, to: int) -> None:
         sto(m, at.FULL, 1)
         return
     if of == at.MODEL:
-        exchanges = ld(m, at.EXCHANGES)
-        for k in range(size(m, exchanges)):
-            sto32(to, k, apply_permutation(m, v, item(m, exchanges, k), to + length))
+        permutations = ld(m, at.PERMUTATIONS)
+        for k in range(size(m, permutations)):
+            sto32(to, k, apply_permutation(m, v, item(m, permutations, k), to + length))
         return
     fill(to, min(of, FUNCTION), length >> 2)
     keys = to + length
@@ -85,35 +85,35 @@ def hash_images(m: int, v: int, to: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + size(m, v) * (6 + (length >> 4)))
 
 
-def keep_least_hashes(m: int, exchanges: int, v: int, to: int) -> int:
-    """List those of a tuple of exchanges, a part of EXCHANGES in the same order, that give the
-    image of a value the least hash. Return their number."""
-    every = ld(m, at.EXCHANGES)
-    hashes = to + 4 * size(m, exchanges)
+def keep_least_hashes(m: int, permutations: int, v: int, to: int) -> int:
+    """List those of a tuple of permutations, a part of PERMUTATIONS in the same order, that give
+    the image of a value the least hash. Return their number."""
+    every = ld(m, at.PERMUTATIONS)
+    hashes = to + 4 * size(m, permutations)
     hash_images(m, v, hashes)
     best = 1 << 32
     kept = 0
     k = 0
-    for j in range(size(m, exchanges)):
-        while item(m, every, k) != item(m, exchanges, j):
+    for j in range(size(m, permutations)):
+        while item(m, every, k) != item(m, permutations, j):
             k += 1
         h = ld32(hashes, k)
         kept *= h >= best
         best = min(best, h)
-        sto32(to, kept, item(m, exchanges, j))
+        sto32(to, kept, item(m, permutations, j))
         kept += h == best
     return kept
 
 
-def keep_least_numbers(m: int, exchanges: int, count: int, v: int) -> int:
-    """Keep those in a list of exchanges that give the image of a value the least number."""
+def keep_least_numbers(m: int, permutations: int, count: int, v: int) -> int:
+    """Keep those in a list of permutations that give the image of a value the least number."""
     best = 1 << 32
     kept = 0
     for j in range(count):
-        image = permute_or_order(m, v, ld32(exchanges, j), exchanges + 4 * count)
+        image = permute_or_order(m, v, ld32(permutations, j), permutations + 4 * count)
         kept *= image >= best
         best = min(best, image)
-        sto32(exchanges, kept, ld32(exchanges, j))
+        sto32(permutations, kept, ld32(permutations, j))
         kept += image == best
     sto(m, at.WORK, ld(m, at.WORK) + 8 * count)
     return kept
@@ -124,15 +124,15 @@ def count_prefetched_items(m: int, v: int) -> int:
     return min(size(m, v), 8) if shape(m, v) > SET else 0
 
 
-def prefetch_least(m: int, a: int, b: int) -> None:
+def prefetch_least_permutations(m: int, a: int, b: int) -> None:
     for i in range(count_prefetched_items(m, b) if size(m, a) > 1 else 0):
         prefetch_l2(items(m, item(m, b, i)) - ITEMS)
         prefetch_l2(cached_vector(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
 
 
-def op_least(m: int, x: int, a: int, b: int, to: int) -> int:
-    """Those of a tuple of exchanges that give the least image of a value: by hash if X is set, and
-    then by number."""
+def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -> int:
+    """Those of a tuple of permutations that give the least image of a value: by hash if X is set,
+    and then by number."""
     if size(m, a) < 2 or not may_be_permuted(m, b):
         return a
     count = size(m, a)
@@ -145,17 +145,17 @@ def op_least(m: int, x: int, a: int, b: int, to: int) -> int:
     return finish_draft(to, TUPLE, count)
 
 
-def prefetch_exchanged(m: int, a: int, b: int) -> None:
+def prefetch_permuted(m: int, a: int, b: int) -> None:
     for i in range(count_prefetched_items(m, b)):
         prefetch_l2(derived_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
 
 
-def op_exchanged(m: int, a: int, b: int, to: int) -> int:
+def apply_permuted_operator(m: int, a: int, b: int, to: int) -> int:
     """The image of a value under the first of such a tuple."""
     return apply_permutation(m, b, item(m, a, 0), to) if a else BAD
 
 
-def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
+def apply_order_dependent_operator(m: int, x: int, a: int, b: int, to: int) -> int:
     """The second operand, which depends on the order of the first: of a set, or of a function's
     domain. The word at the address X is set if SYMMETRY may change that."""
     s = shape(m, a) if kind(m, a) == FUNCTION else a
@@ -163,7 +163,7 @@ def op_watched(m: int, x: int, a: int, b: int, to: int) -> int:
         sto(x, 0, 1)
     if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
         ordered = permute_or_order(m, s, 0, to)
-        for j in range(size(m, ld(m, at.EXCHANGES))):
-            if permute_or_order(m, ordered, item(m, ld(m, at.EXCHANGES), j), to) != ordered:
+        for j in range(size(m, ld(m, at.PERMUTATIONS))):
+            if permute_or_order(m, ordered, item(m, ld(m, at.PERMUTATIONS), j), to) != ordered:
                 sto(x, 0, 1)
     return b

@@ -1,7 +1,7 @@
 """Hash-consed values: their creation, inspection and order.
 
 ``to`` is where a draft is written; all memory above it is free as well. Threads look values up
-without a lock, and hold MAKING to add some.
+without a lock, and hold INTERN_LOCK to add some.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ def encode_boolean(holds: int) -> int:
 
 
 def call_host(m: int, what: int, of: int) -> int:
-    return invoke(ld(m, at.ASK), what, of)
+    return invoke(ld(m, at.HOST_CALLBACK), what, of)
 
 
 # ----------------------------------------------------------------------- lists of half words
@@ -221,10 +221,10 @@ def intern_if_draft(m: int, v: int, draft: int) -> int:
     h = hash_items(draft, ld32(draft, 1) + 2)
     v = find_value(m, load_acquire(main_thread(m), at.VALUES), draft, h)
     if v < 0:
-        acquire(m, ld(m, at.MAKING))
+        acquire(m, ld(m, at.INTERN_LOCK))
         grow_values(m, 1)
         v = intern_draft(m, draft, h)
-        release(m, ld(m, at.MAKING))
+        release(m, ld(m, at.INTERN_LOCK))
     return v
 
 
@@ -269,12 +269,12 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
             sto32(lanes, new, lane)
             new += 1
     if new:
-        acquire(m, ld(m, at.MAKING))
+        acquire(m, ld(m, at.INTERN_LOCK))
         grow_values(m, new)
         for i in range(new):
             lane = ld32(lanes, i)
             sto32(out, lane, intern_draft(m, queue + ld32(queue, i), ld32(out, lane)))
-        release(m, ld(m, at.MAKING))
+        release(m, ld(m, at.INTERN_LOCK))
     clear_queue(queue)
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
 

@@ -22,7 +22,7 @@ def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
     """Write the number of a step for each lane that has one. Leave only those in the list, and
     return how many they are. The walks of the others end, or need the evaluator."""
     set_level(m, 0)
-    bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.EVERY), lanes, count)
+    bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.ALL_LANES), lanes, count)
     evaluate_into(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
     drawn = 0
     for i in range(count):
@@ -130,7 +130,7 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
             seed = ld(ld(w, at.SEEDS), ld32(ld(m, at.POSITIONS), lane))
             sto(ld(m, at.STACK) + at.SALTS, lane, scramble(seed, ld(w, at.STEP_NUMBER)))
         fill(ld(m, at.STACK) + at.REJECTED, 0, count)
-        copy(lanes, ld(m, at.EVERY), count)
+        copy(lanes, ld(m, at.ALL_LANES), count)
         sto(m, at.STEPS_USED, 0)
         while count:
             count = draw_steps(m, w, lanes, count, steps)
