@@ -23,7 +23,8 @@ FILES = [
     KERNEL / f"{name}.py"
     for name in (
         "threads", "values", "comparability", "operators", "symmetry", "columns", "control",
-        "loops", "memoisation", "steps", "batch", "graph", "random_steps", "walks",
+        "compound_values", "loops", "memoisation", "steps", "batch", "graph", "random_steps",
+        "walks",
     )
 ]  # fmt: skip
 FOR_PACKED = [

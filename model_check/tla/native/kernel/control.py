@@ -10,27 +10,11 @@ from __future__ import annotations
 
 from . import layout as at
 from .columns import lanes_equal_to, lanes_not_equal_to
-from .comparability import element_clashes, element_position, element_position_key, fits_position
-from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, OPERANDS, TRUE, X, Y, Z
+from .layout import BAD, COLUMN, COUNT, FALSE, OPERANDS, TRUE, X, Y, Z
 from .values import (
-    argument_index,
     call_host,
-    category,
-    clear_queue,
-    derived_entry,
-    element_index,
-    enqueue_draft,
-    finish_draft,
-    finish_set_draft,
-    has_parts,
-    intern_queue,
-    item,
-    items,
-    next_draft,
-    shape,
-    size,
 )
-from .words import ctz, find8, invoke_node, ld, ld32, lshr, prefetch_l2, sto, sto32
+from .words import ctz, invoke_node, ld, ld32, sto, sto32
 
 
 def count_work(m: int, work: int) -> None:
@@ -175,129 +159,6 @@ def evaluate_shared_path_node(m: int, n: int, lanes: int, count: int, out: int, 
         )
         sto(column, -1, frame)
     return column
-
-
-# -------------------------------------------------------------------------- values with parts
-def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Apply a function to the constant X. Usually it has the shape and size of the one before."""
-    functions = evaluate_operand(m, n, 0, lanes, count, free)
-    heap = items(m, 0)
-    end = lanes + 4 * count
-    while lanes < end:
-        lane = ld32(lanes, 0)
-        f = ld32(functions, lane)
-        place = argument_index(m, f, ld(n, X))
-        if place < 0:
-            sto32(out, lane, BAD)
-            lanes += 4
-        else:
-            last = ld(heap + 4 * f, -1)
-            values = heap + 4 * place
-            while True:
-                sto32(out, lane, ld32(values, f))
-                lanes += 4
-                if lanes == end:
-                    return
-                lane = ld32(lanes, 0)
-                f = ld32(functions, lane)
-                if f & 1 or ld(heap + 4 * f, -1) != last:
-                    break
-
-
-def evaluate_apply_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Apply a function to an argument. Usually it has the small domain of the one before."""
-    functions = evaluate_operand(m, n, 0, lanes, count, free)
-    arguments = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
-    end = lanes + 4 * count
-    while lanes < end:
-        lane = ld32(lanes, 0)
-        f = ld32(functions, lane)
-        place = argument_index(m, f, ld32(arguments, lane))
-        sto32(out, lane, BAD if place < 0 else item(m, f, place))
-        lanes += 4
-        if shape(m, f) == at.TUPLE:
-            lanes = apply_tuples(m, functions, arguments, lanes, end, out)
-        elif shape(m, f) > at.FUNCTION and size(m, f) <= 8:
-            lanes = apply_on_domain(m, shape(m, f), functions, arguments, lanes, end, out)
-
-
-def apply_tuples(m: int, functions: int, arguments: int, lanes: int, end: int, out: int) -> int:
-    """Apply tuples to indices, and return the address of the first lane that has anything else."""
-    while lanes < end:
-        lane = ld32(lanes, 0)
-        f = ld32(functions, lane)
-        index = ld32(arguments, lane)
-        if shape(m, f) != at.TUPLE or not index & 1:
-            break
-        place = (index >> 1) - 1
-        within = (~place & place - size(m, f)) >> 63
-        sto32(out, lane, item(m, f, place & within) & within)
-        lanes += 4
-    return lanes
-
-
-def apply_on_domain(
-    m: int, domain: int, functions: int, arguments: int, lanes: int, end: int, out: int
-) -> int:
-    """The same for functions on one domain of at most eight elements."""
-    keys = items(m, domain)
-    count = size(m, domain)
-    while lanes < end:
-        lane = ld32(lanes, 0)
-        f = ld32(functions, lane)
-        place = ctz(find8(keys, ld32(arguments, lane)) | 256)
-        if f & 1 or ld32(items(m, 0) - ITEMS, f) != domain:
-            break
-        sto32(out, lane, item(m, f, place) & place - count >> 63)
-        lanes += 4
-    return lanes
-
-
-def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Test membership in all lanes, and then look for clashes where the value is absent."""
-    values = evaluate_operand(m, n, 0, lanes, count, free)
-    sets = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
-    absent = free + 2 * COLUMN
-    left = 0
-    for i in range(count):
-        lane = ld32(lanes, i)
-        s = ld32(sets, lane)
-        sto32(out, lane, BAD)
-        if ld32(values, lane) != BAD and shape(m, s) == at.SET:
-            is_absent = lshr(element_index(m, s, ld32(values, lane)), 63)
-            sto32(out, lane, TRUE >> is_absent)
-            sto32(absent, left, lane)
-            left += is_absent
-            prefetch_l2(derived_entry(m, element_position_key(s)))
-    s = BAD
-    position = -1
-    for i in range(left):
-        lane = ld32(absent, i)
-        v = ld32(values, lane)
-        if has_parts(category(m, v)):
-            if ld32(sets, lane) != s:
-                s = ld32(sets, lane)
-                position = element_position(m, s)
-            if position >= 0 and fits_position(m, v, position):
-                continue
-        if element_clashes(m, ld32(sets, lane), v):
-            sto32(out, lane, BAD)
-
-
-def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    """Build the value of shape X whose items are the operands."""
-    queue = evaluate_operands(m, n, 0, lanes, count, free)
-    waiting = clear_queue(queue)
-    for i in range(count):
-        lane = ld32(lanes, i)
-        to = next_draft(queue, waiting)
-        for j in range(ld(n, COUNT)):
-            sto32(to + ITEMS, j, ld32(ld(free, j), lane))
-        finish_draft(to, ld(n, X), ld(n, COUNT))
-        if ld(n, X) == at.SET:
-            finish_set_draft(m, to, ld(n, COUNT))
-        waiting = enqueue_draft(m, queue, waiting, lane, out)
-    intern_queue(m, queue, waiting, out)
 
 
 def evaluate_python_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
