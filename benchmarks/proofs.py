@@ -43,7 +43,8 @@ PAXOS_FAMILY = (
     "paxos.flexible", "paxos.multi", "paxos.fast", "sharding.handover",
     "commit.paxos_commit", "paxos.cas", "paxos.disk", "paxos.egalitarian", "paxos.vertical",
     "primary.viewstamped", "primary.zab", "raft.logless", "sharding.sharded_store",
-    "paxos.live", "raft.live", "raft.abstract", "raft.membership_single", "raft.deployed",
+    "paxos.live", "raft.live", "raft.abstract", "raft.membership_single",
+    "raft.membership_joint", "raft.deployed",
 )  # fmt: skip
 """The proofs beside that of single-decree Paxos."""
 

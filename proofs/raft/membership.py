@@ -332,26 +332,36 @@ class ReconfigurationProof(LogTreeProof):
         )
 
     @invariant
-    def candidate_covers_lacking(self) -> bool:
-        """Of the decisions that a candidate lacks, it covers a first one.
+    def lacking_has_first(self) -> bool:
+        """If a candidate lacks a decision, it lacks a first one.
 
-        Holds because it follows in any state: what precedes that one comes before it
-        (`decisions_recorded`, `decisions_in_logs`, `prefixes_in_logs`, `leader_log_terms`).
+        Holds because it follows in any state: the decisions are finite (`decisions_recorded`).
         """
         return all(
             self.lacks_none(k)
-            or any(
-                self.lacks(k, e) and self.is_first_lacking(k, e) and self.covers(k.prefix, e.prefix)
-                for e in self.decisions
-            )
+            or any(self.lacks(k, e) and self.is_first_lacking(k, e) for e in self.decisions)
             for k in self.candidacies
+        )
+
+    @invariant
+    def candidate_covers_lacking(self) -> bool:
+        """A candidate covers the first decisions that it lacks.
+
+        Holds because it follows in any state: what precedes such a decision comes before it
+        (`decisions_recorded`, `decisions_in_logs`, `prefixes_in_logs`, `leader_log_terms`).
+        """
+        return all(
+            self.covers(k.prefix, e.prefix)
+            for k in self.candidacies
+            for e in self.decisions
+            if self.lacks(k, e) and self.is_first_lacking(k, e)
         )
 
     @invariant
     def lacking_is_adjacent(self) -> bool:
         """If a candidate lacks a decision, it lacks one of an adjacent configuration.
 
-        Holds because it follows in any state (`lacking_covers_candidate`,
+        Holds because it follows in any state (`lacking_has_first`, `lacking_covers_candidate`,
         `candidate_covers_lacking`, `covering_prefixes_adjacent`, `decisions_recorded`,
         `candidacies_recorded`).
         """

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
@@ -630,7 +630,10 @@ class SymbolicEvaluator:
             for f, inner in self.symbolic_iterations(e.generators, env)
         ]
         unfold = self.definitions.unfold_everywhere if self.definitions else lambda x: x
-        some, found = self.extrema.encode(families, e.body.sort, unfold, greatest=e.op is n.Op.MAX)
+        encode = partial(self.extrema.encode, families, e.body.sort, greatest=e.op is n.Op.MAX)
+        if isinstance(e.default, n.Literal) and e.sort == INT:
+            return encode(unfold, default=as_term(self.evaluate(e.default, env)))[1]
+        some, found = encode(unfold)
         if e.default is None:
             self.add_definedness_obligation(some, e)
             return ite_value(some, found, self._undefined_value(e.sort))

@@ -3,6 +3,10 @@
 The axiom says: if the set is not empty, the function's value is in it and bounds it. Every set of
 an instance is finite, so such a value exists, and the axiom excludes no instance. The function's
 arguments are the variables and the parameters of the action on which the set depends.
+
+If the default for an empty set is an integer literal, the axiom covers that case too. Otherwise
+every use of the function must repeat the quantifier that tests for emptiness, and each copy gives
+the solver another Skolem term.
 """
 
 from __future__ import annotations
@@ -28,12 +32,13 @@ RESULT = "extremum!"
 @dataclass(frozen=True, slots=True)
 class Extremum:
     """The meaning of a function of ``variables``: that value ``result`` of the ``families`` which
-    satisfies ``law``. It has none if the families are empty."""
+    satisfies ``law``. If the families are empty it is ``default``, or arbitrary without one."""
 
     variables: tuple[Term, ...]
     families: tuple[ElementFamily, ...]
     result: Term
     law: Term
+    default: Term | None
 
 
 @dataclass
@@ -51,9 +56,10 @@ class Extrema:
         unfold: Callable[[Term], Term],
         *,
         greatest: bool,
+        default: Term | None = None,
     ) -> tuple[Term, Term]:
-        """Return the formula that the families have an element, and the extreme one if they do.
-        ``unfold`` replaces named formulas by their definitions."""
+        """Return the formula that the families have an element, and the extreme one if they do;
+        if not, the literal ``default``. ``unfold`` replaces named formulas by their definitions."""
         pairs = [(unfold(f.guard), unfold(as_term(f.value))) for f in families]
         bound = {x for f in families for x in f.binders}
         inputs = [
@@ -83,7 +89,9 @@ class Extrema:
             )
             for f, (guard, value) in zip(families, pairs, strict=True)
         )
-        function = self._declare(tuple(variables.values()), lifted, sort, greatest=greatest)
+        function = self._declare(
+            tuple(variables.values()), lifted, sort, default, greatest=greatest
+        )
         return _is_inhabited(families), t.apply_function(function, tuple(variables))
 
     def _declare(
@@ -91,6 +99,7 @@ class Extrema:
         variables: tuple[Term, ...],
         families: tuple[ElementFamily, ...],
         sort: Sort,
+        default: Term | None,
         *,
         greatest: bool,
     ) -> Function:
@@ -103,6 +112,10 @@ class Extrema:
             members.append(t.exists(f.binders, f.guard, t.equal(result, value), f.patterns))
             within = signature.less_or_equal(sort, low, high)
             bounds.append(t.forall(f.binders, f.guard, within, f.patterns))
+        has_value = _is_inhabited(families)
+        if default is not None:
+            members.append(t.conjunction((t.equal(result, default), t.negate(has_value))))
+            has_value = t.TRUE
         # The arguments range over all integers, so the result need not belong to an integer order.
         tags = [] if signature.is_integer_order(sort) else signature.tag_facts([(result, sort)])
         law = t.conjunction((t.disjunction(members), *bounds, *tags))
@@ -117,9 +130,9 @@ class Extrema:
                 name += "+"
             function = Function(name, tuple(x.sort for x in variables), result.sort)
             self._known[key] = function
-            self.meanings[function] = Extremum(variables, families, result, law)
+            self.meanings[function] = Extremum(variables, families, result, law, default)
             value = t.apply_function(function, variables)
-            axiom = t.implies(_is_inhabited(families), t.substitute(law, {result: value}))
+            axiom = t.implies(has_value, t.substitute(law, {result: value}))
             signature.axioms[function] = [t.forall(variables, t.TRUE, axiom, [(value,)])]
         return self._known[key]
 

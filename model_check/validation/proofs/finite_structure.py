@@ -198,6 +198,8 @@ class FiniteStructure:
             for family in meaning.families
             for solution in self.find_solutions(family.guard, family.binders, inner)
         }
+        if not elements and meaning.default is not None:
+            elements.add(self.evaluate(meaning.default, inner))
         for x in elements:
             if self.evaluate(meaning.law, {**inner, meaning.result: x}):
                 return x

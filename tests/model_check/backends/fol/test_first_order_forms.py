@@ -16,7 +16,7 @@ import pytest
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
+from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.induction.witnesses import find_witnesses
 from ballotproof.model_check.prove import prove
@@ -82,6 +82,7 @@ EXTREMA = (
     "{m}(self.term[self.peer[b]] for b in Node)",
     "{m}(u for u in Term if u <= self.term[a])",
 )
+INTEGER_EXTREMUM = "{m}((1 if b in self.group else 3 for b in Node if {c}), default={d})"
 STATEMENTS = (
     "self.flag = {t}",
     "k = {n}\nif {k}:\n    self.group.discard(a)",
@@ -89,6 +90,7 @@ STATEMENTS = (
     "self.top = {e}",
     "self.term = Map({{a: {e} for a in Node}})",
     "self.flag = all({e} <= self.term[a] for a in Node)",
+    "self.flag = {i} > 2",
     "for b in Node:\n    if self.up[b]:\n        self.pairs.discard((a, self.peer[b]))",
     "for b in self.group:\n    if self.up[b]:\n        self.group.discard(self.peer[b])",
 )
@@ -109,8 +111,11 @@ def random_statement(chance: random.Random, template: str) -> str:
     condition, threshold = chance.choice(CONDITIONS), chance.choice(THRESHOLDS)
     count = chance.choice(COUNTS).format(c=condition)
     extremum = chance.choice(EXTREMA).format(m=chance.choice(["max", "min"]), c=condition)
+    integer = INTEGER_EXTREMUM.format(
+        m=chance.choice(["max", "min"]), c=condition, d=chance.choice([0, 5])
+    )
     text = template.format(
-        n=count, t=threshold.format(n=count), k=threshold.format(n="k"), e=extremum
+        n=count, t=threshold.format(n=count), k=threshold.format(n="k"), e=extremum, i=integer
     )
     if "for a in" in text:  # the forms then depend on a bound variable
         text = text.replace("[a]", "[z]").replace("(a,", "(z,").replace("!= a", "!= z")
@@ -153,6 +158,25 @@ def test_what_the_axioms_give(claim: str, is_true: bool, tmp_path: Path) -> None
     result = prove(proof_of(tmp_path, [], claim), ProverSettings(thorough=False), cache=False)
     assert result.code == (0 if is_true else 14)
     assert all(r.status is ProofStatus.UNKNOWN for r in result.unproved)
+
+
+@pytest.mark.parametrize(
+    ("value", "is_true"),
+    [
+        ("(1 if self.group else 5)", True),
+        ("5", False),
+        ("1", False),
+        ("max((1 for b in self.group), default=0)", False),
+    ],
+)
+def test_a_default_is_the_result_for_an_empty_set_only(
+    value: str, is_true: bool, tmp_path: Path
+) -> None:
+    proof = proof_of(tmp_path, [], f"max((1 for b in self.group), default=5) == {value}")
+    conditions = conditions_of(proof)
+    obligation = conditions.implication(conditions.invariants_by_name["claim"])
+    result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(obligation, [])
+    assert result.status.holds == is_true
 
 
 @pytest.mark.parametrize(
