@@ -54,7 +54,9 @@ def asked_of_etcd(folder, seed, count):
             if (path, response.status) == ("kv/compaction", 200):
                 drawn.compacted = request["revision"]
             drawn.revision = int(parts[0].get("header", {}).get("revision", drawn.revision))
-            yield user, path, request, compared(path, response.status, parts)
+            # For a failed precondition, Debian's build of 3.4.23 sends 412, and 3.4.16 sends 400.
+            status = 400 if response.status == 412 else response.status
+            yield user, path, request, compared(path, status, parts)
 
 
 @pytest.mark.parametrize("way", ["as usual", "every answer poured, and every put a task"])
