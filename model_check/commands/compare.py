@@ -34,12 +34,13 @@ from ..check import RuntimeErrorReport, check, property_names
 from ..compare import ProtocolPair, base_protocol_of, with_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
+from ..frontend.unused import warn_of_lasting_aliases
 from ..inclusion import Inclusion
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
 from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from ..prove import validate_encodings
-from .common import describe_error, echo_lines
+from .common import describe_error, echo_lines, print_warnings
 from .options import Options
 from .run import apply_options
 from .targets import models_of_target
@@ -93,6 +94,7 @@ def plan_protocol_comparison(
     *first, last = options.targets
     found = [import_comparable(last, options)] if is_tla(last) else variant_instances(last, options)
     mine = found[0].model.protocol
+    print_warnings(warn_of_lasting_aliases(found[0].model))
     if first and is_tla(first[0]):
         base = import_comparable(first[0], options).model.protocol
     else:
@@ -175,6 +177,7 @@ def variant_instances(target: str, options: Options) -> list[FoundModel]:
     it."""
     found = models_of_target(target)
     mine = found[0].model.protocol
+    print_warnings(warn_of_lasting_aliases(found[0].model))
     if others := {f.model.protocol.__name__: f for f in found if f.model.protocol is not mine}:
         click.echo(
             f"warning: only {mine.__name__} is compared, not {', '.join(others)}; name one, as in "

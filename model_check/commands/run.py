@@ -51,7 +51,14 @@ from ..check import (
 from ..engine import Engine
 from ..explore.resources import Resources
 from ..models import AnyModel, FoundModule, TlaModel, is_tla
-from .common import describe_error, echo_lines, note_skipped_slow, search_limits, walk_settings
+from .common import (
+    describe_error,
+    echo_lines,
+    note_skipped_slow,
+    print_warnings,
+    search_limits,
+    walk_settings,
+)
 from .options import Options
 from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_counterexample_files
 from .unaltered_variants import add_warnings, find_unaltered_variants
@@ -512,6 +519,10 @@ class CommandRun:
                 echo_lines(format_result_line(result, self.paint))
             news = result.outcome is not None and result.same_as is None
             if not (news and (result.needs_attention or self.options.coverage)):
+                given = () if result.outcome is None else result.outcome.verdict.evidence.warnings
+                urgent = [x for x in given if x.urgent and repr(x) not in self._said]
+                self._said.update(map(repr, urgent))
+                print_warnings(urgent)
                 return
         tell = format_full_report if alone else format_result_paragraph
         drawn = None if isinstance(result.found, FoundModule) else diagram_characters(self.options)

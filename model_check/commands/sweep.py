@@ -23,11 +23,12 @@ from ..check import property_names, with_options
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.overrides import format_network, parse_network
+from ..frontend.unused import warn_of_lasting_aliases
 from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
 from ..sweep.known_bugs import uncovered_known_bugs
 from ..sweep.portfolio import Portfolio
 from ..sweep.strategy import Attempt
-from .common import echo_json, echo_lines
+from .common import echo_json, echo_lines, print_warnings
 from .options import Options
 from .run import diagram_characters, select_python_models
 from .targets import models_of_target
@@ -70,6 +71,7 @@ def run_sweep(
         missed = uncovered_known_bugs(grid.model.protocol, swept.verified_models())
     else:
         again = repeating_command(failure, options, networks, restarts, seed)
+    print_warnings(warn_of_lasting_aliases(grid.model))
     if options.json:
         echo_json(json_document(swept, missed, again))
         return code

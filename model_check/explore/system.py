@@ -86,11 +86,13 @@ class GuardStatistics:
 @dataclass(frozen=True, slots=True)
 class UnusedCodeWarning:
     """A warning about a part of the specification that had no effect, such as a branch that was
-    never taken or a method that is never called. ``message`` begins with the name of that part."""
+    never taken or a method that is never called. ``message`` begins with the name of that part.
+    An ``urgent`` warning is printed even where the verdict takes only one line."""
 
     message: str
     place: Span | None = None
     advice: str = ""
+    urgent: bool = False
 
 
 class System(Protocol):

@@ -42,11 +42,14 @@ from .special_methods import RECORD_BASE_ADVICE, check_value_class
 
 __all__ = [
     "AnnotationTranslator",
+    "Local",
     "error_factory",
 ]
 
 
 Fail = Callable[..., SpecError]
+Local = tuple[Callable[..., Any], str]
+"""A local variable: its method and its name."""
 S = TypeVar("S", bound=ir.Sort)
 
 
@@ -60,6 +63,8 @@ class AnnotationTranslator:
     enums: dict[type[Enum], ir.EnumSort] = field(default_factory=dict)
     strings: tuple[str, ...] = ()  # the members that stand for strings, as far as they are known
     new_strings: set[str] = field(default_factory=set)  # those that were found besides
+    local_sorts: dict[Local, ir.Sort] = field(default_factory=dict)  # see `empty_locals`
+    new_locals: dict[Local, ir.Sort] = field(default_factory=dict)  # those inferred besides
     has_python_sorts: bool = False
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name

@@ -191,6 +191,7 @@ class MethodContext:
         self.writes: dict[str, None] = {}
         self.errors = ErrorCollector()
         self.unknown_names: set[str] = set()  # names whose meaning is unknown after an error
+        self.untyped_locals: dict[str, ir.Sort] = {}  # see `empty_locals`
         self.skipped_statements = 0  # the number of statements skipped because of an error
 
     @property

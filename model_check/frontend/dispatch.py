@@ -17,6 +17,7 @@ import ast
 import builtins
 import re
 from collections.abc import Callable
+from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -27,6 +28,7 @@ from .builders import boolean, number
 from .coercion import COLLECTIONS, NOTHING, narrow, nonempty_test, strip_optional, unwrap_optional
 from .context import MethodContext
 from .dict_encoding import map_to_pairs
+from .empty_locals import note_insertions
 from .error_recovery import (
     depends_on_earlier_error,
     header_nodes,
@@ -290,11 +292,16 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 except SpecError as error:
                     if not _is_cascading_error(m, node):
                         m.errors.add(error)
+                    note_insertions(m, header_nodes(node), partial(_sort_of, m, scope))
                     mark_names_unknown(m, header_nodes(node), scope)
                     for inner in nested_blocks(node):
                         translate_block(m, inner, scope.fork())
                     result += make_placeholder(m, node, scope)
     return tuple(result)
+
+
+def _sort_of(m: MethodContext, scope: Scope, node: ast.expr) -> ir.Sort:
+    return translate_expression(m, node, scope).sort
 
 
 def _is_cascading_error(m: MethodContext, node: ast.stmt) -> bool:

@@ -21,8 +21,9 @@ from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..ir import nodes as n
+from ..ir import sorts as ir
 from .advice import suggest_initial_value
-from .annotations import AnnotationTranslator
+from .annotations import AnnotationTranslator, Local
 from .context import ProtocolContext
 from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
@@ -68,7 +69,7 @@ def read_helper(
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
     helpers that it calls. **Errors** SpecError."""
-    annotations = _translate_with_strings(protocol, model)[1].annotations
+    annotations = _translate_with_inference(protocol, model)[1].annotations
     d = ProtocolContext(protocol, model, annotations)
     read_constants(d)
     read_fields(d)
@@ -87,7 +88,7 @@ def find_lasting_aliases(model: Model) -> list[LastingAlias]:
     model that cannot be translated has none."""
     with suppress(SpecError):
         if has_mutable_fields(model.protocol):
-            d = _translate_with_strings(model.protocol, model)[1]
+            d = _translate_with_inference(model.protocol, model)[1]
             return list(d.sharing.lasting_aliases())
     return []
 
@@ -109,20 +110,28 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
 
 
 def _translate_and_erase(protocol: type[Protocol], model: Model) -> n.Spec:
-    spec, d = _translate_with_strings(protocol, model)
+    spec, d = _translate_with_inference(protocol, model)
     return erase_sorts(spec) if d.annotations.has_python_sorts else spec
 
 
-def _translate_with_strings(
-    protocol: type[Protocol], model: Model, strings: tuple[str, ...] = ()
+def _translate_with_inference(
+    protocol: type[Protocol], model: Model
 ) -> tuple[n.Spec, ProtocolContext]:
-    """Translate a protocol; twice, if the first time finds strings, which then form one sort."""
-    annotations = AnnotationTranslator(strings=strings)
-    spec = _translate_protocol(d := ProtocolContext(protocol, model, annotations))
-    if annotations.new_strings:
-        known = tuple(sorted({*strings, *annotations.new_strings}))
-        return _translate_with_strings(protocol, model, known)
-    return spec, d
+    """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
+    locals (:mod:`.empty_locals`)."""
+    strings: tuple[str, ...] = ()
+    local_sorts: dict[Local, ir.Sort] = {}
+    while True:
+        found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
+        try:
+            spec = _translate_protocol(d := ProtocolContext(protocol, model, found))
+            if not found.new_strings:
+                return spec, d
+        except SpecError:
+            if found.new_locals.keys() <= local_sorts.keys():
+                raise
+        strings = tuple(sorted({*strings, *found.new_strings}))
+        local_sorts = {} if found.new_strings else found.new_locals | local_sorts
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:

@@ -35,7 +35,7 @@ from .unchecked import (
     warn_of_unused_network,
 )
 
-__all__ = ["warn_of_unused"]
+__all__ = ["warn_of_lasting_aliases", "warn_of_unused"]
 
 Function = Callable[..., Any]
 Part = tuple[str, list[ast.Attribute]]
@@ -45,7 +45,7 @@ def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _protocol_warnings(model.protocol)
     yield from warn_of_unused_network(model)
-    yield from _warn_of_lasting_aliases(model)
+    yield from warn_of_lasting_aliases(model)
     if model.span is not None:
         yield from warn_of_unlisted_models(model.span.file)
     sorts = sorts_of(model.protocol)
@@ -59,16 +59,17 @@ def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
                 )
 
 
-def _warn_of_lasting_aliases(model: Model) -> Iterator[UnusedCodeWarning]:
+def warn_of_lasting_aliases(model: Model) -> Iterator[UnusedCodeWarning]:
     """Warn of sharing that has no effect here, although it has one in a running program."""
     for x in find_lasting_aliases(model):
-        places = " and ".join(f"self.{name}" for name in x.fields)
-        places = places if x.fields[1:] else f"two parts of {places}"
+        *others, last = (f"self.{name}" for name in x.fields)
+        places = f"{', '.join(others)} and {last}" if others else f"two parts of {last}"
         yield UnusedCodeWarning(
             f"{places} may now share a {x.shown}, which line {x.changed.line} changes in place: "
             "each was checked with its own copy, but a running program would share it",
             x.stored,
             f"copy it here, as in `{suggest_copy(x.shown)}`",
+            urgent=True,
         )
 
 

@@ -120,6 +120,7 @@ STATEMENTS = """
     <v X>.append(<I>); <v X> += [<I>]; <v X> = <X>; <v Y> |= {<I>}; <v Y>.discard(<I>); <v G>[<I>] = <I>; <v W>.bump(); <v W>.items.append(<I>)
     !<v F>[0].append(<I>); <v F>.append(<X>); !<let x=I> = <v X>.pop(); push(<v X>, <I>); <let x=I>, <let y=I> = <K>; !assert <C>
     <let x=W>, <let y=W> = <W>, <W>$<y>.number += <x>.number + 1; <let x=I> = <let y=I> = <I>; <let x=X>, <let y=I> = <X>, <I>
+    <let x=X> = []$if <C>:$    <x>.append(<I>); <let x=Y> = set()$<x>.add(<I>); <let x=G> = {}$<x>[<I>] = <I>; <let x=O> = None$if <C>:$    <x> = <O>
     if (<let x=I> := <I>) > 0:$<block x=I>; if self.leader:$<block>$else:$<block>; if self.spare:$<block>
     for <x> in <R>:$    if <C x=I>:$        break$<block x=I>; for <x> in <R>:$    if <C x=I>:$        continue$<block x=I>
     for <x> in <R>:$<block x=I>$    if <C x=I>:$<return2 x=I>; for <x> in <D>:$    if <C x=N !>:$<return2 !>

@@ -111,7 +111,7 @@ HINTS = [
     Hint("BP339", Idiom(claim="next(x for x in {1, 2} if x > 1) == 2"), "`the(...)`", "next(", "the("),
     Hint("BP340", Idiom(claim="len({[1], [1]}) == 1"), "use a tuple", "[1], [1]", "(1,), (1,)"),
     Hint("BP404", XS._replace(step="self.xs = self.log", claim="len(self.xs) == (3 if self.n else 1)"), "`list(self.log)`", "xs = self.log", "xs = list(self.log)"),
-    Hint("BP412", Idiom(step="seen = []\nseen.append(1)\nrequire(seen == [1])"), "`seen: list[", "seen = []", "seen: list[int] = []"),
+    Hint("BP412", Idiom(step="seen = []\nseen += [1]\nrequire(seen == [1])"), "`seen: list[", "seen = []", "seen: list[int] = []"),
     Hint("BP101", f"exec({PLAIN.text!r})", "in a .py file", f"exec({PLAIN.text!r})", PLAIN.text),
     quoted("BP102", framed("P(Protocol)", "P"), "class P:", "class P(Protocol):"),
     quoted("BP103", framed("def init", "def start"), "def start(self) -> None:", "def init(self) -> None:"),

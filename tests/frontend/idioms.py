@@ -85,6 +85,9 @@ class Idiom(NamedTuple):
 
 
 IDIOMS = {
+    'empty_list_local': Idiom(step='seen = []\nfor x in self.log:\n    if x not in seen:\n        seen.append(x)\nrequire(seen == [3, 1, 2])'),
+    'empty_set_and_dict_locals': Idiom(step='seen = set()\nrole = {}\nfor x in self.log:\n    seen.add(x)\n    role[x] = "up"\nrequire(len(seen) == len(role) == 3 and role[1] != "down")'),
+    'none_local': Idiom(methods='def best(self) -> Entry | None:\n    best = None\n    for x in self.log:\n        if best is None or x > best.term:\n            best = Entry(x, 0)\n    return best', claim='self.best() == Entry(3, 0)'),
     'two_node_objects': Idiom(top=NODE_OBJECT, fields='nodes: dict[Node, S]', init='self.nodes = {a: S() for a in Node}', methods='@action\ndef pair(self, a: Node, b: Node) -> None:\n    x, y = self.nodes[a], self.nodes[b]\n    x.term += 1\n    require(y.term == int(a == b))\n    x.term, y.log = 0, []', claim='all(s.term == 0 for s in self.nodes.values())'),
     'chained_assignment': Idiom(fields='a: int\nb: int', init='self.a = self.b = 0', step='self.a = self.b = self.a + 1', claim='self.a == self.b == self.n'),
     'set_in_tuple_assignment': Idiom(fields='s: set[int]\nk: int', init='self.k, self.s = 0, {0}', step='k = self.n\nself.k, self.s = k, {k}', claim='self.k in self.s'),

@@ -22,6 +22,7 @@ from ..dispatch import (
     translate_expression,
     translate_operand,
 )
+from ..empty_locals import note_assignment
 from ..places import ELEMENT, make_reference
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_parts
 from ..scope import LocalBinding, Scope
@@ -277,7 +278,10 @@ def assign_local(
     """Translate the assignment of a local, which may become a reference to a part of a field."""
     name = target.id
     known = scope.names.variables.get(name)
-    expect = known.sort if known is not None else None
+    inferred = None if annotation else m.declared.annotations.local_sorts.get((m.method, name))
+    expect = known.sort if known is not None else inferred
+    if inferred is not None and mutable_parts(inferred):
+        m.declared.annotations.use(inferred)
     if annotation is not None:
         declared = m.evaluate_annotation(annotation)
         if expect is not None and declared != expect:
@@ -313,8 +317,10 @@ def assign_local(
     if result is None:
         raise m.type_change_error(target, name, expect or e.sort, e.sort)
     if has_unknown_element_sort(result.sort):
+        m.untyped_locals.setdefault(name, result.sort)
         example = f"{name}: {_example_annotation(result.sort)} = {ast.unparse(value)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
+    note_assignment(m, name, result.sort)
     var = declare_local(m, name, result.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
     _narrow_after_assignment(name, result, var.sort, scope)

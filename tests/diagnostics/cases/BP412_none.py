@@ -1,4 +1,4 @@
-"""That there is no candidate yet does not say what a candidate is."""
+"""That there is never a candidate does not say what a candidate is."""
 
 from __future__ import annotations
 
@@ -18,8 +18,6 @@ class Election(Protocol):
     @action
     def elect(self, s: Server) -> None:
         candidate = None
-        if self.leader is None:
-            candidate = s
         self.leader = candidate
 
 

@@ -1,0 +1,61 @@
+"""Infer the type of a local that starts as ``[]``, ``{}``, ``set()`` or ``None`` from its use.
+
+The first translation fails at such a local, and notes what later statements put into it. The
+protocol is then translated again as if the local were annotated, so a wrong guess is a type error.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+
+from ...spec.lang.errors import SpecError
+from ..ir import sorts as ir
+from .coercion import has_unknown_element_sort, join_sorts
+from .context import MethodContext
+from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort, is_hashable
+
+__all__ = ["note_assignment", "note_insertions"]
+
+
+def note_assignment(m: MethodContext, name: str, sort: ir.Sort) -> None:
+    """Note that a local is given a value of this sort."""
+    if name in m.untyped_locals:
+        joined = join_sorts(m.untyped_locals[name], sort)
+        if joined is not None and not has_unknown_element_sort(joined):
+            _infer(m, name, joined)
+
+
+def note_insertions(
+    m: MethodContext, nodes: Iterable[ast.AST], sort_of: Callable[[ast.expr], ir.Sort]
+) -> None:
+    """Note what these nodes, of a statement that could not be translated, put into locals."""
+    for node in nodes if m.untyped_locals else ():
+        match node:
+            case ast.Call(ast.Attribute(ast.Name(name), "append" | "add" | "setdefault"), given):
+                pass
+            case ast.Assign([ast.Subscript(ast.Name(name), key)], value):
+                given = [key, value]
+            case _:
+                continue
+        with suppress(SpecError):
+            parts = [sort_of(x) for x in given] if name in m.untyped_locals else []
+            if not any(has_unknown_element_sort(x) or type(x) is UnorderedListSort for x in parts):
+                _note_elements(m, name, parts)
+
+
+def _note_elements(m: MethodContext, name: str, parts: list[ir.Sort]) -> None:
+    match m.untyped_locals.get(name), parts:
+        case ListSort(ir.NeverSort()), [of]:
+            _infer(m, name, ListSort(of))
+        case MutableSetSort(ir.NeverSort()), [of] if is_hashable(of):
+            _infer(m, name, MutableSetSort(of))
+        case DictSort(ir.NeverSort()), [key, value] if is_hashable(key):
+            _infer(m, name, DictSort(key, value))
+        case _:
+            pass
+
+
+def _infer(m: MethodContext, name: str, sort: ir.Sort) -> None:
+    m.untyped_locals[name] = m.declared.annotations.new_locals[m.method, name] = sort
