@@ -177,7 +177,6 @@ def variant_instances(target: str, options: Options) -> list[FoundModel]:
     it."""
     found = models_of_target(target)
     mine = found[0].model.protocol
-    print_warnings(warn_of_lasting_aliases(found[0].model))
     if others := {f.model.protocol.__name__: f for f in found if f.model.protocol is not mine}:
         click.echo(
             f"warning: only {mine.__name__} is compared, not {', '.join(others)}; name one, as in "

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from dataclasses import fields
 from enum import Enum
 from types import NoneType, UnionType
-from typing import Any, Literal, TypeVar, Union, get_args, get_origin, overload
+from typing import Any, Literal, TypeVar, Union, cast, get_args, get_origin, overload
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
@@ -112,7 +112,7 @@ def _list_values(kind: Any, ints: frozenset[int] | None, max_length: int | None)
     if origin is tuple and not is_sequence_type(kind):
         return list(itertools.product(*map(values_of, parts)))
     if adopt_record_class(kind):
-        names, hints = [f.name for f in fields(kind)], written_hints_of(kind)
+        names, hints = [f.name for f in fields(cast("Any", kind))], written_hints_of(kind)
         rows = itertools.product(*(values_of(hints[name]) for name in names))
         return [kind(**dict(zip(names, row, strict=True))) for row in rows]
     raise unbounded_type_error(kind, called_from())

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import fields
 from functools import reduce
 from types import NoneType, UnionType
-from typing import Any, Union, get_args, get_origin
+from typing import Any, Union, cast, get_args, get_origin
 
 from ....spec.lang.choices import is_sequence_type, listed_values, unbounded_type_error
 from ....spec.lang.source import written_hints_of
@@ -95,7 +95,7 @@ class _ValueSets:
         if isinstance(sort, ir.TupleSort):
             return self.product(parts, sort, lambda items: n.Tuple(items, sort, span=at))
         if isinstance(sort, ir.RecordSort):
-            hints = tuple(written_hints_of(kind)[f.name] for f in fields(kind))
+            hints = tuple(written_hints_of(kind)[f.name] for f in fields(cast("Any", kind)))
             return self.product(hints, sort, lambda items: n.Record(sort, items, span=at))
         raise unbounded_type_error(kind, at)
 
