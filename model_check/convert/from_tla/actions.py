@@ -11,7 +11,7 @@ from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
-from ...tla.names import DefinedOperator, Scope
+from ...tla.names import DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
 from .code import (
     FALSE,
@@ -125,13 +125,15 @@ class ActionTranslator:
                 return [
                     replace(x, name=m.name, comment=m.comment, unnamed=m.unnamed) for x in cases
                 ]
+            if len(m.nexts) < len(t.names):  # under a universal quantifier there are no cases
+                t.narrowing.partial.add(f"the disjuncts at {format_location(e.at)}")
         return self.add_guard(test, m)
 
     def has_choice(self, e: s.Expr, scope: Scope) -> bool:
         """Whether TLC branches in a guard, and Python would not evaluate each branch."""
         match e:
             case s.Apply("\\/", parts):
-                return len(parts) > 1 or self.has_choice(parts[0], scope)
+                return len(parts) > 1 or any(self.has_choice(x, scope) for x in parts)
             case s.Quantified("\\E", bounds):  # in a set, Python lets no element raise an error
                 domains = (self.t.expand_aliases(b.domain or e, scope)[0] for b in bounds)
                 return self.t.types.lessons.careful or any(
@@ -143,6 +145,12 @@ class ActionTranslator:
                 return self.has_choice(then, scope)
             case s.If(_, then, orelse):
                 return self.has_choice(then, scope) or self.has_choice(orelse, scope)
+            case s.Case(arms, other):
+                results = [*(then for _, then in arms), *filter(None, [other])]
+                return any(self.has_choice(x, scope) for x in results)
+            case s.Quantified("\\A", bounds, body):
+                names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
+                return self.has_choice(body, scope.child_scope(names))
             case s.Let(definitions, body):
                 return self.has_choice(body, self.t.levels.let_scope(definitions, scope))
             case s.Apply() if inner := self.t.expand_call(e, scope):

@@ -4,7 +4,7 @@ state to state (a refinement mapping)."""
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from functools import cache
@@ -219,7 +219,10 @@ def _nest(
             raise NoCounterpart(f"a Map has no entry for {show(prefix)}")
         return entries[prefix]
     nested = {}
-    for key, inner in like.items() if isinstance(like, Function) else enumerate(like, 1):
+    pairs: Iterable[tuple[Value, Value]] = (
+        like.items() if isinstance(like, Function) else enumerate(like, 1)
+    )
+    for key, inner in pairs:
         parts = key if shape[0] > 1 else (key,)
         nested[key] = _nest(entries, shape[1:], (*prefix, *parts), inner)
     return function(nested)

@@ -439,7 +439,9 @@ class _Comparison:
                 error.span,
                 error.code,
             )
-        self.done.undefined.add(format_location(error.span or self.source.root.module.at))
+        place = format_location(error.span or self.source.root.module.at)
+        if not any(x.endswith(f" {place}") for x in self.of.t.narrowing.partial):
+            self.done.undefined.add(place)
 
     def property_disagreement(
         self, name: str, state: _Pair, *, holds_in_module: bool

@@ -400,6 +400,9 @@ class _ModuleTranslator:
 
     def restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
+        if self.lessons.mixes_kinds:
+            self.t.narrowing.assume("no values of different kinds are compared")
+            self.t.narrowing.assumes_values = True
         sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}

@@ -45,6 +45,8 @@ def is_partial(e: s.Apply) -> bool:
     """Whether the translation may have a value where TLC stops with an error."""
     if e.name in ("%", "^"):
         return not isinstance(e.args[1], s.Number)
+    if e.name in ("Print", "PrintT"):  # the first argument is dropped
+        return not isinstance(e.args[0], s.String | s.Number)
     return e.name in ("Tail", "SubSeq")
 
 

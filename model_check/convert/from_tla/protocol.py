@@ -21,7 +21,7 @@ from .identifiers import (
     inline_comment,
 )
 from .layout import wrap_line
-from .statements import StatementScheduler
+from .statements import StatementScheduler, has_guard_after
 from .types import RetryTranslation, Type
 
 __all__ = ["ProtocolWriter"]
@@ -68,6 +68,9 @@ class ProtocolWriter:
         found = methods.translate_conjunct(*step, PartialMethod("Next"))
         for e, scope in cuts:
             found = methods.translate_conjuncts([e], scope, found)
+        for m in (first, *found):
+            if has_guard_after(m.body, self.t.risky_texts):  # Python evaluates the guards first
+                self.t.narrowing.partial.add(f"the assignments of {m.name}")
         for m in found:
             if len(m.nexts) < len(self.t.names):  # an error in TLC, and unchanged in Python
                 self.t.narrowing.assume(f"no step of {m.name} leaves a variable unspecified")

@@ -22,6 +22,7 @@ __all__ = [
     "ParameterChoice",
     "Statement",
     "StatementScheduler",
+    "has_guard_after",
     "reachability_condition",
     "written_fields",
 ]
@@ -126,6 +127,25 @@ def reachability_condition(parts: Sequence[Statement], *, failure: bool = False)
             return TypedCode(f"any({rest.text} for {name} in {over.as_operand(OR)})", BOOL)
         case _:
             return rest
+
+
+def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
+    """Whether a guard or a choice follows an update that contains one of these texts."""
+    is_after = False
+    for x in parts:
+        is_local = isinstance(x, GuardOrLocal) and x.name
+        if is_after and not (is_local or has_only_updates(x)):
+            return True
+        if isinstance(x, Branch) and any(has_guard_after(arm, texts) for arm in (x.then, x.orelse)):
+            return True
+        is_after |= bool(written_fields(x)) and any(_contains(x, text) for text in texts)
+    return False
+
+
+def _contains(x: Statement, text: str) -> bool:
+    if isinstance(x, Branch):
+        return any(_contains(y, text) for y in x.then + x.orelse)
+    return isinstance(x, FieldUpdate) and text in str(x)
 
 
 def has_only_updates(x: Statement) -> bool:

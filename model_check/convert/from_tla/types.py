@@ -67,6 +67,8 @@ NEVER: Type = frozenset()
 INT, BOOL = make_type("int"), make_type("bool")
 EMPTY = make_type("seq", NEVER)
 """The type of ``<<>>``, which is also the empty function and the empty bag."""
+KINDS: dict[type, str] = {int: "int", str: "string", frozenset: "set"}
+"""The kinds of labels and elements of sorts. A model value can be compared with any kind."""
 
 
 class RetryTranslation(Exception):
@@ -179,6 +181,7 @@ class RefutedGuesses:
     maps: dict[str, int] = field(default_factory=dict)  # the nesting depth of each Map
     inlined: set[Span] = field(default_factory=set)  # LET definitions that are read in two states
     no_bags: bool = False
+    mixes_kinds: bool = False  # some type has values that TLC cannot compare
     careful: bool = False  # guard undefined arguments, and EXCEPT and SubSeq out of range
     ambiguous: bool = False  # some CHOOSE has several answers
     depths: dict[str, int] = field(default_factory=dict)  # the depth bound of each recursion
@@ -297,6 +300,10 @@ class TypeInference:
         labels = {
             label for form in kinds.get("label", ()) for label in self.enumeration_of(form.of)
         }
+        values = [*labels, *(kind.members[0] for kind in kinds if isinstance(kind, Sort))]
+        families = {KINDS.get(type(x)) for x in values} - {None}
+        families |= {"seq" if k == "record" else k for k in kinds if isinstance(k, str)} - {"label"}
+        self.lessons.mixes_kinds |= len(families) > 1
         named = {label for label in labels if isinstance(label, ModelValue)} or labels
         if (
             len(named) == 1

@@ -13,13 +13,14 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla import protocol
 from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
 from ballotproof.model_check.models import FoundModule, TlaModel
 
 from .test_command import MODULES, run
 from .test_native import put
 
-HEAD = "EXTENDS Integers, FiniteSets, Sequences\n"
+HEAD = "EXTENDS Integers, FiniteSets, Sequences, TLC\n"
 CASES = {
     "a literal is the whole sort": (
         r"""CONSTANTS Node, Primary, Backup  VARIABLE s
@@ -180,6 +181,11 @@ Inv == x = 0 /\ 10 \div (6 - N) \in Int""", "N = 2", "the operands at It.tla:6 h
         (r"x' = <<0, 1 \div (30 - N)>>[1]", "the operands at It.tla:5 has a value"),
         (r"x' = IF 1 \div (30 - N) > 0 THEN 0 ELSE 0", "the operands at It.tla:5 has a value"),
         (r"x' = 0 \/ (1 \div (30 - N) > 0 /\ x \notin Int /\ x' = 1)", "conjuncts before It.tla:5"),
+        (r"x' = <<0, 0>>[N] /\ N = 2", "the assignments of Next has a value"),
+        (r"x' = 0 /\ PrintT(<<0, 0>>[N])", "each use of PrintT has a value"),
+        (r"(N > 5 => x # TRUE) /\ x' = 0", "no values of different kinds are compared"),
+        (r"(\A b \in BOOLEAN : x = 0 \/ <<0, 0>>[N] = 0) /\ x' = 0", "the disjuncts at It.tla:5"),
+        (r"(CASE x < 0 -> FALSE [] OTHER -> (x = 0 \/ 1 \div (30 - N) > 0)) /\ x' = 0", None),
         (r"(x \in Int \/ 1 \div (30 - N) > 0) /\ x' = 0", None),
         (r"(x = 0 \/ 1 \div (30 - N) > 0) /\ x' = 0", None),
     ]],
@@ -231,11 +237,14 @@ def test_an_error_that_only_the_module_has_is_refused_with_its_state(tmp_path):
 Init == x = 0 /\ q = <<0>>
 Next == x' = q[1] /\ Len(q) > 0 /\ UNCHANGED q
 Inv == x = 0 /\ (q = <<>> \/ q = <<0>>)"""
-    done = run("prove", write(tmp_path, text, ""))
+    declared = " ".join(run("prove", write(tmp_path, text, "")).output.split())
+    assert "if each use of the assignments of Next has a value and It.tla:5 has a value" in declared
+    with patch.object(protocol, "has_guard_after", return_value=False):
+        done = run("prove", write(tmp_path, text, ""))
+        assert run("prove", write(tmp_path, text.replace(r"q = <<>> \/ ", ""), "")).exit_code == 0
     assert done.exit_code == 65, done.output
     assert "It.tla:5:14: error[TLA300]: no proof can exclude this error" in done.output
     assert "    q = <<>>\n" in done.output
-    assert run("prove", write(tmp_path, text.replace(r"q = <<>> \/ ", ""), "")).exit_code == 0
 
 
 def test_an_error_at_a_later_element_of_a_guard_becomes_a_proof_obligation(tmp_path):
