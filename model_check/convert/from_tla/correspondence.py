@@ -4,7 +4,7 @@ state to state (a refinement mapping)."""
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from functools import cache
@@ -17,7 +17,7 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.order_dependence import model_values
 from ...tla.evaluate.sets import LazySet, Subsets
 from ...tla.evaluate.tlc_order import in_tlc_order
-from ...tla.evaluate.values import Function, Value, function, show
+from ...tla.evaluate.values import Function, Value, apply, domain, function, show
 from ...tla.model import Formula
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
@@ -219,10 +219,7 @@ def _nest(
             raise NoCounterpart(f"a Map has no entry for {show(prefix)}")
         return entries[prefix]
     nested = {}
-    pairs: Iterable[tuple[Value, Value]] = (
-        like.items() if isinstance(like, Function) else enumerate(like, 1)
-    )
-    for key, inner in pairs:
+    for key in domain(like):
         parts = key if shape[0] > 1 else (key,)
-        nested[key] = _nest(entries, shape[1:], (*prefix, *parts), inner)
+        nested[key] = _nest(entries, shape[1:], (*prefix, *parts), apply(like, key))
     return function(nested)
