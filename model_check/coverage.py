@@ -140,6 +140,8 @@ def unreached_line_warnings(
     found = []
     for place in uncovered_in_own_file(model, coverage):
         text = text_of(place.span)
+        if text.isidentifier() and not place.part:  # a statement located by the object it changes
+            text = linecache.getline(place.span.file, place.span.line).strip()
         shown = text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}..."
         larger = find_smallest_covering_instance(model, place.span, until_s=until_s)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"

@@ -21,7 +21,7 @@ from ..answers.terminal import width
 from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
 from ..check import property_names, with_options
 from ..explore.search import StopReason
-from ..frontend.discover import FoundModel
+from ..frontend.discover import FoundModel, find_models
 from ..frontend.overrides import format_network, parse_network
 from ..frontend.unused import warn_of_lasting_aliases
 from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
@@ -31,7 +31,6 @@ from ..sweep.strategy import Attempt
 from .common import echo_json, echo_lines, print_warnings
 from .options import Options
 from .run import diagram_characters, select_python_models
-from .targets import models_of_target
 
 __all__ = ["run_sweep"]
 
@@ -44,7 +43,7 @@ def run_sweep(
     strategies: Sequence[str] = (),
     seed: int = 0,
 ) -> int:
-    models = select_properties(models_of_target(options.targets[0]), options.properties)
+    models = select_properties(find_models(options.targets[0]), options.properties)
     checked = {found.identity for found in select_python_models(options)[0]}
     given = [parse_axis("size", x) for x in options.sizes] + [
         parse_axis("const", x) for x in options.constants

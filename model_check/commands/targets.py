@@ -8,7 +8,14 @@ from typing import TypeVar
 
 import click
 
-from ..frontend.discover import FoundModel, FoundProof, find_models, import_file, is_shipped
+from ..frontend.discover import (
+    FoundModel,
+    FoundProof,
+    find_models,
+    find_unchecked_bases,
+    import_file,
+    is_shipped,
+)
 from ..frontend.specifications import (
     files_in,
     files_without_models,
@@ -45,6 +52,9 @@ def resolve_targets(
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif skips_tla and _tla_modules_in(target):
             _warn(f"the TLA+ modules there are left out; `ballotproof check {target}` checks them")
+    if not any("::" in target for target in targets):
+        for base in find_unchecked_bases(f for found in named.values() for f in found):
+            _warn(f"{base} is left out, because the file extends it; name it to check it")
     _warn_of_skipped_files(targets)
     return named
 

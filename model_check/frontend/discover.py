@@ -62,6 +62,7 @@ __all__ = [
     "find_models",
     "find_proofs",
     "find_protocol",
+    "find_unchecked_bases",
     "import_file",
     "is_shipped",
     "protocols_in",
@@ -396,9 +397,13 @@ def _did_you_mean(word: str, known: Iterable[str]) -> str:
 def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
     shown, module = _import_target(place)
     models = _models_of(module, shown)
-    if name is not None:
-        return models_for(_find_protocol_class(module, name, place), shown, models)
     protocols = protocols_in(module)
+    if name is not None:
+        protocol = _find_protocol_class(module, name, place)
+        named = models_for(protocol, shown, models)
+        if protocol in _extended_without_models(module):  # the file alone stands for its subclass
+            return [replace(f, module=f.source) for f in named]
+        return named
     if _has_imported_models(module):
         models = [f for f in models if f.model.protocol in protocols or _is_defined_in(module, f)]
     if not protocols and not models:
@@ -411,9 +416,32 @@ def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
     without = [p for p in without if p not in refined or _has_properties(p)]
     found = models + [f for p in without for f in models_for(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
-        named = [(f, f"{shown}::{f.model.protocol.__name__}") for f in found]
-        return [replace(f, module=name) for f, name in named]
+        return [replace(f, module=f.source) for f in found]
     return found
+
+
+def _extended_without_models(module: ModuleType) -> list[type[Protocol]]:
+    """Return the protocols of a module that have no model, and that another of them extends."""
+    protocols = protocols_in(module)
+    extended = {base for p in protocols for base in p.__mro__[1:]}
+    with_models = {m.protocol for m in getattr(module, "MODELS", ())}
+    return [p for p in protocols if p in extended - with_models]
+
+
+def find_unchecked_bases(found: Iterable[FoundModel | FoundProof]) -> list[str]:
+    """Return as targets the protocols that a file without models or proofs does not stand for,
+    because it extends them: typically the version with a bug, beside a subclass with the fix."""
+    files = {
+        (f.model if isinstance(f, FoundModel) else f.proof).protocol: f.module.partition("::")[0]
+        for f in found
+    }
+    left_out: list[str] = []
+    for protocol, file in files.items():
+        module = sys.modules.get(protocol.__module__)
+        if module is not None and not any(getattr(module, x, ()) for x in ("MODELS", "PROOFS")):
+            bases = [p for p in _extended_without_models(module) if p not in files]
+            left_out += [f"{file}::{p.__name__}" for p in bases if _has_properties(p)]
+    return list(dict.fromkeys(left_out))
 
 
 def _has_properties(protocol: type[Protocol]) -> bool:

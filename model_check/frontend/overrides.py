@@ -209,13 +209,14 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
     True
     """
 
-    def invalid_value_error() -> UsageError:
+    def invalid_value_error(*valid: str) -> UsageError:
         shown = getattr(annotation, "__name__", str(annotation))
-        return UsageError(f"--const {option}: {text!r} is not a valid {shown}")
+        hint = f"; write one of {', '.join(valid)}" if valid else ""
+        return UsageError(f"--const {option}: {text!r} is not a valid {shown}{hint}")
 
     arguments = get_args(annotation)
     if get_origin(annotation) in (Union, UnionType):
-        if text == "none":
+        if text.lower() == "none":
             return None
         return parse_constant(text, next(a for a in arguments if a is not NoneType), option)
     if get_origin(annotation) is tuple and arguments[1:] != (Ellipsis,):
@@ -227,12 +228,13 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
         parts = [parse_constant(t, arguments[0], option) for t in text.split(",") if t]
         return get_origin(annotation)(parts)
     if annotation is bool:
-        if text not in ("true", "false"):
-            raise invalid_value_error()
-        return text == "true"
+        if text.lower() not in ("true", "false"):
+            raise invalid_value_error("true", "false")
+        return text.lower() == "true"
     if isinstance(annotation, type) and issubclass(annotation, Enum):
+        text = text.removeprefix(f"{annotation.__name__}.")
         if text not in annotation.__members__:
-            raise invalid_value_error()
+            raise invalid_value_error(*annotation.__members__)
         return annotation[text]
     if isinstance(annotation, type) and issubclass(annotation, Sort):
         letter = annotation.__name__[0].lower()

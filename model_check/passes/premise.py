@@ -63,11 +63,21 @@ def _is_constant_range(g: n.Generator) -> bool:
 
 def _premise_of_conditional(e: n.If) -> n.Expr | None:
     """Return the premise of a conditional. A branch that is the literal True is vacuous."""
+    if isinstance(e.then, n.Literal) and isinstance(e.orelse, n.Literal):
+        if e.then.value is not e.orelse.value:  # as in `if bad: return False`, then `return True`
+            return premise_of(e.test if e.then.value else _negate(e.test))
     then, orelse = _premise_of_branch(e.then), _premise_of_branch(e.orelse)
     if then is None and orelse is None:
         return None
     true = n.Literal(True, BOOL, span=e.span)
     return n.If(e.test, then or true, orelse or true, BOOL, span=e.span)
+
+
+def _negate(e: n.Expr) -> n.Expr:
+    """Negate a condition, so that an existential quantifier becomes a universal one."""
+    if isinstance(e, n.Fold) and e.op is n.Op.ANY:
+        return replace(e, op=n.Op.ALL, body=_negate(e.body))
+    return e.of if isinstance(e, n.Not) else n.Not(e, span=e.span)
 
 
 def _premise_of_branch(e: n.Expr) -> n.Expr | None:

@@ -1,0 +1,69 @@
+"""A file without MODELS that has a protocol with a bug, and a subclass with the fix."""
+
+import shlex
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+
+TEXT = """
+from ballotproof.spec.lang import *
+
+class Node(Sort): ...
+
+class Lock(Protocol):
+    holders: list[Node]
+
+    def init(self) -> None:
+        self.holders = []
+
+    def may_take(self, node: Node) -> bool:
+        return node not in self.holders
+
+    @action
+    def take(self, node: Node) -> None:
+        require(self.may_take(node))
+        self.holders.append(node)
+
+    @invariant
+    def exclusive(self) -> bool:
+        for node in self.holders:
+            if node != self.holders[0]:
+                return False
+        return True
+
+class Fixed(Lock):
+    def may_take(self, node: Node) -> bool:
+        return not self.holders
+"""
+
+
+def run(*arguments):
+    return CliRunner().invoke(main, list(arguments))
+
+
+@pytest.fixture
+def file(tmp_path):
+    (tmp_path / "bug_and_fix.py").write_text(TEXT, encoding="utf-8")
+    return str(tmp_path / "bug_and_fix.py")
+
+
+def test_the_command_that_sweep_prints_checks_the_same_class(file):
+    swept = run("sweep", f"{file}::Lock", "--size", "Node=2", "--strategy", "exhaustive")
+    assert swept.exit_code == 12
+    again = shlex.split(swept.output.rpartition("again: ballotproof")[2])
+    assert run(*again).exit_code == 12
+
+
+@pytest.mark.parametrize("command", ["check", "simulate", "bound"])
+def test_a_command_says_that_it_leaves_the_base_out(file, command):
+    assert "::Lock is left out" in run(command, file, "--size", "Node=2").stderr
+    assert "left out" not in run(command, f"{file}::Fixed", "--size", "Node=2").stderr
+
+
+def test_an_invariant_that_returns_early_is_vacuous_only_if_its_loop_is_empty(file, tmp_path):
+    assert run("check", f"{file}::Fixed", "--size", "Node=2", "--strict").exit_code == 0
+    idle = tmp_path / "idle.py"
+    idle.write_text(TEXT.replace("return not self.holders", "return False"), encoding="utf-8")
+    assert "exclusive is vacuous" in run("check", str(idle), "--size", "Node=2").output
