@@ -94,6 +94,7 @@ class Node:
         self._disks = dict(disk.groups)
         self._pulse_at, self._is_upkeep_due = now, False
         self._compact_at: int | None = None
+        self._first_to_apply = 0
         self._may_snapshot = True
         """False while nothing has happened that could make a snapshot due."""
         self.replicas: dict[int, Replica] = {}
@@ -141,7 +142,7 @@ class Node:
         if self.inbox or self.records or self._early or self._late or self.slow_work.outcome:
             return True
         for replica in self.replicas.values():
-            if (replica.queue or replica.readers) and replica.busy:
+            if replica.backlog or ((replica.queue or replica.readers) and replica.busy):
                 return True
         return False
 
@@ -201,7 +202,7 @@ class Node:
     def _should_apply_later(self, replica: Replica) -> bool:
         """Whether committed entries should wait until this turn's messages have left. The leader
         waits for a follower's acknowledgement, and often nobody waits for its state machine."""
-        if self.slow_work.jobs:
+        if self.slow_work.jobs or replica.backlog:
             return True
         if replica.core.role is Role.LEADER:
             return replica.announce_slow_entries()
@@ -226,9 +227,13 @@ class Node:
         self.directory, elapsed = self.state.directory, self.now - self.slow_work.started_at
         job = self.slow_work.finish()
         bearable = self.tuning.election_ms if job.on_all_servers else self.limits.request_ms
-        for replica in list(self.replicas.values()):
+        # The groups take turns at going first, because a slow entry holds up the groups after it.
+        replicas = list(self.replicas.values())
+        self._first_to_apply = at = (self._first_to_apply + 1) % len(replicas)
+        for replica in replicas[at:] + replicas[:at]:
             if elapsed >= bearable:
                 replica.stalled_ms += elapsed
+            replica.backlog = len(replica.committed)
             replica.apply_committed()  # before further slow reads can take their place
 
     def _snapshot_if_due(self) -> None:
@@ -311,7 +316,7 @@ class Node:
         that entries are applied between them, and none is computed after its timeout."""
         if keys <= SLOW_KEYS or self.slow_work.start_thread is None:
             return work()
-        while self.slow_work.jobs:
+        while self.slow_work.jobs or any(r.backlog for r in self.replicas.values()):
             await self.pause()
         result: T = await suspend(lambda task: self.slow_work.submit(work, task.resume))
         return result

@@ -48,6 +48,9 @@ SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 
 SLOW_SNAPSHOT_BYTES = 256 << 10
 """A larger snapshot from the leader is loaded as slow work."""
+BACKLOG_BYTES, SCANNED_KEY_BYTES = 1 << 20, 16
+"""The size of one slice of the entries that waited for slow work, and what a scanned key counts.
+A slice takes some tens of milliseconds."""
 
 LEADERLESS_TIMEOUTS = 2
 NEVER = 1 << 62
@@ -94,6 +97,8 @@ class Replica:
         self.machine = home.create_machine(group, 0, None)
         self.timers: dict[Timer, int] = {}
         self.committed: deque[Applied | Restored] = deque()
+        self.backlog = 0
+        """The length of ``committed`` after slow work, or after the last slice of those entries."""
         self.delivered = 0
         """The index of the last entry that the core has delivered as committed. After a restart the
         state machine may be ahead of it (:meth:`replay_log`)."""
@@ -378,9 +383,18 @@ class Replica:
         return True
 
     def apply_committed(self) -> None:
-        """Apply the committed entries that are also on this server's disk."""
+        """Apply the committed entries that are also on this server's disk.
+
+        Of a backlog, apply one slice, so that heartbeats go on. A slice has more entries than were
+        committed since the last one, so the backlog ends under any load.
+        """
         committed, slow_work, tracer = self.committed, self.home.slow_work, self.home.tracer
+        backlog, self.backlog = 0 if slow_work.jobs else self.backlog, 0
+        slice_end = backlog and self._measure_work() + BACKLOG_BYTES
         while committed and not slow_work.jobs:
+            if backlog and len(committed) < backlog and self._measure_work() >= slice_end:
+                self.backlog = len(committed)
+                break
             x = committed[0]
             index = x.index if isinstance(x, Applied) else x.snapshot.index
             if index > self.stable.log.last_index:
@@ -404,6 +418,11 @@ class Replica:
                 else:
                     for task in tasks:
                         task.resume()
+
+    def _measure_work(self) -> int:
+        """Return a number of bytes that grows with the time spent on applying entries."""
+        scanned = self.machine.keys.scanned
+        return self.log_bytes + ENTRY_BYTES * self.delivered + SCANNED_KEY_BYTES * scanned
 
     def replay_log(self, committed: LogPosition) -> None:
         """Apply the log up to an entry that was known to be committed before a restart.

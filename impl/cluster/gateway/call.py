@@ -177,8 +177,10 @@ class RequestContext(Struct, eq=False):
         its log has later changes to them. **Errors** RequestError."""
         if not await self.try_catch_up() and not self.service.informed:
             first = self.node.first
-            unapplied = first.core.log.between(first.machine.index, first.core.log.last_index)
-            if first.committed or any(find_commands(unapplied, Manage)):
+            log, applied = first.core.log, first.machine.index
+            if first.committed or applied < log.base:  # a snapshot may wait to be loaded
+                raise EtcdError.NO_LEADER()
+            if any(find_commands(log.between(applied, log.last_index), Manage)):
                 raise EtcdError.NO_LEADER()
 
     def current_user(self) -> str:

@@ -2,6 +2,8 @@
 
 from base64 import b64decode
 from collections import Counter
+from functools import partial
+from itertools import pairwise
 from random import Random
 
 import pytest
@@ -18,11 +20,12 @@ from ballotproof.raft import Simulation
 from tests.impl.embedded.objects import Item, Ledger
 
 from .slow_threads import add_slow_threads, close_waiting_tasks
-from .test_node import ALL, content, isolate, started, watching
+from .test_node import ALL, content, isolate, sharded, started, watching
 
 KEYS = [b"%02d" % n for n in range(20)]
 EXISTS = ALL | {"target": "VERSION", "result": "GREATER", "version": 0}
 READ, PUT = {"request_range": ALL}, {"request_put": {"key": b"new"}}
+PUT_LOW = {"request_put": {"key": b"0"}}
 REQUESTS = {
     "comparison": ("kv/txn", {"compare": [EXISTS]}, 1),
     "overlapping reads": ("kv/txn", {"success": [READ, READ]}, 1),
@@ -223,10 +226,99 @@ def test_a_follower_that_loads_a_snapshot_counts_for_the_quorum(monkeypatch):
     assert (list(content(world, late)), terms(world), len(jobs)) == ([*KEYS, b"new"], {1}, 1)
 
 
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_slow_entries_of_one_group_do_not_starve_another():
+    world = sharded()
+    for key in KEYS:
+        world.call(0, "kv/put", key=key)
+    add_slow_threads(world, lambda: 200)
+    compare = EXISTS | {"range_end": b"a"}
+
+    def write_slowly(n, _=None):
+        reply = world.ask(n, "kv/txn", {"compare": [compare], "success": [PUT_LOW]})
+        reply.then = partial(write_slowly, n)
+
+    for n in range(3):
+        write_slowly(n)
+    world.run(1000)
+    assert "header" in world.call(0, "kv/put", key=b"z")
+
+
+@pytest.mark.usefixtures("few_keys_are_slow")
+def test_the_backlog_after_a_job_is_applied_in_slices_before_the_next_slow_read(monkeypatch):
+    monkeypatch.setattr(replica, "BACKLOG_BYTES", 10 * replica.ENTRY_BYTES)
+    world = start_filled_cluster()
+    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.leader()
+    for _ in range(2):
+        world.ask(leader, "kv/txn", {"compare": [EXISTS]})
+    world.run_until(lambda: jobs)
+    busy, indices = world.up[leader].node, []
+    for n in range(100):
+        world.call((leader + 1) % 3, "kv/put", key=b"a", value=b"%d" % n)
+    run_turn = busy.run_turn
+    busy.run_turn = lambda now: (indices.append(busy.first.machine.index), run_turn(now))[1]
+    world.run_until(lambda: not busy.slow_work.is_running)
+    read = world.ask(leader, "kv/range", {"key": b"a"})
+    world.run(5)
+    assert max(b - a for a, b in pairwise(indices)) == 20
+    assert busy.first.machine.index - indices[0] == 100
+    world.run_until(lambda: read.status)
+    assert b64decode(read.parts[0]["kvs"][0]["value"]) == b"99"
+
+
+def start_loading_follower(monkeypatch):
+    """Return a cluster, and a restarted follower that has begun to load the leader's snapshot."""
+    monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
+    world = started(tuning=Tuning(snapshot_entries=8, keep_entries=0))
+    world.crash(late := (world.leader() + 1) % 3)
+    for key in KEYS:
+        world.call(world.leader(), "kv/put", key=key)
+    jobs = add_slow_threads(world, lambda: 2 * JOB_MS)
+    world.start(late)
+    world.run_until(lambda: jobs)
+    return world, late
+
+
+def send_second_snapshot(world, late):
+    follower = world.up[late].node.first
+    first = follower.core.snapshot.index
+    isolate(world, late)
+    for key in KEYS:
+        world.call(world.leader(), "kv/put", key=key, value=b"new")
+    if (leader := world.up[world.leader()].node.first).can_compact:
+        leader.compact()
+    world.cuts.clear()
+    world.run_until(lambda: follower.stable.snapshot.index > first)
+    assert follower.machine.index < first
+
+
+@pytest.mark.parametrize("crashes", [False, True])
+def test_a_second_snapshot_may_arrive_while_the_first_is_loaded(monkeypatch, crashes):
+    world, late = start_loading_follower(monkeypatch)
+    send_second_snapshot(world, late)
+    if crashes:
+        world.crash(late)
+        world.start(late)
+    world.run(5 * JOB_MS)
+    follower, leader = world.up[late].node, world.up[world.leader()].node
+    assert follower.first.machine.snapshot() == leader.first.machine.snapshot()
+    assert follower.directory is follower.state.directory
+
+
+def test_a_local_read_between_two_snapshots_reports_the_missing_leader(monkeypatch):
+    world, late = start_loading_follower(monkeypatch)
+    send_second_snapshot(world, late)
+    assert len(world.up[late].node.first.committed) == 1
+    isolate(world, late)
+    answer = world.call(late, "kv/range", key=b"00", serializable=True)
+    assert answer["message"] == "etcdserver: no leader"
+
+
 def run_with_faults(seed, monkeypatch, *, traced):
     """Make much of the work slow in a run of the soak test, which checks what the clients see."""
     monkeypatch.setattr(state_machine.StateMachine, "may_be_slow", lambda _, x: sum(x) % 7 == 0)
     monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
+    monkeypatch.setattr(replica, "BACKLOG_BYTES", 1)
     monkeypatch.setattr(node, "SLOW_KEYS", 1)
     run, chance = SoakRun(seed, traced=traced), Random(seed)
     world = run.world
