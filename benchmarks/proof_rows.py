@@ -114,7 +114,7 @@ def certificates(settings: Settings) -> list[Row]:
         proving = Spread(tuple(x.proving_s for x in found))
         rows.append(
             Row(
-                f"{name}, all {found[0].obligations} obligations certified: CPU time to produce "
+                f"{name}, all obligations certified: CPU time to produce "
                 "and to check, relative to `prove`",
                 f"{producing.shown(2, 'times')} and {checking.shown(2, 'times')}",
                 "3 and 0.3",

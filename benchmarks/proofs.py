@@ -112,7 +112,6 @@ class Certified:
     **Units** seconds of CPU time of whole commands, each in one process.
     """
 
-    obligations: int
     size_bytes: int
     proving_s: float
     certifying_s: float
@@ -136,9 +135,7 @@ def certified(name: str) -> Certified:
         both = proved(name, *options, "--certify", folder)
         checked = run([sys.executable, "-I", "-S", Path(folder, "check.py")])
         size = sum(file.stat().st_size for file in Path(folder).glob("*.json"))
-    (proof,) = msgspec.json.decode(both.output)["proofs"]
-    obligations = proof["certificate"]["obligations"]
-    return Certified(obligations, size, alone.cpu_s, both.cpu_s, checked.cpu_s)
+    return Certified(size, alone.cpu_s, both.cpu_s, checked.cpu_s)
 
 
 # ----------------------------------------------------------------------------------- one edit

@@ -1,4 +1,4 @@
-`import` takes 123 of the 124 models that state a count or a failure, 104 of them with every claim. All results pass `mypy --strict`. Each was compared with its module for the first levels (about 300 states), except 5 whose first levels are too wide.
+`import` takes 123 of the 124 models that state a count or a failure, 104 of them with every property. All results pass `mypy --strict`. Each was compared with its module for the first levels (about 300 states), except 5 whose first levels are too wide.
 
 | refused | models |
 | --- | --- |
@@ -22,4 +22,4 @@
 | the stated failure | 14 |
 | not done in time | 8 |
 | runs; the stated count is under SYMMETRY or VIEW | 8 |
-| no failure, as a claim is left out | 1 |
+| no failure, as a property is left out | 1 |

@@ -1,5 +1,5 @@
 - 117 of 117 models with a stated number of distinct states give exactly that number.
-- 16 of 16 with a stated failure fail in that way. TLC named the broken claim of 10, the same as ours in 10.
+- 16 of 16 with a stated failure fail in that way. TLC named the violated property of 10, the same as ours in 10.
 
 | `check` refuses, or finds no value | modules |
 | --- | --- |

@@ -127,6 +127,6 @@ def test_without_a_peer_the_row_says_so(monkeypatch: pytest.MonkeyPatch, tmp_pat
 
 
 def test_certificates_are_measured_against_the_proof_alone() -> None:
-    assert certified("consensus").obligations == 6
-    made = Certified(6, 1000, proving_s=2.0, certifying_s=5.0, checking_s=0.5)
+    assert certified("consensus").size_bytes > 0
+    made = Certified(1000, proving_s=2.0, certifying_s=5.0, checking_s=0.5)
     assert (made.producing, made.checking) == (1.5, 0.25)

@@ -5,7 +5,7 @@ its models for TLC in a process of its own, and says what agrees. Results are ke
 and what is there is not done again; ``--page`` writes what the manual shows of them.
 
 A model of which neither a count nor a failure is stated is only begun, to see whether it is
-refused. The name of a broken claim is not stated, so TLC is asked for it where it can be.
+refused. The name of a violated property is not stated, so TLC is asked for it where it can be.
 """
 
 from __future__ import annotations
@@ -147,8 +147,9 @@ def page(rows: list[Row]) -> str:
     lines = [
         f"- {exact} of {len(counted)} models with a stated number of distinct states give exactly "
         "that number.",
-        f"- {found} of {len(failing)} with a stated failure fail in that way. TLC named the broken "
-        f"claim of {sum(bool(r.tlc_claim) for r in failing)}, the same as ours in {named}.",
+        f"- {found} of {len(failing)} with a stated failure fail in that way. TLC named the "
+        f"violated property of {sum(bool(r.tlc_claim) for r in failing)}, "
+        f"the same as ours in {named}.",
     ]
     tables = {
         "`check` refuses, or finds no value": {(r.refused, r.module) for r in rows if r.refused},

@@ -70,7 +70,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     if row.stated in FAILS and said == "Violated":
         note(native="the stated failure")
     elif row.stated in FAILS and made.left:
-        note(native="no failure, as a claim is left out")
+        note(native="no failure, as a property is left out")
     elif said != "Violated" and not whole:
         note(native="runs; the stated count is under SYMMETRY or VIEW")
     elif said != "Violated" and states == row.expected:
@@ -83,7 +83,7 @@ def page(found: list[dict], typed: bool, uncompared: int) -> str:
     taken = [x for x in found if not x["refused"]]
     lines = [
         f"`import` takes {len(taken)} of the {len(found)} models that state a count or a failure, "
-        f"{sum(not x['left'] for x in taken)} of them with every claim. "
+        f"{sum(not x['left'] for x in taken)} of them with every property. "
         f"{'All' if typed else 'Not all'} results pass `mypy --strict`. Each was compared with its "
         f"module for the first levels (about {COMPARED} states), except {uncompared} whose first "
         "levels are too wide."
