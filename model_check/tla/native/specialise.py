@@ -349,14 +349,15 @@ class Specialiser:
 
     def apply_updates(self, f: Term, updates: Sequence[Update], names: Names) -> Term:
         """Apply updates in order. Neighbours with one first key, as in ``![p].a = 1, ![p].b = 2``,
-        update ``f[p]`` together, so that ``f`` is rebuilt only once."""
+        update ``f[p]`` together, so that ``f`` is rebuilt only once. What replaces all of ``f[p]``
+        is stored at once, so that an error in it is noticed even if a later clause replaces it."""
         t, (keys, new) = self.t, updates[0]
-        if keys:
-            run = [(p[1:], e) for p, e in takewhile(lambda u: u[0][:1] == keys[:1], updates)]
-            inner = self.apply_updates(t.application(f, keys[0]), run, names)
-            updated, rest = t("except", f, keys[0], inner, data=(1,)), updates[len(run) :]
-        else:
-            updated, rest = self.apply_lambda(new, f, names), updates[1:]
+        if not keys:
+            return self.apply_lambda(new, f, names)
+        run = [(p[1:], e) for p, e in takewhile(lambda u: u[0][:1] == keys[:1], updates)]
+        run = run[: next((i for i, (p, _) in enumerate(run, 1) if not p), None)]
+        inner = self.apply_updates(t.application(f, keys[0]), run, names)
+        updated, rest = t("except", f, keys[0], inner, data=(1,)), updates[len(run) :]
         return t.let(updated, lambda g: self.apply_updates(g, rest, names)) if rest else updated
 
     # ------------------------------------------------------------------------------- loops

@@ -19,6 +19,7 @@ from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.kernel.words import invoke_node, ld, ld32, sto32
+from ballotproof.model_check.tla.native.search import TlaSearch
 
 from .test_native import checked, outcome, put
 
@@ -239,3 +240,17 @@ Next == n' = (n + 1) % 3 /\ \E i \in {{n, n + 1}} : {steps}"""
     assert found is not None
     assert found == outcome(path, "interpret", limits=limits)
     assert checked(path, "native")[1].fallback.calls == 0
+
+
+@pytest.mark.parametrize("value", ["SUBSET {g[n]}", "{g[n]} \\X {1}", "Log[n]"])
+@pytest.mark.parametrize("later", ["![1].a = 2", "![1] = [a |-> 2]"])
+def test_an_error_in_a_value_that_a_later_clause_replaces(value, later, tmp_path):
+    """TLC reports the error too. The search must find it without the help of validation."""
+    module = rf"""EXTENDS Naturals
+VARIABLES f, n
+g == <<1, 2>>
+Log == <<[time |-> 2000000000], [time |-> 2000000001]>>
+Init == f = <<[a |-> 0]>> /\ n \in 1..3
+Next == n' = n /\ f' = [f EXCEPT ![1].a = {value}, {later}]"""
+    with patch.object(TlaSearch, "_validate", return_value=None):
+        assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), "native") is None
