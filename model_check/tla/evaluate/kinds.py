@@ -20,6 +20,7 @@ from .values import (
     Function,
     LazyFunction,
     ModelValue,
+    UndefinedValue,
     Value,
     contains,
     domain,
@@ -69,6 +70,8 @@ def kind_of(value: Value) -> object:
         return value.type
     if kind is tuple or kind is Function or kind is LazyFunction:
         return dict
+    if kind is UndefinedValue:
+        raise value.error
     return frozenset if hasattr(kind, "finite") else None
 
 

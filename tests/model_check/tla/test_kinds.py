@@ -7,6 +7,8 @@ from hypothesis import strategies as st
 from ballotproof.model_check.tla.evaluate import kinds
 from ballotproof.model_check.tla.evaluate.values import Function, ModelValue, values_equal
 
+from .test_native import outcome, put
+
 MODEL_VALUES = [ModelValue(name, 0) for name in ("m", "A_1", "B_1")]
 SCALARS = st.sampled_from([0, 1, 2, True, False, "a", "b", *MODEL_VALUES])
 RECORDS = st.recursive(
@@ -38,3 +40,21 @@ def test_true_is_not_one_in_a_key_or_a_value():
     assert not values_equal(Function({True: "a", 5: "b"}), Function({1: "a", 5: "b"}))
     assert not values_equal(Function(a=(True,)), Function(a=(1,)))
     assert values_equal(Function(a=(1,)), Function(a=(1,)))
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize(
+    "test",
+    [
+        r"v \in Nat", r"v \notin STRING", r"v \in Seq(Nat)", r"v \in [a : Nat]",
+        r"v \in [{1} -> Nat]", r"v \in Nat \X Nat", r"<<v>> \in Seq(Int)",
+    ],
+)  # fmt: skip
+def test_an_argument_without_a_value_has_no_kind(test, engine, tmp_path):
+    """The error of an argument is deferred until its use. TLC reports it at the membership test."""
+    module = rf"""EXTENDS Integers, Sequences
+VARIABLE n
+Op(v) == IF n > 0 THEN 1 ELSE IF {test} THEN 2 ELSE 3
+Init == n = 0
+Next == n' = Op(1 \div n)"""
+    assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), engine) is None
