@@ -27,7 +27,8 @@ FORMAT = "tla-2"
 the heap or of a row, to the hash of a row, or to the choice of keys. The tests resume a stored
 checkpoint, and so notice such a change."""
 RANKED_BY_NUMBER = "tla-1"
-"""The format in which SYMMETRY chose keys without hashes. A search that began with it keeps it."""
+"""The format in which SYMMETRY chose keys without hashes, and the clauses of an EXCEPT were not
+fused, so that other loops were unrolled. A search that began with it keeps it."""
 
 
 class SavedTables:
@@ -77,7 +78,7 @@ class SavedTables:
         if header.program not in (FORMAT, RANKED_BY_NUMBER):
             raise self.other_search_error("a release of ballotproof with another format wrote it")
         kernel = self._kernel
-        kernel.ranks_by_hash = header.program == FORMAT
+        kernel.ranks_by_hash = kernel.specialiser.fuses_clauses = header.program == FORMAT
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
         if end + at.SLACK > heap.words[at.HEAP_ROOM]:
             raise CheckpointError(

@@ -11,7 +11,8 @@ import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from itertools import chain, islice, takewhile
+from functools import partial
+from itertools import chain, islice
 from typing import Any
 
 from ..evaluate import sets, strict, values
@@ -21,6 +22,7 @@ from ..evaluate.library import MODULES
 from ..evaluate.tlc_order import in_tlc_order
 from ..evaluate.values import Function, Value
 from .community import COMMUNITY, Operator
+from .except_clauses import except_term, split_except
 from .heap import NotCompilable
 from .kernel import layout as at
 from .operators import call_term, record, set_of, tuple_of
@@ -62,8 +64,6 @@ class Closure:
 Thing = Term | Closure | tuple[Term, ...]
 """What a name stands for; a tuple is a state."""
 Names = Mapping[str, Thing]
-Update = tuple[list[Term], ast.expr]
-"""A clause of EXCEPT: its path, and the function from the old value to the new one."""
 
 
 class _NoTerm(Exception):
@@ -82,6 +82,7 @@ class Specialiser:
         self.labelled = False
         self.known: dict[object, Term] = {}
         self.open: dict[object, tuple[Procedure, list[Thing | None]]] = {}
+        self.fuses_clauses = True  # of an EXCEPT
 
     def translate_function(
         self, function: Callable[..., Any] | None, *, labelled: bool = False
@@ -276,7 +277,15 @@ class Specialiser:
                     lambda x: self.apply_recursive_function(rule, x),
                 )
             case "update_path", _:
-                return self.translate_except(args, names)
+                of, clauses = split_except(args, fused=self.fuses_clauses)
+                updates = [
+                    (
+                        [self.translate_expression(key, names) for key in path],
+                        partial(self.apply_lambda, new, names=names),
+                    )
+                    for path, new in clauses
+                ]
+                return except_term(t, self.translate_expression(of, names), updates)
             case "choose", [over, test]:
                 return t.loop(
                     "choose",
@@ -326,39 +335,6 @@ class Specialiser:
             return t("order_dependent", fitting, found, data=(line,))
 
         return t.let(t.loop("filter", over, test), choose_among, needed=False)
-
-    def translate_except(self, args: list[ast.expr], names: Names) -> Term:
-        """Translate a call of ``update_path``, together with those that it is applied to."""
-        updates: list[Update] = []
-        while True:
-            of, path, new = args
-            assert isinstance(path, ast.Tuple)
-            updates.insert(0, ([self.translate_expression(x, names) for x in path.elts], new))
-            match of:
-                case ast.Call(ast.Name("update_path"), inner):
-                    args = inner
-                case _:
-                    break
-        distinct = [*dict.fromkeys(key for keys, _ in updates for key in keys)]
-
-        def update_bound(f: Term, *bound: Term) -> Term:
-            slots = dict(zip(distinct, bound, strict=True))
-            return self.apply_updates(f, [([slots[k] for k in p], e) for p, e in updates], names)
-
-        return self.t.let_all([self.translate_expression(of, names), *distinct], update_bound)
-
-    def apply_updates(self, f: Term, updates: Sequence[Update], names: Names) -> Term:
-        """Apply updates in order. Neighbours with one first key, as in ``![p].a = 1, ![p].b = 2``,
-        update ``f[p]`` together, so that ``f`` is rebuilt only once. What replaces all of ``f[p]``
-        is stored at once, so that an error in it is noticed even if a later clause replaces it."""
-        t, (keys, new) = self.t, updates[0]
-        if not keys:
-            return self.apply_lambda(new, f, names)
-        run = [(p[1:], e) for p, e in takewhile(lambda u: u[0][:1] == keys[:1], updates)]
-        run = run[: next((i for i, (p, _) in enumerate(run, 1) if not p), None)]
-        inner = self.apply_updates(t.application(f, keys[0]), run, names)
-        updated, rest = t("except", f, keys[0], inner, data=(1,)), updates[len(run) :]
-        return t.let(updated, lambda g: self.apply_updates(g, rest, names)) if rest else updated
 
     # ------------------------------------------------------------------------------- loops
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:

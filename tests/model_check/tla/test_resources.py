@@ -241,6 +241,28 @@ def test_a_stored_checkpoint_is_resumed(stored, tmp_path):
     assert answer(natively(model, checkpoint=folder, resume=True)) == answer(natively(model))
 
 
+FUSED = r"""EXTENDS Integers, TLC
+CONSTANT P
+VARIABLES r, m, n
+Init == /\ r = [p \in P |-> [a |-> 0, b |-> {}, c |-> [q \in P |-> FALSE]]]
+        /\ m = {} /\ n = 0
+Next == n < 3 /\ n' = n + 1 /\ \E p, q \in P :
+  \/ r' = [r EXCEPT ![p].a = (@ + 1) % 3, ![p].b = @ \cup {{p, q}}, ![p].c[q] = ~@] /\ m' = m
+  \/ m' = m \cup {[s |-> p, d |-> (q :> r[p].b)]} /\ r' = r
+  \/ /\ [s |-> q, d |-> (p :> {})] \notin m /\ m' = m
+     /\ r' = [r EXCEPT ![q].a = 2, ![q].a = @ - 1, ![q] = [@ EXCEPT !.b = {}], ![p].a = 0]
+All == Permutations(P)"""
+FUSED_GIVEN = "CONSTANT P = {old1, old2, old3, old4} INIT Init NEXT Next SYMMETRY All"
+
+
+def test_a_checkpoint_from_before_clauses_were_fused_is_resumed(tmp_path):
+    """The sample has the format tla-1. With fused clauses, the loop in Next would be unrolled, and
+    the terms would have other constants than the checkpoint lists."""
+    model = TlaModel(put(tmp_path, FUSED, f"{FUSED_GIVEN} CHECK_DEADLOCK FALSE"))
+    folder = shutil.copytree(DATA / "tla_checkpoint_unfused", tmp_path / "run")
+    assert answer(natively(model, checkpoint=folder, resume=True)) == answer(natively(model))
+
+
 def test_another_format_is_refused(tmp_path):
     model = model_with(tmp_path, "")
     with patch.object(saved_tables, "FORMAT", "tla-0"):
