@@ -143,9 +143,15 @@ def _advise_on_collection_type(annotation: Any) -> str | None:
     """Suggest the built-in collection that can replace one of the standard library."""
     parts = list(map(show_type, typing.get_args(annotation)))
     match getattr(typing.get_origin(annotation), "__name__", ""), parts:
-        case "Sequence" | "deque" | "Iterable" | "Collection", [element]:
+        case "Sequence" | "Iterable" | "Collection", [element]:
             return f"write `list[{element}]`"
-        case "defaultdict" | "OrderedDict" | "Mapping" | "Counter", [key, *value]:
+        case "defaultdict", [key, value]:
+            empty = {"int": "0", "bool": "False", "list": "[]"}.get(kind := value.partition("[")[0])
+            return (
+                f"write `dict[{key}, {value}]` and `{{}}`; read an entry with "
+                f"`.get(k, {empty or kind + '()'})`, and change one in place through `.setdefault`"
+            )
+        case "OrderedDict" | "Mapping" | "Counter", [key, *value]:
             return f"write `dict[{key}, {value[0] if value else 'int'}]`"
         case _:
             return None

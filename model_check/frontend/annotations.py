@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import typing
+from collections import Counter, deque
 from collections.abc import Callable
 from dataclasses import field, fields
 from enum import Enum
@@ -30,6 +31,8 @@ from .advice import advise_on_type
 from .coercion import join_sorts
 from .duplicates import check_class_duplicates
 from .python_sorts import (
+    CounterSort,
+    DequeSort,
     DictSort,
     ListSort,
     MutableRecordSort,
@@ -69,6 +72,11 @@ class AnnotationTranslator:
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
 
+    @property
+    def has_new_sorts(self) -> bool:
+        """Whether this translation has inferred more than it started with."""
+        return any(self.local_sorts.get(x) != sort for x, sort in self.new_locals.items())
+
     def use(self, sort: S) -> S:
         """Note that the specification has a sort of :mod:`.python_sorts`, and return it."""
         self.has_python_sorts = True
@@ -94,6 +102,8 @@ class AnnotationTranslator:
     ) -> ir.Sort | None:
         if origin is list and len(arguments) == 1:
             return ListSort(self.value_sort(arguments[0], fail))
+        if origin is deque and len(arguments) == 1:
+            return DequeSort(self.value_sort(arguments[0], fail))
         if origin in (set, Set) and len(arguments) == 1:
             of = self.hashable_sort(arguments[0], fail)
             return MutableSetSort(of) if origin is set else NestedSetSort(of)
@@ -166,6 +176,13 @@ class AnnotationTranslator:
             return ir.BagSort(self.hashable_sort(arguments[0], fail))
         if origin is Network:
             return self.hashable_sort(arguments[0], fail)
+        return self.variable_sort(annotation, fail)
+
+    def variable_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+        """Translate the type of a whole field or local, which may also be a ``Counter``."""
+        if typing.get_origin(annotation) is Counter:
+            key = self.hashable_sort(typing.get_args(annotation)[0], fail)
+            return self.use(CounterSort(key, ir.INT))
         return self.value_sort(annotation, fail)
 
     def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:

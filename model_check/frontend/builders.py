@@ -11,8 +11,8 @@ from .python_sorts import NamedTupleSort
 from .scope import Scope
 
 __all__ = [
-    "assertion", "bind", "boolean", "box", "fold_left", "fresh_variable", "make_tuple", "number",
-    "over", "tuple_items", "unbox", "widen",
+    "assertion", "bind", "bool_to_int", "boolean", "box", "fold_left", "fresh_variable",
+    "make_tuple", "number", "over", "tuple_items", "unbox", "widen",
 ]  # fmt: skip
 
 
@@ -22,6 +22,10 @@ def number(value: int, span: Span) -> n.Literal:
 
 def boolean(value: bool, span: Span) -> n.Literal:
     return n.Literal(value, ir.BOOL, span=span)
+
+
+def bool_to_int(e: n.Expr) -> n.Expr:
+    return n.If(e, number(1, e.span), number(0, e.span), ir.INT, span=e.span)
 
 
 def fresh_variable(scope: Scope, name: str, sort: ir.Sort, span: Span) -> n.Var:

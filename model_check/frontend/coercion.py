@@ -59,6 +59,8 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
         inner = join_sorts(a.of, b.of)
         return type(a)(inner) if inner is not None else None
     if isinstance(a, DictSort) and isinstance(b, DictSort) and a.is_map == b.is_map:
+        if type(a) is not type(b):
+            return None
         return a if b.key == NEVER else b if a.key == NEVER else None
     if isinstance(a, ir.TupleSort) and isinstance(b, ir.TupleSort):
         if len(a.items) != len(b.items):
@@ -147,7 +149,11 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
         ):
             return None  # a list is not a tuple, nor a set a frozenset
         case n.SetOf(items=(), sort=DictSort(is_map=False)) if isinstance(sort, DictSort):
-            return None if sort.is_map else n.SetOf((), sort, span=e.span)
+            return (
+                None
+                if sort.is_map or type(sort) is not type(e.sort)
+                else n.SetOf((), sort, span=e.span)
+            )
         case n.Seq() | n.Tuple() if isinstance(sort, ir.SeqSort):
             return _coerce_items(e.items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
         case n.Tuple() if isinstance(sort, ir.TupleSort) and len(sort.items) == len(e.items):

@@ -63,6 +63,9 @@ OPERATIONS = {
     "Map": "it supports `self.f[k]`, `self.f[k] = x`, and `for` over keys, values and items",
     "list": "it supports append, extend, insert, pop, remove, clear, sort, reverse, copy, count, "
     "index, +, [i], [m:n], del, in, len and `for`",
+    "deque": "it supports append, appendleft, extend, pop, popleft, remove, clear, copy, count, "
+    "index, [i], in, len and `for`",
+    "Counter": "it supports [k], get, copy, in, len, and `for` over keys, values and items",
     "set": "it supports add, discard, remove, clear, update, copy, |, &, -, <=, in, len and `for`",
     "dict": "it supports get, pop, setdefault, update, clear, copy, [k], del, in, len, and `for` "
     "over keys, values and items",
@@ -186,6 +189,7 @@ class MethodContext:
         self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
         self.used_as_value: set[str] = set()  # IR locals not used only as conditions
         self.returns_truth_only = False
+        self.is_probe = False  # translated only to infer its result, see `signatures`
         self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` is allowed
         self.reads: dict[str, None] = {}
         self.writes: dict[str, None] = {}
@@ -402,7 +406,7 @@ class MethodContext:
             raise self.make_error(Diagnostic.UNKNOWN_NAME, part, name=error.name) from None
         except Exception:
             raise self.make_error(Diagnostic.FIELD_TYPE, part, type=ast.unparse(part)) from None
-        return self.declared.annotations.value_sort(found, self.error_factory(annotation))
+        return self.declared.annotations.variable_sort(found, self.error_factory(annotation))
 
     # ------------------------------------------------------------------------------ state
     def is_self(self, node: ast.expr, scope: Scope) -> bool:

@@ -11,13 +11,15 @@ from dataclasses import replace
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.walk import map_children, map_statement
 from .builders import bind, boolean, box, fresh_variable, make_tuple, over, unbox
 from .context import MethodContext, ProtocolContext
 from .python_sorts import DictSort
 from .scope import Scope
 
 __all__ = [
-    "has_key", "look_up", "looked_up", "map_to_pairs", "viewed_map", "with_entry", "without_key",
+    "has_key", "look_up", "looked_up", "map_to_pairs", "viewed_map", "with_entry",
+    "with_map_operations", "without_key",
 ]  # fmt: skip
 
 
@@ -101,6 +103,28 @@ def look_up(m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, at: Sp
 def looked_up(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, ...] | None:
     """Return the dict and the key if :func:`look_up` has built ``e`` for a set of pairs."""
     return e.args if isinstance(e, n.Call) and e.function in d.lookups.values() else None
+
+
+def with_map_operations(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...]:
+    """Write a loop body as if its dicts were maps, for :mod:`.loop_dependence`; it cannot be run.
+    A key of the dict that is iterated over stands for its pair, which it identifies."""
+
+    def rewrite(e: n.Expr) -> n.Expr:
+        match e:
+            case n.With(n.Fold(generators=[g]), n.Tuple(items=[key, value]), DictSort() as sort):
+                total = ir.MapSort(sort.key, sort.value)
+                return n.Put(rewrite(g.domain), rewrite(key), rewrite(value), total, span=e.span)
+            case n.Call() if given := looked_up(d, e):
+                return n.Get(rewrite(given[0]), rewrite(given[1]), e.sort, span=e.span)
+            case n.Item(n.Var(name=loop.name), i) if isinstance(loop.domain.sort, DictSort):
+                opaque = n.Unwrap(e, e.sort, span=e.span)  # the value is no part of the key
+                return opaque if i else n.Var(loop.name, e.sort, span=e.span)
+            case n.Field():
+                return replace(e)  # the analysis tells reads apart by identity
+            case _:
+                return map_children(rewrite, e)
+
+    return tuple(map_statement(rewrite, s) for s in loop.body)
 
 
 def without_key(entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:

@@ -36,7 +36,15 @@ from .error_recovery import (
     mark_names_unknown,
     nested_blocks,
 )
-from .python_sorts import DictSort, MutableSetSort, NamedTupleSort, UnorderedListSort, retag
+from .places import detach_references
+from .python_sorts import (
+    CounterSort,
+    DictSort,
+    MutableSetSort,
+    NamedTupleSort,
+    UnorderedListSort,
+    retag,
+)
 from .scope import Scope, dotted_path
 from .strictness import force_evaluation
 from .truthiness import result_variables
@@ -237,6 +245,8 @@ def translate_immutable_value(
     e = translate_expression(m, node, scope, expect)
     if isinstance(strip_optional(e.sort), UnorderedListSort):
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type="the source of this list")
+    if isinstance(strip_optional(e.sort), CounterSort):
+        raise m.unsupported_error(node, "a Counter inside a value", "write `dict(...)` around it")
     return m.require_immutable(e, node)
 
 
@@ -288,7 +298,11 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 break  # unreachable; mypy skips it too
             case _:
                 try:
-                    result += _translate_statement(m, node, scope)
+                    before = dict(scope.locals) if m.declared.references else {}
+                    translated = _translate_statement(m, node, scope)
+                    if before and not nested_blocks(node):
+                        result += detach_references(m, node, translated, before, scope)
+                    result += translated
                 except SpecError as error:
                     if not _is_cascading_error(m, node):
                         m.errors.add(error)

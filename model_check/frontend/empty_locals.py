@@ -14,7 +14,14 @@ from ...spec.lang.errors import SpecError
 from ..ir import sorts as ir
 from .coercion import has_unknown_element_sort, join_sorts
 from .context import MethodContext
-from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort, is_hashable
+from .python_sorts import (
+    CounterSort,
+    DictSort,
+    ListSort,
+    MutableSetSort,
+    UnorderedListSort,
+    is_hashable,
+)
 
 __all__ = ["note_assignment", "note_insertions"]
 
@@ -35,7 +42,9 @@ def note_insertions(
         match node:
             case ast.Call(ast.Attribute(ast.Name(name), "append" | "add" | "setdefault"), given):
                 pass
-            case ast.Assign([ast.Subscript(ast.Name(name), key)], value):
+            case ast.Assign([ast.Subscript(ast.Name(name), key)], value) | ast.AugAssign(
+                ast.Subscript(ast.Name(name), key), _, value
+            ):
                 given = [key, value]
             case _:
                 continue
@@ -47,10 +56,12 @@ def note_insertions(
 
 def _note_elements(m: MethodContext, name: str, parts: list[ir.Sort]) -> None:
     match m.untyped_locals.get(name), parts:
-        case ListSort(ir.NeverSort()), [of]:
-            _infer(m, name, ListSort(of))
+        case ListSort(ir.NeverSort()) as empty, [of]:
+            _infer(m, name, type(empty)(of))
         case MutableSetSort(ir.NeverSort()), [of] if is_hashable(of):
             _infer(m, name, MutableSetSort(of))
+        case CounterSort(ir.NeverSort()), [key, _] if is_hashable(key):
+            _infer(m, name, CounterSort(key, ir.INT))
         case DictSort(ir.NeverSort()), [key, value] if is_hashable(key):
             _infer(m, name, DictSort(key, value))
         case _:
@@ -58,4 +69,6 @@ def _note_elements(m: MethodContext, name: str, parts: list[ir.Sort]) -> None:
 
 
 def _infer(m: MethodContext, name: str, sort: ir.Sort) -> None:
-    m.untyped_locals[name] = m.declared.annotations.new_locals[m.method, name] = sort
+    m.untyped_locals[name] = sort
+    if (m.method, name) not in m.declared.annotations.local_sorts:
+        m.declared.annotations.new_locals[m.method, name] = sort

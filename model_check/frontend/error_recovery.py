@@ -56,8 +56,14 @@ def depends_on_earlier_error(m: MethodContext, node: ast.stmt) -> bool:
 def mark_names_unknown(m: MethodContext, parts: Iterable[ast.AST], scope: Scope) -> None:
     """Mark as unknown the names that these nodes would have assigned or narrowed. A parameter that
     they mention counts as having a domain."""
+    parts = list(parts)
+    private = {x for g in parts if isinstance(g, ast.comprehension) for x in ast.walk(g.target)}
     for part in parts:
         match part:
+            case _ if part in private:
+                pass
+            case ast.FunctionDef(name=name):
+                m.unknown_names.add(name)
             case ast.Name(id=name, ctx=ast.Store()):
                 m.unknown_names.add(name)
             case ast.MatchAs(name=str() as name) | ast.MatchStar(name=str() as name):

@@ -30,6 +30,7 @@ from .dispatch import (
     translate_operand,
 )
 from .scope import LocalBinding, NameAllocator, Scope
+from .signatures import RESULT, inferred_sort, note_sort
 from .truthiness import is_used_only_as_condition
 
 __all__ = [
@@ -38,6 +39,7 @@ __all__ = [
     "has_effects",
     "is_enumerable",
     "match_arguments",
+    "note_arguments",
     "read_signature",
     "resolve_super_method",
     "translate_action",
@@ -70,6 +72,7 @@ def translate_value_call(
 ) -> n.Expr:
     """Translate a call of a helper that returns a value, or of a method of ``receiver``."""
     target = callee.function
+    note_arguments(m, callee, node, scope, receiver)
     function = _get_or_translate_function(m.declared, callee, after, m.span(node))
     if function.result is None:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
@@ -88,6 +91,7 @@ def translate_effect_call(
 ) -> list[n.Stmt]:
     """Translate a call of a helper, or of an overridden action, for its side effects."""
     hints, _ = valid_hints_and_errors(target)
+    note_arguments(m, Callee(target), node, scope, None)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.check_may_write(node)
     function = _get_or_translate_function(m.declared, Callee(target), False, m.span(node))
@@ -111,6 +115,20 @@ def translate_effect_call(
     args = _translate_arguments(m, Callee(target), function, node, scope)
     m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
     return [n.Perform(function.name, args, span=m.span(node))]
+
+
+def note_arguments(
+    m: MethodContext, callee: Callee, node: ast.Call, scope: Scope, receiver: ast.expr | None
+) -> None:
+    """Note the sorts that a call gives to the parameters that have no annotation."""
+    function = callee.function
+    names = function.__code__.co_varnames[callee.is_method : function.__code__.co_argcount]
+    untyped = [x for x in names[receiver is not None :] if x not in function.__annotations__]
+    if untyped and not hasattr(function, "__kind__"):
+        given = match_arguments(m, callee, list(names), node, receiver)
+        for name in untyped:
+            sort = translate_expression(m, given[name], scope).sort
+            note_sort(m.declared.annotations, function, name, sort)
 
 
 def has_effects(d: ProtocolContext, callee: Callee, at: Span) -> bool:
@@ -265,6 +283,11 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
     with m.errors.catching():
         m.result = _result_sort(m)
     given = translate_parameters(m, scope, draws=is_action)
+    if m.errors and m.node.returns is None and not m.unknown_names:
+        probe = MethodContext(d, method, after=after, callee=callee)
+        probe.is_probe = True
+        translate_block(probe, m.node.body, scope)  # notes the sorts of the returned values
+        probe.errors.merge_into(m.errors)
     _raise_signature_errors(m)
     statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
@@ -303,6 +326,8 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
     if m.node.returns is None:
         if not _returns_value(m.node):
             return None
+        if (sort := inferred_sort(m.declared.annotations, m.method, RESULT)) is not None:
+            return sort
         raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
     if returns is None or returns is type(None):
         return None
@@ -366,9 +391,10 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
     for argument in args.args[int(m.callee.is_method or receiver is not None) :]:
         name, span = argument.arg, m.span(argument)
         _refuse_private_parameter(m, argument)
-        if argument.annotation is None:
-            m.errors.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
         sort = None
+        if argument.annotation is None:
+            if (sort := inferred_sort(m.declared.annotations, m.method, name)) is None:
+                m.errors.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
         if name in hints and argument.annotation is not None:
             with m.errors.catching():
                 fail = m.error_factory(argument.annotation)

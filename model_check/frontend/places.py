@@ -16,18 +16,23 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .builders import boolean, fresh_variable, number
+from ..ir.walk import statements_in
+from .builders import boolean, box, fresh_variable, number, unbox
+from .coercion import strip_optional
 from .context import HelperHasEffects, InPlaceChange, MethodContext, ProtocolContext, Reference
 from .dict_encoding import looked_up, viewed_map, with_entry
+from .local_uses import is_changed_through
 from .python_sorts import DictSort, is_mutable
-from .scope import Scope
+from .scope import LocalBinding, Scope
 from .strictness import may_fail
 
 __all__ = [
     "ELEMENT",
     "change_in_place",
+    "detach_references",
     "make_reference",
     "pin_value",
+    "root_and_path",
     "with_element",
     "with_field",
 ]
@@ -45,6 +50,8 @@ def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | N
             return e.of, e.name
         case n.Unwrap() | n.As():
             return e.of, None
+        case n.If(then=n.Some(of=of), orelse=n.Literal(value=None)) if is_mutable(of.sort):
+            return (of, None) if e.sort == ir.OptionSort(of.sort) else None  # as from `.get(key)`
         case n.Call() if given := looked_up(d, e):
             return given[0], ELEMENT
         case n.Fold() if total := viewed_map(d, e):
@@ -53,7 +60,7 @@ def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | N
             return None
 
 
-def _root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
+def root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
     path: tuple[str, ...] = ()
     while (found := _split_place(d, e)) is not None:
         e, path = found[0], path if found[1] is None else (found[1], *path)
@@ -81,7 +88,7 @@ def change_in_place(
     ``replaces``.
     """
     d, at = m.declared, m.span(node)
-    root, path = _root_and_path(d, place)
+    root, path = root_and_path(d, place)
     sort = place.sort
     changed = DictSort(sort.key, sort.value) if isinstance(sort, DictSort | ir.MapSort) else sort
     if (total := viewed_map(d, place)) is not None and not isinstance(new.sort, ir.MapSort):
@@ -97,7 +104,10 @@ def change_in_place(
         return n.Let(root.name, new, span=at)
     if isinstance(root, n.Var) and root.name in m.parameters and m.is_value_helper:
         raise HelperHasEffects
-    advice = "change it through its field, as in `self.log[i]`, or copy it to a local first"
+    advice = (
+        "change it through its field, as in `self.log[i]`, and loop over the keys or indices; "
+        "a change to a copy would not reach the state"
+    )
     raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
 
 
@@ -119,6 +129,8 @@ def _replace_part(d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, a
             )
         case n.Unwrap():
             return n.Some(new, part.of.sort, span=at)
+        case n.If() if isinstance(new, n.Some):
+            return new.of
         case _:
             return new
 
@@ -158,14 +170,21 @@ def pin_value(m: MethodContext, e: n.Expr, scope: Scope, statements: list[n.Stmt
 
 
 def make_reference(
-    m: MethodContext, name: str, place: n.Expr, scope: Scope, statements: list[n.Stmt]
+    m: MethodContext,
+    name: str,
+    place: n.Expr,
+    scope: Scope,
+    statements: list[n.Stmt],
+    *,
+    optional: bool = False,
 ) -> n.Expr | None:
     """Return the expression that a name for a mutable object stands for, and add the statements
     that fix its keys. Return None if ``place`` is not a part of a field or of a caller's local."""
     d, at = m.declared, replace(place.span)
-    root, path = _root_and_path(d, place)
+    root, path = root_and_path(d, place)
     is_borrowed = isinstance(root, n.Var) and root.name in m.borrowed
-    if not is_mutable(place.sort) or not (isinstance(root, n.Field) or is_borrowed):
+    sort = strip_optional(place.sort) if optional else place.sort
+    if not is_mutable(sort) or not (isinstance(root, n.Field) or is_borrowed):
         return None
     assert isinstance(root, n.Field | n.Var)
 
@@ -180,8 +199,52 @@ def make_reference(
     return pinned
 
 
+def detach_references(
+    m: MethodContext,
+    node: ast.stmt,
+    translated: list[n.Stmt],
+    before: dict[str, LocalBinding],
+    scope: Scope,
+) -> list[n.Stmt]:
+    """Return the statements to put before a simple statement that may replace or remove what a
+    reference names. The name then stands for the object that was there, which can still be read."""
+    d, result = m.declared, list[n.Stmt]()
+    for name, local in before.items():
+        if scope.locals.get(name) is not local:
+            continue
+        x = d.references.get(id(root_and_path(d, local.expr)[0].span))
+        if x is None or not isinstance(x.root, n.Field) or name in scope.maybe_unassigned:
+            continue
+        writes = (s for s in statements_in(tuple(translated)) if isinstance(s, n.Assign))
+        changes = (d.changes.get(id(s.span)) for s in writes if s.field == x.root.name)
+        paths = (() if c is None else (*c.path, c.replaces) for c in changes)
+        if x.name == name and any(x.path[: len(p)] == p for p in paths):
+            if _is_only_read_after(m, node, name):
+                scope.locals[name] = LocalBinding(pin_value(m, local.expr, scope, result))
+    return result
+
+
+def _is_only_read_after(m: MethodContext, node: ast.stmt, name: str) -> bool:
+    code = (x for x in ast.walk(m.node) if isinstance(x, ast.stmt | ast.Name))
+    later = [x for x in code if x.lineno > (node.end_lineno or 0)]
+    is_used = any(isinstance(x, ast.Name) and x.id == name for x in later)
+    return is_used and not any(is_changed_through(m, x, name) for x in later)
+
+
 def _rebuild_place(e: n.Expr, root: n.Expr, pin: Callable[[n.Expr], n.Expr]) -> n.Expr:
     match e:
+        case n.If(then=n.Some() as some):
+            is_there = pin(e.test)
+
+            def pin_if_there(key: n.Expr) -> n.Expr:
+                if not may_fail(key):
+                    return pin(key)
+                boxed = box(key)
+                nothing = n.Literal(None, boxed.sort, span=e.span)
+                return unbox(pin(n.If(is_there, boxed, nothing, boxed.sort, span=e.span)), key.sort)
+
+            then = replace(some, of=_rebuild_place(some.of, root, pin_if_there))
+            return replace(e, test=is_there, then=then)
         case n.Get():
             return replace(e, of=_rebuild_place(e.of, root, pin), key=pin(e.key))
         case n.At():

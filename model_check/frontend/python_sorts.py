@@ -16,9 +16,9 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 
 __all__ = [
-    "CONTAINERS", "DictSort", "ListSort", "MutableRecordSort", "MutableSetSort", "NamedTupleSort",
-    "NestedSetSort", "UnorderedListSort", "erase_sorts", "inner_sorts", "is_hashable",
-    "is_mutable", "mutable_parts", "retag",
+    "CONTAINERS", "CounterSort", "DequeSort", "DictSort", "ListSort", "MutableRecordSort",
+    "MutableSetSort", "NamedTupleSort", "NestedSetSort", "UnorderedListSort", "erase_sorts",
+    "inner_sorts", "is_hashable", "is_mutable", "mutable_parts", "retag",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -33,6 +33,12 @@ else:
 class ListSort(ir.SeqSort):
     def __str__(self) -> str:
         return f"list[{self.of}]"
+
+
+@dataclass(frozen=True, slots=True)
+class DequeSort(ListSort):
+    def __str__(self) -> str:
+        return f"deque[{self.of}]"
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,6 +79,14 @@ class DictSort(_OtherSort):
 
     def __str__(self) -> str:
         return f"{'Map' if self.is_map else 'dict'}[{self.key}, {self.value}]"
+
+
+@dataclass(frozen=True, slots=True)
+class CounterSort(DictSort):
+    """A ``Counter``. Its ``==`` ignores counts of 0, so it is never compared or part of a value."""
+
+    def __str__(self) -> str:
+        return f"Counter[{self.key}]"
 
 
 @dataclass(frozen=True, slots=True)

@@ -118,20 +118,20 @@ def _translate_with_inference(
     protocol: type[Protocol], model: Model
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
-    locals (:mod:`.empty_locals`)."""
+    locals (:mod:`.empty_locals`) or of :mod:`.signatures`."""
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         try:
             spec = _translate_protocol(d := ProtocolContext(protocol, model, found))
-            if not found.new_strings:
+            if not found.new_strings and not found.has_new_sorts:
                 return spec, d
         except SpecError:
-            if found.new_locals.keys() <= local_sorts.keys():
+            if not found.has_new_sorts:
                 raise
         strings = tuple(sorted({*strings, *found.new_strings}))
-        local_sorts = {} if found.new_strings else found.new_locals | local_sorts
+        local_sorts = {} if found.new_strings else local_sorts | found.new_locals
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:
@@ -155,6 +155,8 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     )
     if not actions and not d.errors:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
+    if d.errors and d.annotations.has_python_sorts:  # report its errors in the same run
+        check_sharing(d, [x.body for x in (*actions, *properties)])
     d.errors.raise_if_any()
     assert init is not None
     steps = [x.body for x in (init, *actions)]

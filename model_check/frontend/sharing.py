@@ -135,7 +135,8 @@ class _Analysis:
                     else:
                         heap.record_store(holder, values[0] - heap.held.get(holder, set()), s.span)
                         self.assign(holder, values[0], s.value.sort, id(s), heap)
-                        self.move_references(holder, (), heap)
+                        if not isinstance(s.value, n.Field) or self.holder_of(s.value) != holder:
+                            self.move_references(holder, (), heap)
                 case n.Choose():
                     self.assign((self.frame, s.name), values[0], s.sort, id(s), heap)
                 case n.Branch():
@@ -205,9 +206,11 @@ class _Analysis:
         self.d.sharing.changes += [(x, change.span, change.shown) for x in lasting]
         if (TWICE, change.sort) in own:
             self.d.errors.add(_shared_error(change, f"another part of {_show(holder)}"))
+        fields = [k for k, x in heap.held.items() if k[0] is None and k != holder and changed & x]
         for other, objects in heap.held.items():
             if other != holder and changed & objects:
                 error, frame, limit = _shared_error(change, _show(other)), other[0], self.boundary
+                error.advised(_advise_on_alias(holder, next(iter(fields), other), change))
                 if frame is None or (limit is not None and frame[: len(limit)] != limit):
                     self.d.errors.add(error)
                 heap.stale.setdefault(other, error)
@@ -299,7 +302,24 @@ def suggest_copy(shown: str) -> str:
     kind = shown.partition("[")[0]
     if kind == "Map":
         return "Map({k: x[k] for k in ...})"
+    if kind in ("deque", "Counter"):
+        return "x.copy()"
     return f"{kind}(x)" if kind in ("list", "set", "dict", "Set") else "replace(x)"
+
+
+def _advise_on_alias(changed: Holder, other: Holder, change: InPlaceChange) -> str | None:
+    """Advise on a field and a local that share an object, where a copy would lose the change."""
+    if (changed[0] is None) == (other[0] is None) or other[1] == ITERATED:
+        return None
+    if other[0] is None:
+        return (
+            f"make the change through {_show(other)}, as in `{_show(other)}[key]`, with a key or "
+            "index in the local; a change to a copy would not reach the state"
+        )
+    return (
+        f"read it through {_show(changed)} after the change; only if the old value is meant, "
+        f"copy it first, as in `{suggest_copy(change.shown)}`"
+    )
 
 
 def _shared_error(change: InPlaceChange, other: str) -> SpecError:

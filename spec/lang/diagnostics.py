@@ -60,7 +60,7 @@ class Diagnostic(Enum):
     PARAMETER_WITHOUT_TYPE = (
         "BP108",
         "the parameter {name} has no type",
-        "annotate it, as in `{name}: Server`",
+        "annotate it with its type, as in `{name}: int`, `{name}: bool` or `{name}: Server`",
     )
     PARAMETER_WITHOUT_DOMAIN = (
         "BP109",
@@ -394,7 +394,7 @@ class Diagnostic(Enum):
     STALE_REFERENCE = (
         "BP228",
         "{name} names a part of {root} that may have been replaced since",
-        "write `{place}` here instead of {name}, or copy the value where {name} is assigned",
+        "write `{place}` here instead of {name}; only to read the old value, copy it earlier",
     )
     READ_ONLY = (
         "BP229",

@@ -12,6 +12,7 @@ import __future__
 
 import ast
 import copy
+from collections import deque
 from collections.abc import Callable, Iterator
 from functools import lru_cache
 from types import CodeType, FunctionType
@@ -56,7 +57,7 @@ _prepared: WeakSet[FunctionType] = WeakSet()
 
 def checked_index(of: Any, index: Any) -> Any:
     """Return ``of[index]``, refusing a negative index into a sequence."""
-    if type(index) is int and index < 0 and isinstance(of, tuple | list):
+    if type(index) is int and index < 0 and isinstance(of, tuple | list | deque):
         raise IndexError(index)
     return of[index]
 
@@ -91,7 +92,7 @@ class _CheckedList:
 
 def checked_target(of: Any, computed: tuple[bool, bool]) -> Any:
     """Return the object to which ``of[i] = x`` or ``del of[i]`` is applied."""
-    return _CheckedList(of, computed) if type(of) is list else of
+    return _CheckedList(of, computed) if type(of) in (list, deque) else of
 
 
 def count_iterations() -> Iterator[int]:

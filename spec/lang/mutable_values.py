@@ -6,6 +6,7 @@ mutable copy. So two fields that share a list at the end of a step have separate
 
 from __future__ import annotations
 
+from collections import Counter, deque
 from collections.abc import Callable, Mapping
 from dataclasses import fields
 from types import UnionType
@@ -109,7 +110,9 @@ def _make_copier(annotation: Any, *, thaw: bool, whole: Any = None) -> Copy | No
         is_record = getattr(annotation, "__record__", False)
         return _make_record_copier(annotation, thaw=thaw) if is_record else None
     copiers = [_make_copier(x, thaw=thaw) for x in arguments]
-    is_mutable = origin in (list, set, dict) or (origin in (Map, Set) and whole is None)
+    is_mutable = origin in (list, deque, set, dict, Counter) or (
+        origin in (Map, Set) and whole is None
+    )
     if not is_mutable and not any(copiers):
         return None
     parts = [x or _unchanged for x in copiers]
@@ -127,11 +130,12 @@ def _apply_all(copiers: list[Copy], value: Any) -> Any:
 
 def _make_container_copier(annotation: Any, parts: list[Copy], *, thaw: bool, whole: Any) -> Copy:
     origin, each = get_origin(annotation), parts[0]
-    if origin in (dict, Map):
+    if origin in (dict, Map, Counter):
+        each_value = _unchanged if origin is Counter else parts[-1]
 
         def copy_entries(value: Any) -> Any:
             pairs = value.items() if isinstance(value, dict | Map) else value
-            entries = {each(key): parts[-1](x) for key, x in pairs}
+            entries = {each(key): each_value(x) for key, x in pairs}
             return origin(entries) if thaw else whole(entries) if whole is Map else _pairs(entries)
 
         return copy_entries
@@ -141,7 +145,7 @@ def _make_container_copier(annotation: Any, parts: list[Copy], *, thaw: bool, wh
         return lambda value: Bag(each(x) for x in value for _ in range(value.count(x)))
     if origin is Network:
         return lambda value: _copy_network(value, each)
-    make = origin if thaw else whole or (tuple if origin in (list, tuple) else frozenset)
+    make = origin if thaw else whole or (tuple if origin in (list, deque, tuple) else frozenset)
     return lambda value: make(map(each, value))
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import inspect
+from collections import Counter, deque
 from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import GenericAlias, UnionType
@@ -48,10 +49,12 @@ def stored_type(annotation: Any, *, whole: bool = False) -> Any:
         return annotation if inner is arguments[0] else Annotated[inner, *arguments[1:]]
     parts = tuple(map(stored_type, arguments))
     nested = origin.__name__ if origin.__module__ == _VALUES and not whole else None
-    if origin is list and len(parts) == 1:
+    if origin in (list, deque) and len(parts) == 1:
         return GenericAlias(tuple, (*parts, ...))
     if origin is set or nested == "Set":
         return GenericAlias(frozenset, parts)
+    if origin is Counter:
+        return GenericAlias(frozenset, GenericAlias(tuple, (*parts, int)))
     if origin is dict or nested == "Map":
         return GenericAlias(frozenset, GenericAlias(tuple, parts))
     if parts == arguments:
@@ -120,7 +123,7 @@ def _hash_record(record: Any) -> int:
 
 
 def _hashable(value: Any) -> Any:
-    if isinstance(value, list | tuple):
+    if isinstance(value, list | tuple | deque):
         return tuple(map(_hashable, value))
     if hasattr(type(value), "items") and not hasattr(value, "__record__"):
         return frozenset((key, _hashable(x)) for key, x in value.items())

@@ -33,6 +33,9 @@ FIELDS = {
     "peers": ("Map[Node, Set[Node]]", "Map({<x>: Set() for <x> in Node}); fill(Node, Set(Node))"),
     "grid": ("Map[Node, Map[Node, int]]", "fill(Node, fill(Node, 0))"),
     "notes": ("set[Note]", "set(); {Note(0, []), Note(0, [1])}"),
+    "pending": ("dict[int, Cell]", "{}; {0: Cell(), 1: Cell(1, [1])}"),
+    "queue": ("deque[int]", "deque(); deque([1, 0]); ?[]"),
+    "tally": ("Counter[int]", "Counter(); Counter([1, 1, 0]); ?{}"),
     "role": ("str", "'idle'; ''"),
     "pair": ("Pair", "Pair(0); Pair(1, 0)"),
 }  # fmt: skip
@@ -62,6 +65,8 @@ EXPRESSIONS = {
         all(<C x=I y=I> for <x>, <y> in enumerate(<X>)); any(<C x=I y=I> for <x>, <y> in zip(<R>, <X>))
         all(<C x=I y=I> for <x>, <y> in combinations(<X>, 2)); any(<C x=J !> for <x> in self.notes); all(<C x=W !> for <x> in self.cells.values())
         any(self.load[<x>] == self.load[<y>] for <x>, <y> in combinations(Node, 2)); self.is_odd; is_small(<I>)
+        <I> > <I> / 2; <I> / 3 + <I> <= <I>; <I> - <I> / 2 == <I>; <Y>.issubset(<X>); <Z>.issuperset(<Y>); <Y>.isdisjoint(<R>); <I> in self.queue; <I> in self.tally
+        ?self.queue == <X>; ?self.tally == <G>; ?<I> / <I> < 1
         ?all(<C x=N y=N !> for <x>, <y> in combinations(<S>, 2)); ?<X> == <L>; ?<X> == (1, 0); ?<K> == (<I>, <I>); ?<X> is <X>; ?<H> < <H>
         ?<X> in {<L>}; ?{<I>} in <G>; ?list(<Y>) == <X>; ?list(<G>) == list(<G>); ?<N> in self.grid[<N>]; ?<K> == Twin(<I>, <I>); ?<X> < <X>
     """,
@@ -72,12 +77,13 @@ EXPRESSIONS = {
         ~len([<I x=N> for <x> in <D>]); ~sum([<x> % 2 for <x> in <Y>]); !~sorted(<I x=N> for <x> in Node)[-1]; clamp(<I>); clamp(<I>, high=<I>)
         !~max(<X>, key=lambda <x>: <I x=I>); ~min(<R>, key=lambda <x>: (<B x=I>, <I x=I>), default=<I>); ~max(<I>, <I>, key=clamp)
         ~next((<I x=I> for <x> in <R> if <C x=I>), <I>); !~next(<x> for <x> in <X> if <C x=I>); ~len([<x> for <x> in self.notes if <C x=J>])
+        math.ceil(<I> / 2); math.floor(<I> / 3 - <I>); <I> + (<B>); self.tally[<I>]; ~Counter(<X>)[<I>]; ~len(Counter(<I x=N> for <x> in Node)); !self.queue[<I>]; untyped(<I>); untyped(<I>, <B>)
         ?max(<Y>, key=abs); ?next((<x> for <x> in <Y>), 0); ?list(<G>)[0]; ?<X>.pop(); ?<W>.bump(); ?len(<H>); ?len(<G>.keys())
     """,
     "O": "<W>.owner",
     "L": "<L>[-2:]; <L>[:-1]; tuple(<X>); (*<X>, <I>); ~tuple(reversed(<L>)); PRIMES[0], PRIMES[-1]",
     "Z": "frozenset(<X>); frozenset(<Y>); frozenset(<G>); <Z> | <Y>",
-    "R": "<X>; <X>; ~range(3, 0, -1); ~range(<I> % 3, 4, 2); ~range(2, <I> % 3 - 2, -2); ~reversed(<X>); PRIMES; ?<Y>; ?<G>",
+    "R": "<X>; <X>; self.queue; ~range(3, 0, -1); ~range(<I> % 3, 4, 2); ~range(2, <I> % 3 - 2, -2); ~reversed(<X>); PRIMES; ?<Y>; ?<G>",
     "X": """
         [<I>]; [<I>, <I>]; <X> + <X>; <X> + [<I>]; <X>[-2:]; <X>[:]; !<X>[<I>:]; list(<R>); <X>.copy(); [*<X>, <I>]; <X> if <C> else []
         ~[<I x=I> for <x> in <R> if <C x=I>]; ~[<I>] * 2; ~sorted(<X>); ~sorted(<Y>, reverse=True); ~sorted(<X>, key=lambda <x>: <I x=I>)
@@ -85,10 +91,10 @@ EXPRESSIONS = {
         ?<X> + <L>; ?<X> or <X>; ?list(<Y>); ?[0 for _ in Node]; ?sorted(<Y>, key=abs); ?<X> * 2
     """,
     "F": "[<X>]; [<X>, <X>]; <F> + [<X>]; <F>[:1]; list(<F>); ~[<X x=I> for <x> in range(2)]; ~[<x> for <x> in <F> for _ in range(2)][:3]; ?[<X>] * 2",
-    "Y": "set(<X>); set(<Z>); set(<Y>); <Y>.copy(); <Y> | {<I>}; <Y> - <Z>; <Y> & <Y>; set(<G>.values()); <Y> if <C> else set(); <call Y>; ?<Z>",
+    "Y": "<Y>.union(<X>); <Y>.intersection(<Z>); <Y>.difference(<R>); set(<X>); set(<Z>); set(<Y>); <Y>.copy(); <Y> | {<I>}; <Y> - <Z>; <Y> & <Y>; set(<G>.values()); <Y> if <C> else set(); <call Y>; ?<Z>",
     "G": """
         {<I>: <I>}; {<I>: 0, <I>: 1}; dict(<G>); <G>.copy(); {<x>: <I x=I> for <x> in <R>}; {<x>: <y> + 1 for <x>, <y> in <G>.items() if <C x=I y=I>}
-        <G> if <C> else {}; <call G>; ?{<I x=I>: <x> for <x> in <R>}; ?{**<G>}; ?<G> | <G>
+        <G> if <C> else {}; <call G>; ~{<I x=I>: <x> for <x> in <R>}; ~dict(zip(<X>, <R>)); dict(self.tally); ?{**<G>}; ?<G> | <G>
     """,
     "H": "<H> if <C> else <H>; <call H>; ?<H> + 'x'; ?f'{<I>}'",
     "K": "Pair(<I>); Pair(<I>, high=<I>); <K>._replace(low=<I>); ~max(<K>, <K>); ?replace(<K>, low=1); ?(<I>, <I>)",
@@ -109,6 +115,9 @@ WRITES = """
     self.cells[<N>].items.append(<I>); self.cells[<N>].bump(); self.count = self.cell.bump(); self.cell.adopt(<X>); self.notes.add(<J>)
     self.peers[<N>].add(<N>); self.peers[<N>].discard(<O>); self.grid[<N>][<N>] = <I>; self.grid[<N>] = self.load; self.xs, self.ys = self.ys, <X>
     self.count = self.cell.number = <I>; self.leader = self.cell.owner = None; self.count, self.marks = <I>, {<I>}; self.xs, self.ys = <X>, []; self.cell.number, self.cell.owner = <I>, <O>; ?self.xs = self.ys = <X>
+    self.queue.append(<I>); self.queue.appendleft(<I>); !self.count = self.queue.popleft(); !self.queue.pop(); self.queue.extend(<X>); self.tally[<I>] += <I>
+    self.pending[<I>] = <W>; self.pending.pop(<I>, None); ~self.marks.update(<I x=I> for <x> in <R>); ~self.ys.extend(<I x=I> for <x> in <X>); self.marks.intersection_update(<X>)
+    ?self.queue.pop(0); ?self.queue = self.queue[1:]; ?del self.tally[<I>]; ?self.tally.update(<G>)
     push(self.xs, <I>); push(<X>, <I>); self.count, self.flag = <I>, <B>
     ?self.xs = <L>; ?self.log = <X>; ?self.marks = <Z>; ?self.group.add(<N>); ?self.marks.pop(); ?self.pair.low = 1; ?del self.terms[<N>]
     ?self.xs *= 2; ?self.cell.other = 1; ?self.peers[<N>] |= <S>; ?self.xs.extend(<x> for <x> in self.xs if <x> > 5); ?self.ys.sort(key=abs)
@@ -121,6 +130,7 @@ STATEMENTS = """
     !<v F>[0].append(<I>); <v F>.append(<X>); !<let x=I> = <v X>.pop(); push(<v X>, <I>); <let x=I>, <let y=I> = <K>; !assert <C>
     <let x=W>, <let y=W> = <W>, <W>$<y>.number += <x>.number + 1; <let x=I> = <let y=I> = <I>; <let x=X>, <let y=I> = <X>, <I>
     <let x=X> = []$if <C>:$    <x>.append(<I>); <let x=Y> = set()$<x>.add(<I>); <let x=G> = {}$<x>[<I>] = <I>; <let x=O> = None$if <C>:$    <x> = <O>
+    !<let x=I>, *<let y=X> = <X>; !*<let x=X>, <let y=I> = <L>; !<let x=I>, <let y=I> = <X>
     if (<let x=I> := <I>) > 0:$<block x=I>; if self.leader:$<block>$else:$<block>; if self.spare:$<block>
     for <x> in <R>:$    if <C x=I>:$        break$<block x=I>; for <x> in <R>:$    if <C x=I>:$        continue$<block x=I>
     for <x> in <R>:$<block x=I>$    if <C x=I>:$<return2 x=I>; for <x> in <D>:$    if <C x=N !>:$<return2 !>
@@ -144,7 +154,13 @@ ACTION_STATEMENTS = """
     !~<let x=N> = max(Node, key=lambda <y>: <I y=N>); !~<let x=J> = min(self.notes, key=lambda <y>: <y>.number)
     !~<z> = [<y> for <y> in self.notes if <C y=J>]$<let x=I> = max(<z>, key=lambda <y>: len(<y>.items)).number
     ?for <x> in self.xs:$    self.xs.pop(); ?for <x> in self.marks:$    self.marks.add(<x> + 1); ?for <x> in self.table:$    del self.table[<x>]
-    ?for <x> in self.rows:$    <x>.append(1); ?self.count += self.advance(1)
+    for <x> in self.rows:$    <x>.append(<I>)$<block x=X>; for <x>, <y> in enumerate(self.rows):$    <y>.append(<x>)$<block x=I y=X>
+    for <x> in self.pending.values():$    <x>.number += <I x=W !>; for <x>, <y> in self.pending.items():$    <y>.items.append(<x>)$<block x=I y=W !>
+    for <x> in self.pending:$    self.pending[<x>].number = <I x=I !>; for <x> in <Y>:$    self.table[<x>] = <I x=I !>
+    if (<x> := self.pending.get(<I>)) is not None:$    <x>.bump()$<block x=W>; <x> = self.logs.get(<N>)$if <x>:$    <x>.append(<I>)$<block x=X>
+    !<x> = self.pending.get(<I>)$<x>.number = <I>; !<let x=W> = self.pending[0]$<x>.number += 1$del self.pending[<I>]$self.count = <x>.number
+    if <C>:$    <x> = self.xs$    <x>.append(1)$<block x=X>$else:$    <x> = self.ys$    <x>.append(2)$<block x=X>
+    ?self.count += self.advance(1)
 """
 
 PARAMETERS = {
@@ -164,6 +180,7 @@ DECLARATIONS = {
     "Twin": "class Twin(NamedTuple):$    left: int$    right: int",
     "PRIMES": "PRIMES = (2, 3); ?PRIMES = [2, 3]",
     "clamp": "def clamp(x: int, high: int = 1) -> int:$    return min(x, high)",
+    "untyped": "def untyped(x, twice=False):$    if twice:$        return 2 * x$    return x",
     "is_small": "def is_small(x: int) -> bool:$    for limit in (0, 1):$        if x == limit:$            return True$    return False",
     "push": "def push(items: list[int], x: int) -> None:$    if x > 1:$        return$    items.append(x); def push(items: list[int], x: int):$    items.append(x)",
 }  # fmt: skip

@@ -23,6 +23,8 @@ IMPORTS = {
     "enum": "import enum",
     "functools": "import functools",
     "combinations": "from itertools import combinations",
+    "math": "import math",
+    **{x: f"from collections import {x}" for x in ("Counter", "deque")},
     "lang": "from ballotproof.spec import lang",
     "Disabled": "from ballotproof.spec.lang.protocol import Disabled",
     **{x: f"from typing import {x}" for x in ("ClassVar", "NamedTuple")},

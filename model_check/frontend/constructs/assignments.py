@@ -12,7 +12,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
 from ..aliasing import find_live_alias
-from ..builders import fresh_variable, tuple_items
+from ..builders import assertion, fresh_variable, number, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
 from ..context import InPlaceChange, MethodContext, Missing, getattr_static
 from ..dispatch import (
@@ -23,6 +23,7 @@ from ..dispatch import (
     translate_operand,
 )
 from ..empty_locals import note_assignment
+from ..local_uses import MUTATING, has_independent_bindings, is_bound_once, is_changed_through
 from ..places import ELEMENT, make_reference
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_parts
 from ..scope import LocalBinding, Scope
@@ -31,7 +32,7 @@ from . import networks
 from .calls import translate_map_comprehension
 from .collections import translate_map_key
 from .dicts import translate_from_keys
-from .mutation import MUTATING, assign_to_part, translate_in_place_operator
+from .mutation import assign_to_part, translate_in_place_operator
 from .operators import SIGNS
 
 __all__ = ["assign_local", "declare_local"]
@@ -48,6 +49,10 @@ def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> li
         if is_object or has_unknown_element_sort(e.sort):
             each = " and ".join(f"`{ast.unparse(x)} = {ast.unparse(value)}`" for x in node.targets)
             error = m.make_error(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
+            names = [x.id for x in node.targets if isinstance(x, ast.Name)]
+            places = [ast.unparse(x) for x in node.targets if not isinstance(x, ast.Name)]
+            if len(names) == len(places) == 1:
+                each = f"`{places[0]} = {ast.unparse(value)}` and `{names[0]} = {places[0]}`"
             raise error.advised(f"write {each}, on separate lines")
         kept = fresh_variable(scope, "value", e.sort, m.span(value))
         value, result = m.stand_in(kept, value), [n.Let(kept.name, e, span=kept.span)]
@@ -302,11 +307,8 @@ def assign_local(
         e = translate_operand(
             m, value, scope, m.declared.annotations.use(MutableSetSort(e.sort.of))
         )
-    if is_mutable(e.sort) and name not in scope.locals and _is_bound_once(m, name):
-        statements: list[n.Stmt] = []
-        if (reference := make_reference(m, name, e, scope, statements)) is not None:
-            scope.rebind(name, LocalBinding(reference))
-            return statements
+    if (statements := _bind_reference(m, name, e, scope)) is not None:
+        return statements
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
     if is_mutable_set(value, scope) and not is_mutable(strip_optional(e.sort)):
@@ -332,16 +334,26 @@ def _has_mutating_call(m: MethodContext, name: str) -> bool:
     return any(isinstance(x.value, ast.Name) and x.value.id == name for x in methods)
 
 
-def _is_bound_once(m: MethodContext, name: str) -> bool:
-    nodes = list(ast.walk(m.node))
-    updated = [x.target for x in nodes if isinstance(x, ast.AugAssign)]
-    names = [x for x in nodes if isinstance(x, ast.Name) and x.id == name and x not in updated]
-    others = any(
-        getattr(x, "arg", getattr(x, "name", None)) == name
-        for x in nodes
-        if isinstance(x, ast.arg | ast.MatchAs)
-    )
-    return not others and sum(not isinstance(x.ctx, ast.Load) for x in names) == 1
+def _is_changed_object(m: MethodContext, name: str, sort: ir.Sort) -> bool:
+    return is_mutable(strip_optional(sort)) and is_changed_through(m, m.node, name)
+
+
+def _bind_reference(m: MethodContext, name: str, e: n.Expr, scope: Scope) -> list[n.Stmt] | None:
+    """Make a local a name for the place ``e`` if that is possible; return the statements."""
+    is_changed = _is_changed_object(m, name, e.sort)
+    if not (is_changed or is_mutable(e.sort)):
+        return None
+    if name in scope.locals or not is_bound_once(m.node, name):
+        if not is_changed or name in m.parameters:
+            return None
+        if not has_independent_bindings(m.node.body, name):
+            return None
+        scope.locals.pop(name, None)  # nothing reads its earlier meaning any more
+    statements: list[n.Stmt] = []
+    if (reference := make_reference(m, name, e, scope, statements, optional=True)) is None:
+        return None
+    scope.rebind(name, LocalBinding(reference))
+    return statements
 
 
 def _track_alias_and_truthiness(
@@ -389,12 +401,49 @@ def _unpack_tuple(
     name = "_".join(getattr(x, "id", "item") for x in target.elts)
     whole = n.Var(scope.names.fresh(name), e.sort, span=m.span(value))
     items = tuple_items(whole)
+    result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
+    stars = [i for i, x in enumerate(target.elts) if isinstance(x, ast.Starred)]
+    if isinstance(e.sort, ir.SeqSort):
+        fits, items = _split_sequence(m, whole, len(target.elts), stars[0] if stars else None)
+        result.append(assertion(scope, fits, m.span(target)))
+    elif stars:
+        items = None
     if items is None or len(items) != len(target.elts) or has_unknown_element_sort(e.sort):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
-    result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
     for x, item in zip(target.elts, items, strict=True):
-        result += _assign_to_target(m, x, m.stand_in(item, x), scope, node)
+        part = x.value if isinstance(x, ast.Starred) else x
+        if not (isinstance(part, ast.Name) and part.id == "_" and not _reads_name(m, "_")):
+            result += _assign_to_target(m, part, m.stand_in(item, part), scope, node)
     return result
+
+
+def _reads_name(m: MethodContext, name: str) -> bool:
+    names = [x for x in ast.walk(m.node) if isinstance(x, ast.Name) and x.id == name]
+    updated = (x.target for x in ast.walk(m.node) if isinstance(x, ast.AugAssign))
+    return any(isinstance(x.ctx, ast.Load) for x in names) or any(x in names for x in updated)
+
+
+def _split_sequence(
+    m: MethodContext, whole: n.Expr, count: int, star: int | None
+) -> tuple[n.Expr, tuple[n.Expr, ...]]:
+    """Return the test that a sequence fits so many targets, and the value of each. The one at the
+    position ``star`` gets a list of the rest."""
+    assert isinstance(whole.sort, ir.SeqSort)
+    at, of, size = whole.span, whole.sort.of, n.Size(whole, span=whole.span)
+
+    def from_end(back: int) -> n.Expr:
+        return n.Sub(size, number(back, at), span=at)
+
+    def item(i: int) -> n.Expr:
+        if i == star:
+            rest = m.declared.annotations.use(ListSort(of))
+            return n.Slice(whole, number(i, at), from_end(count - i - 1), rest, span=at)
+        index = number(i, at) if star is None or i < star else from_end(count - i)
+        return n.At(whole, index, of, span=at)
+
+    if star is None:
+        return n.Eq(size, number(count, at), span=at), tuple(map(item, range(count)))
+    return n.Le(number(count - 1, at), size, span=at), tuple(map(item, range(count)))
 
 
 def _can_assign_in_turn(

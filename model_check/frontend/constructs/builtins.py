@@ -9,7 +9,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered
-from ..builders import number
+from ..builders import bool_to_int, number
 from ..coercion import (
     element_sort_of,
     is_ordered_domain,
@@ -133,7 +133,7 @@ def translate_conversion(
         return n.Not(n.Not(translate_condition(m, argument, scope), span=at), span=at)
     e = translate_expression(m, argument, scope)
     if e.sort == ir.BOOL:
-        return n.If(e, number(1, at), number(0, at), ir.INT, span=at)
+        return bool_to_int(e)
     return m.coerce(e, ir.INT, argument)
 
 

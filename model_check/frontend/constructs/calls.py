@@ -6,6 +6,8 @@ from __future__ import annotations
 import ast
 import dataclasses
 import inspect
+import math
+from collections import Counter, deque
 from collections.abc import Iterator
 from typing import Any
 
@@ -32,21 +34,33 @@ from ..dispatch import (
     translate_operand,
 )
 from ..functions import resolve_super_method, translate_value_call
+from ..local_uses import METHODS
 from ..narrowing import narrow_if_true
-from ..python_sorts import DictSort, ListSort, MutableSetSort, NamedTupleSort, NestedSetSort, retag
+from ..python_sorts import (
+    DequeSort,
+    DictSort,
+    ListSort,
+    MutableSetSort,
+    NamedTupleSort,
+    NestedSetSort,
+    retag,
+)
 from ..scope import Scope
 from ..strictness import make_test_strict
 from .all_values import translate_all_values
 from .builtins import translate_as_set
 from .choices import READERS, replace_fields
 from .collections import translate_generators
+from .containers import SET_METHODS, translate_counter, translate_deque, translate_set_method
 from .dicts import copy_entries, translate_from_keys, translate_get
+from .division import translate_rounding
 from .lists import translate_sequence_search
-from .mutation import MUTATING
 from .names import resolve_method, resolve_record_member
 from .networks import deliverable_messages, resolve_network_field
 
 __all__ = ["is_super", "translate_map_comprehension"]
+
+LIBRARY_FUNCTIONS = (dataclasses.replace, deque, Counter, math.ceil, math.floor)
 
 
 @expression(ast.Call)
@@ -104,6 +118,10 @@ def _translate_global_call(
         return result
     if is_record_class(value):
         return _translate_record_constructor(m, value, node, scope)
+    if value is deque or value is Counter:
+        return (translate_deque if value is deque else translate_counter)(m, node, scope, expect)
+    if value is math.ceil or value is math.floor:
+        return translate_rounding(m, node, scope)
     for function, reader in (*READERS, (all_values, translate_all_values)):
         if value is function:
             return reader(m, node, scope)
@@ -143,14 +161,23 @@ def _default_arguments(
         kind = next(
             (
                 x
-                for c, x in ((list, ListSort), (set, MutableSetSort), (dict, DictSort))
+                for c, x in (
+                    (list, ListSort),
+                    (deque, DequeSort),
+                    (set, MutableSetSort),
+                    (dict, DictSort),
+                )
                 if made is c
             ),
             None,
         )
         if its is not None and kind is type(empty := strip_optional(its)):
             is_map = isinstance(empty, DictSort) and empty.is_map
-            value = None if is_map else (n.Seq if made is list else n.SetOf)((), empty, span=at)
+            value = (
+                None
+                if is_map
+                else (n.Seq if made in (list, deque) else n.SetOf)((), empty, span=at)
+            )
         if value is not None:
             yield f.name, m.stand_in(value, node)
 
@@ -213,7 +240,7 @@ def _translate_method_call(
     if cls is dict and name == "fromkeys":
         return translate_from_keys(m, node, scope, expect)
     function = m.resolve_object(func, scope)
-    if function is dataclasses.replace or is_user_function(function):
+    if any(function is x for x in LIBRARY_FUNCTIONS) or is_user_function(function):
         return _translate_global_call(m, ast.unparse(func), node, scope, expect)
     if cls is not None or named is not None:
         raise m.make_error(Diagnostic.FOREIGN_CALL, node, name=ast.unparse(func))
@@ -256,8 +283,13 @@ def _translate_query(
         case DictSort() | ir.MapSort(), "keys" | "values" | "items":
             advice = f"iterate over it, or write `list({ast.unparse(node)})`"
             raise m.unsupported_error(node, f"`.{name}()` as a value", advice)
-        case ListSort() | MutableSetSort() | DictSort(is_map=False), _ if name in MUTATING and not (
-            name == "pop" and isinstance(of.sort, MutableSetSort)
+        case ir.SetSort(), _ if name in SET_METHODS and type(of.sort) in (
+            ir.SetSort,
+            MutableSetSort,
+        ):
+            return translate_set_method(m, of, func, node, scope)
+        case ListSort() | MutableSetSort() | DictSort(is_map=False), _ if name in METHODS.get(
+            type(of.sort), ()
         ):
             example = f"x = {ast.unparse(node)}` first, as a statement, and then use `x"
             raise m.make_error(Diagnostic.METHOD_ON_NON_FIELD, node, method=name, example=example)

@@ -22,7 +22,7 @@ from ..coercion import (
     unwrap_optional,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
-from ..dict_encoding import look_up, map_to_pairs, viewed_map
+from ..dict_encoding import has_key, look_up, map_to_pairs, viewed_map
 from ..dispatch import (
     ITERATORS,
     Iteration,
@@ -35,7 +35,7 @@ from ..dispatch import (
 )
 from ..narrowing import narrow_if_true
 from ..places import make_reference, pin_value
-from ..python_sorts import DictSort, ListSort, UnorderedListSort, retag
+from ..python_sorts import CounterSort, DequeSort, DictSort, ListSort, UnorderedListSort, retag
 from ..scope import LocalBinding, Scope
 from .names import all_elements
 from .networks import deliverable_messages, resolve_network_field
@@ -148,6 +148,10 @@ def translate_subscript(
             return n.Slice(of, *translate_slice_bounds(m, of, node, scope), of.sort, span=span)
         case sort, ast.Slice():
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=sort)
+        case CounterSort() as sort, key if not has_unknown_element_sort(sort):
+            k = translate_map_key(m, key, sort, scope)
+            found, zero = look_up(m, of, k, scope, span), number(0, span)
+            return n.If(has_key(m, of, k, scope, span), found, zero, ir.INT, span=span)
         case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
             return look_up(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
@@ -197,6 +201,8 @@ def translate_slice_bounds(
     """Translate the bounds of a slice of a sequence."""
     cut = node.slice
     assert isinstance(cut, ast.Slice)
+    if isinstance(of.sort, DequeSort):
+        raise m.unsupported_error(node, "a slice of a deque", "use a list: Python refuses it too")
     if cut.step is not None:
         reverses = cut.lower is cut.upper is None and negative_literal(cut.step) == 1
         advice = f"write `tuple(reversed({ast.unparse(node.value)}))`" if reverses else None

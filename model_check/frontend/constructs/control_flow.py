@@ -5,10 +5,11 @@ from __future__ import annotations
 import ast
 import linecache
 from collections.abc import Iterable
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import ErrorCollector
+from ....spec.lang.errors import ErrorCollector, SpecError
 from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ...ir import nodes as n
 from ...ir import sorts as ir
@@ -19,6 +20,7 @@ from ..aliasing import record_set_locals
 from ..builders import assertion, number
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
+from ..dict_encoding import with_map_operations
 from ..dispatch import (
     Iteration,
     keyword_node,
@@ -31,9 +33,10 @@ from ..dispatch import (
 from ..jumps import Break, Continue, loop_to_search, loop_with_flags, replace_jumps
 from ..loop_dependence import find_order_dependence
 from ..narrowing import narrow_by_test
-from ..places import pin_value
 from ..scope import Scope
-from .collections import bind_loop_target, translate_iteration
+from ..signatures import RESULT, note_sort
+from .changing_loops import refuse_changed_containers, translate_loop_iteration
+from .collections import bind_loop_target
 
 __all__ = ["merge_branch_scopes"]
 
@@ -112,7 +115,8 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
             if isinstance(x.ctx, ast.Store):
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
-    found = translate_iteration(m, node.iter, scope, lambda e: pin_value(m, e, scope, before))
+    found, containers = translate_loop_iteration(m, node, scope, before)
+    m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
     loop = _translate_loop(m, node, node.target, node.body, found, scope)
@@ -120,6 +124,7 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     exits = [x for x in jumps if not isinstance(x, Continue)]
     if m.skipped_statements > gaps:
         return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: ()))]
+    refuse_changed_containers(m, node, loop, containers)
     if exits:
         changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
         fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
@@ -133,7 +138,8 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
         return [*before, *loop_with_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
     if not is_ordered_domain(found.domain):
-        reason = find_order_dependence(loop.name, loop.body, kept, m.declared.functions.__getitem__)
+        body = with_map_operations(m.declared, loop)
+        reason = find_order_dependence(loop.name, body, kept, m.declared.functions.__getitem__)
         if reason is not None:
             shown = ast.unparse(node.iter)
             error = m.make_error(
@@ -278,6 +284,12 @@ def _locate_loop_else(m: MethodContext, node: ast.For | ast.While) -> ast.AST:
 def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n.Stmt]:
     span = m.span(node)
     nothing = isinstance(node.value, ast.Constant) and node.value.value is None
+    if node.value is not None and m.node.returns is None and not hasattr(m.method, "__kind__"):
+        with nullcontext() if m.is_probe else suppress(SpecError):
+            sort = translate_operand(m, node.value, scope).sort
+            note_sort(m.declared.annotations, m.method, RESULT, sort)
+    if m.is_probe:
+        return [n.Return(None, span=span)]
     if node.value is None or (nothing and m.result is None):
         if m.result is not None:
             raise m.make_error(Diagnostic.MISSING_RETURN, node, name=m.name)

@@ -8,12 +8,24 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import suggest_initial_value
-from ..builders import bind, fresh_variable, over, tuple_items
-from ..coercion import guarded_cast, has_unknown_element_sort, join_sorts, strip_optional
+from ..builders import bind, fresh_variable, number, over, tuple_items
+from ..coercion import (
+    guarded_cast,
+    has_unknown_element_sort,
+    is_ordered_domain,
+    join_sorts,
+    strip_optional,
+)
 from ..context import MethodContext
 from ..dict_encoding import has_key, look_up, with_entry
-from ..dispatch import builtin, expression, translate_expression, translate_immutable_value
-from ..python_sorts import DictSort
+from ..dispatch import (
+    ITERATORS,
+    builtin,
+    expression,
+    translate_expression,
+    translate_immutable_value,
+)
+from ..python_sorts import DictSort, retag
 from ..scope import Scope
 from ..strictness import force_evaluation
 from .collections import translate_generators, translate_iteration
@@ -28,7 +40,7 @@ def _expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> 
         if isinstance(node, ast.Dict) and isinstance(sort, ir.MapSort):
             error.advised(f"write `{suggest_initial_value(sort, None)}`")
         raise error
-    return sort if isinstance(sort, DictSort) else None
+    return sort if type(sort) is DictSort else None
 
 
 def _infer_dict(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Expr) -> DictSort:
@@ -66,8 +78,8 @@ def translate_dict_display(
 def translate_dict_comprehension(
     m: MethodContext, node: ast.DictComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    """Translate a dict comprehension whose key determines its variables, so that no two iterations
-    give different values to one key."""
+    """Translate a dict comprehension. Without an order, its key must determine its variables, so
+    that no two iterations give different values to one key."""
     sort, at = _expected_dict(m, node, expect), m.span(node)
     generators, inner = translate_generators(m, node.generators, scope)
     key = translate_immutable_value(m, node.key, inner, sort and sort.key)
@@ -78,9 +90,29 @@ def translate_dict_comprehension(
         x = n.Var(g.name, g.sort)
         items = (tuple_items(x) or (x,))[: 1 if isinstance(g.domain.sort, DictSort) else None]
         if x not in parts and key != x and not all(item in parts for item in items):
+            if all(is_ordered_domain(x.domain) for x in generators):
+                pair = n.Tuple((key, value), sort.pair, span=at)
+                pairs = n.Fold(n.Op.SEQ, pair, generators, ir.SeqSort(sort.pair), span=at)
+                return _insert_in_order(pairs, sort, scope)
             advice = "use the variables of the comprehension as its key, or fill the dict in a loop"
             raise m.unsupported_error(node.key, "a key that may occur twice", advice)
     return n.Fold(n.Op.SET, n.Tuple((key, value), sort.pair, span=at), generators, sort, span=at)
+
+
+def _insert_in_order(pairs: n.Expr, sort: DictSort, scope: Scope) -> n.Expr:
+    """Build the dict of a sequence of pairs, in which the last value for a key counts."""
+    at = pairs.span
+    i, j = (fresh_variable(scope, name, ir.INT, at) for name in "ij")
+
+    def last_of_each(items: n.Expr) -> n.Expr:
+        indices = n.Range(number(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
+        a, b = (n.At(items, x, sort.pair, span=at) for x in (i, j))
+        same = n.Eq(n.Item(a, 0, sort.key, span=at), n.Item(b, 0, sort.key, span=at), span=at)
+        later = over(j, indices, n.Lt(i, j, span=at))
+        is_last = n.Not(n.Fold(n.Op.ANY, same, (later,), ir.BOOL, span=at), span=at)
+        return n.Fold(n.Op.SET, a, (over(i, indices, is_last),), sort, span=at)
+
+    return bind(scope, pairs, last_of_each)
 
 
 @builtin("dict")
@@ -90,10 +122,15 @@ def translate_dict_call(
     if not node.args and not node.keywords:
         return translate_dict_display(m, ast.copy_location(ast.Dict([], []), node), scope, expect)
     (argument,) = m.expect_arguments(node, 1, "dict")
+    if isinstance(argument, ast.Call) and id(m.resolve_object(argument.func, scope)) in ITERATORS:
+        k, v = (ast.Name(x, ast.Load()) for x in "kv")
+        each = ast.comprehension(ast.Tuple([k, v], ast.Store()), argument, [], 0)
+        written = ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), node))
+        return translate_dict_comprehension(m, written, scope, expect)
     e = translate_expression(m, argument, scope)
     if not isinstance(e.sort, DictSort) or e.sort.is_map:
         raise m.unsupported_error(node, "this call of dict()", "write `{k: v for k, v in ...}`")
-    return copy_entries(e)
+    return retag(copy_entries(e), DictSort(e.sort.key, e.sort.value))
 
 
 def copy_entries(e: n.Expr) -> n.Expr:

@@ -27,7 +27,13 @@ from ..scope import Scope
 from .builtins import translate_as_set
 from .collections import translate_elements, translate_iteration
 
-__all__ = ["reverse_sequence", "translate_sequence", "translate_sequence_search"]
+__all__ = [
+    "count_up",
+    "make_list",
+    "reverse_sequence",
+    "translate_sequence",
+    "translate_sequence_search",
+]
 
 
 def _expected_element(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> ir.Sort | None:
@@ -67,10 +73,10 @@ def translate_list_display(
 def translate_list_comprehension(
     m: MethodContext, node: ast.ListComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    return _make_list(m, node, scope, _expected_element(m, node, expect))
+    return make_list(m, node, scope, _expected_element(m, node, expect))
 
 
-def _make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None) -> n.Expr:
+def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None) -> n.Expr:
     """Build a new list of the elements of a comprehension or iterable, ordered or not."""
     generators, value = translate_elements(m, node, scope, inner)
     at, use = m.span(node), m.declared.annotations.use
@@ -102,7 +108,7 @@ def translate_sequence(
     if isinstance(node, ast.List | ast.Tuple):
         display = ast.copy_location(ast.List(node.elts, ast.Load()), node)
         return translate_list_display(m, display, scope, inner and ListSort(inner))
-    result = _make_list(m, node, scope, inner)
+    result = make_list(m, node, scope, inner)
     if isinstance(result, n.Fold) and result.op is n.Op.SET:
         unordered = next(g.domain for g in result.generators if not is_ordered_domain(g.domain))
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
@@ -118,7 +124,7 @@ def translate_list_call(
             m, ast.copy_location(ast.List([], ast.Load()), node), scope, expect
         )
     (argument,) = m.expect_arguments(node, 1, "list")
-    return _make_list(m, argument, scope, _expected_element(m, node, expect))
+    return make_list(m, argument, scope, _expected_element(m, node, expect))
 
 
 @builtin("set")
@@ -156,7 +162,8 @@ def _indexed(
     return n.Size(kept, span=at), lambda i: found.element(n.At(kept, i, found.sort, span=at))
 
 
-def _count_up(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> Iteration:
+def count_up(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> Iteration:
+    """Iterate over the elements at the indices below a length."""
     indices = n.Range(number(0, length.span), length, ir.SeqSort(ir.INT), span=length.span)
     return Iteration(indices, ir.INT, element)
 
@@ -168,10 +175,10 @@ def translate_enumerate(m: MethodContext, node: ast.Call, scope: Scope, keep: Ke
         raise m.argument_count_error(node, "enumerate", 2)
     length, element = _indexed(m, given[0], scope, keep)
     if len(given) == 1:
-        return _count_up(length, lambda i: make_tuple(i, element(i)))
+        return count_up(length, lambda i: make_tuple(i, element(i)))
     start = keep(translate_expression(m, given[1], scope, ir.INT))
     length = bind(scope, start, lambda _: length)
-    return _count_up(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
+    return count_up(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
 
 
 @iterator(zip)
@@ -185,7 +192,7 @@ def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) ->
     length = parts[0][0]
     for other, _ in parts[1:]:
         length = n.Min(length, other, ir.INT, span=m.span(node))
-    return _count_up(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
+    return count_up(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
 
 
 @iterator(reversed)
@@ -198,7 +205,7 @@ def translate_reversed(m: MethodContext, node: ast.Call, scope: Scope, keep: Kee
         raise m.unsupported_error(argument, "reversing what is not a sequence", advice)
     length, element = _indexed(m, argument, scope, keep)
     last = n.Sub(length, number(1, length.span), span=length.span)
-    return _count_up(length, lambda i: element(n.Sub(last, i, span=i.span)))
+    return count_up(length, lambda i: element(n.Sub(last, i, span=i.span)))
 
 
 @iterator(range)
@@ -214,7 +221,7 @@ def translate_stepped_range(
     length: n.Expr = n.Sub(stop, start, span=at) if step.value > 0 else n.Sub(start, stop, span=at)
     if size > 1:
         length = n.Div(n.Add(length, number(size - 1, at), span=at), number(size, at), span=at)
-    return _count_up(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
+    return count_up(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
 
 
 @iterator(itertools.combinations)

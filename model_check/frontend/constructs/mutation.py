@@ -7,13 +7,22 @@ import ast
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.walk import subexpressions
 from ..builders import assertion, bind, fresh_variable, number, over
 from ..coercion import filter_by_sort, guarded_cast, unwrap_optional
 from ..context import MethodContext
 from ..dict_encoding import has_key, look_up, viewed_map, with_entry, without_key
-from ..dispatch import statement, translate_expression, translate_immutable_value
-from ..places import ELEMENT, change_in_place, pin_value, with_element, with_field
-from ..python_sorts import DictSort, ListSort, MutableRecordSort, MutableSetSort, NestedSetSort
+from ..dispatch import ITERATORS, statement, translate_expression, translate_immutable_value
+from ..local_uses import METHODS
+from ..places import ELEMENT, change_in_place, pin_value, root_and_path, with_element, with_field
+from ..python_sorts import (
+    DequeSort,
+    DictSort,
+    ListSort,
+    MutableRecordSort,
+    MutableSetSort,
+    mutable_parts,
+)
 from ..scope import Scope
 from ..strictness import make_test_strict
 from .builtins import translate_as_set
@@ -22,18 +31,14 @@ from .dicts import translate_get, translate_key_test
 from .lists import reverse_sequence, translate_sequence, translate_sequence_search
 from .ordering import translate_sort
 
-__all__ = ["MUTATING", "assign_to_part", "translate_in_place_operator", "translate_mutating_call"]
+__all__ = [
+    "assign_to_part",
+    "translate_in_place_operator",
+    "translate_mutating_call",
+]
 
 Effect = tuple[list[n.Stmt], n.Expr | None]
 """The statements of a call, and its value."""
-
-METHODS = {
-    ListSort: ("append", "extend", "insert", "pop", "remove", "clear", "sort", "reverse"),
-    MutableSetSort: ("add", "discard", "remove", "clear", "update", "difference_update"),
-    NestedSetSort: ("add", "discard"),
-    DictSort: ("pop", "setdefault", "clear", "update"),
-}
-MUTATING = frozenset().union(*METHODS.values())
 
 
 def translate_mutating_call(
@@ -79,6 +84,23 @@ class _Change:
         x = fresh_variable(self.scope, name, e.sort, e.span)
         return n.Let(x.name, e, span=e.span), x
 
+    def after_iterator(self, items: n.Expr, node: ast.expr) -> list[n.Stmt]:
+        """Refuse an iterator that could see the change which consumes it. The statements read its
+        locals again after the change, so that :mod:`..sharing` checks them."""
+        m, d, scope = self.m, self.m.declared, self.scope
+        called = m.resolve_object(node.func, scope) if isinstance(node, ast.Call) else None
+        if not isinstance(node, ast.GeneratorExp) and id(called) not in ITERATORS:
+            return []
+        root, parts = root_and_path(d, self.of)[0], list(subexpressions(items))
+        reads = {f for x in parts if isinstance(x, n.Call) for f in d.functions[x.function].reads}
+        if root in parts or (isinstance(root, n.Field) and root.name in reads):
+            advice = "write a `for` loop, or `list(...)` around it if it must not see the change"
+            raise m.unsupported_error(node, "an iterator that reads what it changes", advice)
+        bound = {g.name for x in parts if isinstance(x, n.Fold) for g in x.generators}
+        bound |= {x.name for x in parts if isinstance(x, n.Bind)}
+        free = {x.name: x for x in parts if isinstance(x, n.Var) and x.name not in bound}
+        return [self.evaluate(x, "read")[0] for x in free.values() if mutable_parts(x.sort)]
+
     def splice(self, low: n.Expr, high: n.Expr, *middle: n.Expr) -> n.Expr:
         """Build the list with the part from ``low`` to ``high`` replaced by these sequences."""
         of, at = self.of, self.at
@@ -119,6 +141,13 @@ def _change_list(c: _Change, sort: ListSort, name: str, node: ast.Call) -> Effec
             return c.become(c.splice(i, i, n.Seq((x,), sort, span=at)), x, replaces=ELEMENT), None
         case "pop" if not node.args and not node.keywords:
             return c.remove_at(n.Sub(n.Size(of, span=at), number(1, at), span=at))
+        case "appendleft":
+            x = c.value(m.expect_arguments(node, 1, name)[0], sort.of)
+            longer = n.Concat(n.Seq((x,), sort, span=at), of, sort, span=at)
+            return c.become(longer, x, replaces=ELEMENT), None
+        case "pop" | "popleft" if isinstance(sort, DequeSort):
+            m.expect_arguments(node, 0, name)
+            return c.remove_at(number(0, at))
         case "pop":
             return c.remove_at(c.from_either_end(m.expect_arguments(node, 1, name)[0]))
         case "remove":
@@ -137,12 +166,8 @@ def _change_list(c: _Change, sort: ListSort, name: str, node: ast.Call) -> Effec
 
 
 def _extend(c: _Change, sort: ListSort, node: ast.expr) -> list[n.Stmt]:
-    called = c.m.resolve_object(node.func, c.scope) if isinstance(node, ast.Call) else None
-    if isinstance(node, ast.GeneratorExp) or any(called is x for x in (enumerate, zip, reversed)):
-        advice = "write `list(...)` around it: an iterator could see the list grow"
-        raise c.m.unsupported_error(node, "extending a list by an iterator", advice)
-    more = c.m.coerce(translate_sequence(c.m, node, c.scope, sort.of), sort, node)
-    return c.become(n.Concat(c.of, more, sort, span=c.at), more)
+    more = c.m.coerce(translate_sequence(c.m, node, c.scope, sort.of), ListSort(sort.of), node)
+    return c.become(n.Concat(c.of, more, sort, span=c.at), more) + c.after_iterator(more, node)
 
 
 def _change_set(c: _Change, sort: ir.SetSort, name: str, argument: ast.expr) -> list[n.Stmt]:
@@ -161,18 +186,22 @@ def _change_set(c: _Change, sort: ir.SetSort, name: str, argument: ast.expr) -> 
             return removal
         test = bind(c.scope, of, lambda _: make_test_strict(given, fits))
         return [n.Branch(test, tuple(removal), (), span=at)]
-    if isinstance(argument, ast.GeneratorExp):
-        advice = "write a set, `{... for ...}`: a generator could see the set change"
-        raise m.unsupported_error(argument, "changing a set by a generator", advice)
     others = translate_as_set(m, argument, c.scope, None)
+    after = c.after_iterator(others, argument)
+    if isinstance(argument, ast.GeneratorExp) and name == "intersection_update":
+        advice = "write a set, `{... for ...}`: Python may stop the generator early"
+        raise m.unsupported_error(argument, f"a generator in {name}()", advice)
     if name == "update":
         others = m.coerce(others, frozen, argument)
-        return c.become(n.UnionOf(of, others, sort, span=at), others)
+        return c.become(n.UnionOf(of, others, sort, span=at), others) + after
     if not ir.is_subsort(others.sort, frozen):
         others = filter_by_sort(others, frozen) or others
     others = m.coerce(others, frozen, argument)
-    return c.become(
-        (n.Minus if name == "difference_update" else n.Intersect)(of, others, sort, span=at)
+    return (
+        c.become(
+            (n.Minus if name == "difference_update" else n.Intersect)(of, others, sort, span=at)
+        )
+        + after
     )
 
 
@@ -305,7 +334,7 @@ def translate_del(m: MethodContext, node: ast.Delete, scope: Scope) -> list[n.St
             result += c.become(c.splice(*_slice_range(c, target)), replaces=ELEMENT)
         elif isinstance(of.sort, ListSort):
             result += c.remove_at(translate_index(m, of, target.slice, scope))[0]
-        elif isinstance(of.sort, DictSort) and not of.sort.is_map and not is_slice:
+        elif type(of.sort) is DictSort and not of.sort.is_map and not is_slice:
             result += _remove_key(c, translate_map_key(m, target.slice, of.sort, scope))[0]
         else:
             raise m.make_error(Diagnostic.STATEMENT, target, statement="del")

@@ -14,7 +14,7 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered, is_subsort
-from ..builders import bind, fresh_variable, number, over
+from ..builders import bind, bool_to_int, fresh_variable, number, over
 from ..coercion import (
     element_sort_of,
     filter_by_sort,
@@ -38,7 +38,7 @@ from ..dispatch import (
     translate_operand,
 )
 from ..narrowing import narrow_by_test
-from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, retag
+from ..python_sorts import CounterSort, ListSort, MutableSetSort, UnorderedListSort, retag
 from ..scope import Scope
 from ..strictness import force_evaluation, make_test_strict, may_fail
 from .collections import (
@@ -47,6 +47,7 @@ from .collections import (
     translate_set_elements,
 )
 from .dicts import translate_key_test
+from .division import clear_denominator
 from .networks import receivable_test, resolve_network_field
 from .ordering import compare_lexicographically
 
@@ -168,6 +169,8 @@ def _translate_comparison(
     m: MethodContext, op: ast.cmpop, left: ast.expr, right: ast.expr, scope: Scope, node: ast.AST
 ) -> n.Expr:
     span = m.span(node)
+    if not isinstance(op, ast.In | ast.NotIn | ast.Is | ast.IsNot):
+        left, right = clear_denominator(m, left, right, scope)
     a = translate_expression(m, left, scope)
     match op:
         case ast.In() | ast.NotIn():
@@ -261,6 +264,8 @@ def equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Ex
             "comparing a list in no defined order",
             "compare `len(...)`, `set(...)` or `sorted(...)` of it",
         )
+    if any(isinstance(strip_optional(x.sort), CounterSort) for x in (a, b)):
+        raise m.unsupported_error(node, "comparing a Counter", "compare its counts")
     if not any(isinstance(x.sort, ir.OptionSort) for x in (a, b)):
         a, b = _as_frozenset(a), _as_frozenset(b)
     sort = join_sorts(a.sort, b.sort)
@@ -381,6 +386,8 @@ def translate_binary_operator(
     if isinstance(a.sort, MutableSetSort):  # the result is a new set
         result = _apply_operator(m, node, _as_frozenset(a), b, None)
         return retag(result, MutableSetSort(element_sort_of(result)))
+    if isinstance(node.op, ast.Add | ast.Sub) and {a.sort, b.sort} == {ir.INT, ir.BOOL}:
+        a, b = (bool_to_int(x) if x.sort == ir.BOOL else x for x in (a, b))
     return _apply_operator(m, node, a, b, expect)
 
 

@@ -20,14 +20,21 @@ from ..builders import fresh_variable, widen
 from ..coercion import unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import PRELUDES, expression, translate_block, translate_expression
-from ..functions import has_effects, match_arguments, read_signature, resolve_super_method
+from ..functions import (
+    has_effects,
+    match_arguments,
+    note_arguments,
+    read_signature,
+    resolve_super_method,
+)
 from ..jumps import replace_jumps
+from ..local_uses import MUTATING
 from ..places import make_reference
 from ..python_sorts import mutable_parts
 from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import assign_local
 from .calls import is_super
-from .mutation import MUTATING, Effect, translate_mutating_call
+from .mutation import Effect, translate_mutating_call
 from .names import resolve_record_member
 from .ordering import translate_tie_choice
 
@@ -156,6 +163,7 @@ def _expand_call(
     m: MethodContext, callee: Callee, receiver: ast.expr | None, node: ast.Call, scope: Scope
 ) -> Effect:
     d, at = m.declared, m.span(node)
+    note_arguments(m, callee, node, scope, receiver)
     inner = MethodContext(d, callee.function, pure=m.pure, after=m.reads_after, callee=callee)
     parameters, result = read_signature(inner)
     inner.result, inner.caller = result, m

@@ -13,7 +13,7 @@ HEAD = """
 from __future__ import annotations
 
 import random
-from collections import Counter, deque
+from collections import Counter, defaultdict
 from enum import Enum
 from ballotproof.spec.lang import *
 
@@ -43,8 +43,8 @@ class Put:
 FIELDS = {
     "most: Const[int]": "a constant is assigned, not annotated: write `name = Const[int]()`",
     "a: dict": "give the element type, as in `dict[Node, int]`",
-    "b: Map[Node, deque[int]]": "write `list[int]`",
-    "c: Counter[Node]": "write `dict[Node, int]`",
+    "b: defaultdict[Node, set[int]]": "write `dict[Node, set[int]]` and `{}`; read",
+    "c: list[Counter[Node]]": "write `dict[Node, int]`",
     "d: bytes": "write `str`",
     "e: Set[Put]": "write `@dataclass(frozen=True)` above `class Put:`",
     "f: Map[int, int]": "write `dict[int, ...]`, or `Map[Slot, ...]`",

@@ -1,0 +1,89 @@
+"""Translate ``deque``, ``Counter``, and the methods of a set that stand for operators."""
+
+from __future__ import annotations
+
+import ast
+from contextlib import suppress
+
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import SpecError
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ..builders import bind, fresh_variable, make_tuple, number, over
+from ..coercion import has_unknown_element_sort, nonempty_test, strip_optional
+from ..context import MethodContext
+from ..dispatch import translate_expression
+from ..python_sorts import CounterSort, DequeSort
+from ..scope import Scope
+from .builtins import translate_as_set
+from .collections import translate_iteration
+from .lists import make_list, translate_sequence
+
+__all__ = ["SET_METHODS", "translate_counter", "translate_deque", "translate_set_method"]
+
+SET_METHODS: dict[str, ast.operator | ast.cmpop] = {
+    "union": ast.BitOr(), "intersection": ast.BitAnd(), "difference": ast.Sub(),
+    "isdisjoint": ast.BitAnd(), "issubset": ast.LtE(), "issuperset": ast.GtE(),
+}  # fmt: skip
+
+
+def translate_deque(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``deque()`` or ``deque(iterable)``."""
+    wanted = expect and strip_optional(expect)
+    of, at = wanted.of if isinstance(wanted, DequeSort) else None, m.span(node)
+    if not node.args and not node.keywords:
+        return n.Seq((), m.declared.annotations.use(DequeSort(of or ir.NEVER)), span=at)
+    items = translate_sequence(m, m.expect_arguments(node, 1, "deque")[0], scope, of)
+    assert isinstance(items.sort, ir.SeqSort)
+    if has_unknown_element_sort(items.sort):
+        raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=items.sort)
+    return n.Slice(items, None, None, DequeSort(items.sort.of), span=at)
+
+
+def translate_counter(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``Counter()`` or ``Counter(iterable)``."""
+    at, use = m.span(node), m.declared.annotations.use
+    if not node.args and not node.keywords:
+        sort = expect if isinstance(expect, CounterSort) else CounterSort(ir.NEVER, ir.INT)
+        return n.SetOf((), use(sort), span=at)
+    (argument,) = m.expect_arguments(node, 1, "Counter")
+    is_display = isinstance(argument, ast.GeneratorExp | ast.ListComp)
+    source = None if is_display else translate_iteration(m, argument, scope)
+    if source and (source.keys_of or _may_be_none(m, argument, scope)):
+        advice = "write `Counter(x for x in ...)`, or fill it in a loop"
+        raise m.unsupported_error(argument, "a Counter of a mapping, or of None", advice)
+
+    def count_each(items: n.Expr) -> n.Expr:
+        found = translate_iteration(m, m.stand_in(items, argument), scope)
+        x, y = (fresh_variable(scope, name, found.sort, at) for name in "xy")
+        key = found.element(x)
+        same = over(y, found.domain, n.Eq(found.element(y), key, span=at))
+        pair = make_tuple(key, n.Fold(n.Op.SUM, number(1, at), (same,), ir.INT, span=at))
+        sort = use(CounterSort(m.require_hashable(key.sort, argument), ir.INT))
+        return n.Fold(n.Op.SET, pair, (over(x, found.domain),), sort, span=at)
+
+    return bind(scope, make_list(m, argument, scope, None), count_each)
+
+
+def _may_be_none(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
+    with suppress(SpecError):  # an iterable that is not a value
+        return isinstance(translate_expression(m, node, scope).sort, ir.OptionSort)
+    return False
+
+
+def translate_set_method(
+    m: MethodContext, of: n.Expr, func: ast.Attribute, node: ast.Call, scope: Scope
+) -> n.Expr:
+    """Translate ``a.union(b)`` as ``a | frozenset(b)``, and so on."""
+    (argument,), op = m.expect_arguments(node, 1, func.attr), SET_METHODS[func.attr]
+    if isinstance(argument, ast.GeneratorExp) and func.attr not in ("union", "difference"):
+        advice = "write a set, `{... for ...}`: Python may stop the generator early"
+        raise m.unsupported_error(argument, f"a generator in {func.attr}()", advice)
+    a, b = m.stand_in(of, func.value), m.stand_in(translate_as_set(m, argument, scope, None), node)
+    written = ast.Compare(a, [op], [b]) if isinstance(op, ast.cmpop) else ast.BinOp(a, op, b)
+    e = translate_expression(m, ast.copy_location(written, node), scope)
+    return n.Not(nonempty_test(e), span=e.span) if func.attr == "isdisjoint" else e
