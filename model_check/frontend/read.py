@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import inspect
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
@@ -36,7 +37,7 @@ from .sharing import check_sharing
 from .special_methods import check_protocol_class
 from .tie_restrictions import refuse_ties_that_decide_enabledness
 
-__all__ = ["find_lasting_aliases", "read", "read_helper"]
+__all__ = ["abstract_protocols", "find_lasting_aliases", "read", "read_helper"]
 
 T = TypeVar("T")
 
@@ -83,14 +84,21 @@ def read_helper(
     return erase_sorts((function, *(f for f in d.functions.values() if f is not function)))
 
 
-def find_lasting_aliases(model: Model) -> list[LastingAlias]:
-    """Return the statements that store one object in two places, if a later step may change it. A
-    model that cannot be translated has none."""
-    with suppress(SpecError):
-        if has_mutable_fields(model.protocol):
-            d = _translate_with_inference(model.protocol, model)[1]
-            return list(d.sharing.lasting_aliases())
-    return []
+def abstract_protocols(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
+    """Return the protocol that each ``@refines`` method maps to, by the method's name."""
+    found = {name: vars(x)["__abstract__"] for name, x in methods_of(protocol, "refines").items()}
+    return {name: x for name, x in found.items() if is_class(x, Protocol)}
+
+
+def find_lasting_aliases(model: Model, abstract: Iterable[type[Protocol]]) -> list[LastingAlias]:
+    """Return the statements that store one object in two places, if a later step may change it: in
+    the model's protocol, and in these that it refines. One that cannot be translated has none."""
+    found: list[LastingAlias] = []
+    for m in (model, *(replace(model, protocol=x, restarts=0) for x in abstract)):
+        with suppress(SpecError):
+            if has_mutable_fields(m.protocol):
+                found += _translate_with_inference(m.protocol, m)[1].sharing.lasting_aliases()
+    return list(dict.fromkeys(found))
 
 
 _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")

@@ -18,11 +18,12 @@ from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ..backends.fol.signature import EncodingOptions
-from ..frontend.read import find_lasting_aliases
+from ..frontend.read import abstract_protocols, find_lasting_aliases
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
 from .conditions import ObligationKind, ProofObligation, VerificationConditions, model_of
+from .ghosts import is_same_property
 from .message_absence import find_absence_dependencies
 from .queries import Query, QueryEncoder
 
@@ -114,8 +115,10 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     left_out = dict(_omitted_properties(conditions))
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
-    fixed, restrictions = restrictions_of(proof.of, proof.protocol)
-    for x in find_lasting_aliases(model_of(proof, proof.of)):
+    refined = abstract_protocols(proof.protocol)
+    abstract = [refined[r.name] for r in conditions.refinements]
+    fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
+    for x in find_lasting_aliases(model_of(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
     return ProofScope(
         fixed=fixed,
@@ -207,6 +210,10 @@ def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[st
     for r in conditions.spec.refinements:
         if r not in conditions.refinements:
             yield r.name, "refinement"
+    for r in conditions.refinements:  # what is known of an abstract protocol may rest on these
+        for p in r.abstract.properties_of_kind(n.PropertyKind.ASSUMPTION):
+            if not any(is_same_property(p, own) for own in conditions.assumptions):
+                yield f"{r.abstract.name}.{p.name}", "assumption"
 
 
 def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[str]:

@@ -30,7 +30,7 @@ def text_with(*steps: str) -> str:
 def shared_fields(text: str) -> list[tuple[str, ...]]:
     with loaded(text) as (model, *_):
         read(model.protocol, model)
-        return [x.fields for x in find_lasting_aliases(model)]
+        return [x.fields for x in find_lasting_aliases(model, ())]
 
 
 @pytest.mark.parametrize(

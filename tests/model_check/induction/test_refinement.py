@@ -14,12 +14,14 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.frontend.unused import warn_of_lasting_aliases
 from ballotproof.model_check.induction import refinement
 from ballotproof.model_check.induction.enabledness import TRUE
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import ProofResult, prove
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
+    Const,
     Map,
     Model,
     Network,
@@ -27,6 +29,7 @@ from ballotproof.spec.lang import (
     Protocol,
     Sort,
     action,
+    assumption,
     constraint,
     fill,
     invariant,
@@ -35,6 +38,7 @@ from ballotproof.spec.lang import (
     require,
 )
 from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.restriction import restrict
 
 QUICK = ProverSettings(resources=200_000, thorough=False)
 
@@ -246,3 +250,75 @@ def test_the_certificate_has_both_premises(tmp_path: Path) -> None:
     command = [sys.executable, "-I", "-S", str(tmp_path / "check.py")]
     checked = subprocess.run(command, capture_output=True, text=True, check=True)
     assert "premises of the refinement counters: 2" in checked.stdout
+
+
+class Lists(Protocol):
+    """In a running program, ``put`` after ``link`` changes both lists."""
+
+    size = Const[int]()
+    first: list[int]
+    second: list[int]
+
+    def init(self) -> None:
+        self.first = []
+        self.second = []
+
+    @action
+    def link(self) -> None:
+        self.second = self.first
+
+    @action
+    def put(self) -> None:
+        require(len(self.first) < self.size)
+        self.first.append(1)
+
+    @assumption
+    def positive(self) -> bool:
+        return self.size > 0
+
+    @assumption
+    def large(self) -> bool:
+        return self.size > 1
+
+
+restrict(Lists, conditions=["nobody else writes"])
+
+
+class Copies(Protocol):
+    size = Const[int]()
+    first: list[int]
+    second: list[int]
+
+    def init(self) -> None:
+        self.first = []
+        self.second = []
+
+    @action
+    def link(self) -> None:
+        self.second = list(self.first)
+
+    @action
+    def put(self) -> None:
+        require(len(self.first) < self.size)
+        self.first.append(1)
+
+    @assumption
+    def positive(self) -> bool:
+        return self.size > 0
+
+    @refines(Lists)
+    def lists(self) -> Lists:
+        return Lists(first=self.first, second=self.second)
+
+
+def test_the_verdict_names_what_the_abstract_protocol_rests_on() -> None:
+    instance = Model(name="two", protocol=Copies, constants={"size": 2}, deadlock=False)
+    proof = Proof(name="any", protocol=Copies, of=Copies, instances=[instance])
+    scope = prove(replace(proof, refinements=["lists"]), QUICK, cache=False).scope
+    line = Lists.link.__code__.co_firstlineno + 2
+    assert scope.restrictions == (
+        "nobody else writes",
+        f"the list[int] that line {line} stores is copied, not shared",
+    )
+    assert scope.left_out == {"Lists.large": "assumption"}
+    assert [x.place.line for x in warn_of_lasting_aliases(instance)] == [line]
