@@ -27,7 +27,7 @@ from ballotproof.proofs.raft.deployed import PROOFS
 from ballotproof.spec.broken.deployed import MODELS, NOT_APPLICABLE
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
-from ballotproof.spec.lang.protocol import Protocol
+from ballotproof.spec.lang.protocol import Protocol, methods_of
 
 __all__ = ["conditions_with_bug", "first_false_obligation", "main", "prove_obligation"]
 
@@ -35,8 +35,13 @@ LINE = "{:<34} {:<21} {:>5}  {:<50} {:>4}  {:<11} {:>5}"
 
 
 def conditions_with_bug(variant: type[Protocol]) -> VerificationConditions:
-    """Return the obligations of the shipped proof of ``raft.deployed`` for a variant of it."""
+    """Return the obligations of the shipped proof of ``raft.deployed`` for a variant of it.
+
+    Invariants that the variant adds are left out: the bug must break the proof's own lemmas.
+    """
     proof = PROOFS[0]
+    added = methods_of(variant, "invariant").keys() - methods_of(proof.protocol, "invariant").keys()
+    proof = replace(proof, candidates=[*proof.candidates, *sorted(added)])
     protocol = combine_proof_with_variant(proof.protocol, proof.of, variant)
     return conditions_of(replace(proof, protocol=protocol, of=variant, instances=()))
 

@@ -97,6 +97,12 @@ def test_every_bug_of_raft_has_a_variant_or_a_reason() -> None:
     assert sorted([*applied, *excused]) == of_raft
 
 
+@pytest.mark.slow
+def test_an_invariant_of_the_bug_itself_is_no_part_of_the_proof() -> None:
+    conditions = zoo_deployed.conditions_with_bug(broken.stale_configuration.NotRolledBack)
+    assert list(conditions.proof_order) == list(conditions_of(deployed.PROOFS[0]).proof_order)
+
+
 def test_the_variants_are_loaded_only_on_request() -> None:
     assert not any("deployed" in name for name in shipped_modules() if name.startswith("broken."))
     assert [f.model for f in find_models("broken.deployed")] == broken.MODELS

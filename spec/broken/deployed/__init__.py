@@ -10,9 +10,9 @@ also shows the proof obligation that each one breaks. No other command loads thi
 
 from __future__ import annotations
 
-from . import elections, logs, membership, reads
+from . import elections, logs, membership, reads, stale_configuration
 
-MODELS = [*elections.MODELS, *logs.MODELS, *membership.MODELS, *reads.MODELS]
+MODELS = [m for x in (elections, logs, membership, stale_configuration, reads) for m in x.MODELS]
 
 NOT_APPLICABLE = {
     "raft.deployed has no sessions": (
@@ -27,10 +27,6 @@ NOT_APPLICABLE = {
         "raft_joint_leader_outside",
         "raft_joint_new_majority",
         "raft_joint_union_majority",
-    ),
-    "raft.deployed reads the configuration from the log, and keeps no copy that could go stale": (
-        "raft_config_not_rolled_back",
-        "raft_snapshot_stale_config",
     ),
     "the rule exists only where configurations take effect when they are applied": (
         "raft_campaign_unapplied_config",
