@@ -209,7 +209,6 @@ CALLS = {
     "float": "remove it, and count in smaller units: all numbers are int",
     "replace": "import it: `from dataclasses import replace`",
     "copy": "write `list(x)`, `set(x)`, `dict(x)` or `dataclasses.replace(x)`",
-    "deepcopy": "copy each level, as in `[list(x) for x in rows]`",
     "input": "model external input with an action parameter",
     "open": "model external input with an action parameter",
     "id": "compare the values themselves, with ==",

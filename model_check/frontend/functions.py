@@ -335,7 +335,8 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
 
 
 def _returns_value(function: ast.FunctionDef | ast.AsyncFunctionDef) -> bool:
-    return any(isinstance(x, ast.Return) and x.value is not None for x in statements_in(function))
+    values = (x.value for x in statements_in(function) if isinstance(x, ast.Return) and x.value)
+    return any(ast.unparse(x) != "None" for x in values)
 
 
 def _raise_signature_errors(m: MethodContext) -> None:

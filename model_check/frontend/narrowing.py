@@ -12,7 +12,7 @@ from .dispatch import translate_expression, translate_operand
 from .python_sorts import MutableRecordSort
 from .scope import Scope, dotted_path
 
-__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path"]
+__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path", "split_class_test"]
 
 
 def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
@@ -29,10 +29,27 @@ def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
     return None if any(x.field(name) for x in mutable for name in steps) else path
 
 
+def split_class_test(m: MethodContext, test: ast.expr, scope: Scope) -> ast.expr | None:
+    """Rewrite ``isinstance(x, (A, B))`` or ``isinstance(x, A | B)`` to one test for each class."""
+    match test:
+        case ast.Call(func, [value, ast.Tuple([_, *_]) | ast.BinOp(op=ast.BitOr()) as all_], []):
+            classes = all_.elts if isinstance(all_, ast.Tuple) else [all_.left, all_.right]
+            if m.resolve_object(func, scope) is isinstance:
+                each = [ast.copy_location(ast.Call(func, [value, x], []), test) for x in classes]
+                return (
+                    ast.copy_location(ast.BoolOp(ast.Or(), [*each]), test) if each[1:] else each[0]
+                )
+            return None
+        case _:
+            return None
+
+
 def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) -> Facts | None:
     """Return the narrowed sorts that follow if ``test`` has the value ``truth``, or None if earlier
     tests make that impossible."""
     match test:
+        case ast.Call() if split := split_class_test(m, test, scope):
+            return narrow_by_test(m, split, scope, truth)
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return narrow_by_test(m, operand, scope, not truth)
         case ast.BoolOp(op=op, values=values):

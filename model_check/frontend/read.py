@@ -164,7 +164,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     if not actions and not d.errors:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
     if d.errors and d.annotations.has_python_sorts:  # report its errors in the same run
-        check_sharing(d, [x.body for x in (*actions, *properties)])
+        check_sharing(d, [*(x.body for x in actions), *(x.body for x in properties)])
     d.errors.raise_if_any()
     assert init is not None
     steps = [x.body for x in (init, *actions)]

@@ -26,7 +26,7 @@ from .context import InPlaceChange, ProtocolContext
 from .dict_encoding import looked_up, viewed_map
 from .python_sorts import DictSort, mutable_parts
 
-__all__ = ["check_sharing", "suggest_copy"]
+__all__ = ["DEEP_COPY", "check_sharing", "suggest_copy"]
 
 Frame = tuple[int, ...]
 """The calls that lead to a statement, by identity."""
@@ -38,6 +38,8 @@ Objects = frozenset[tuple[Hashable, ir.Sort]]
 TWICE = "in two places"
 """The origin which says that one value may contain an object of that sort in two places."""
 ITERATED = "the loop"
+DEEP_COPY = "deep copy"
+"""The name of a bound variable whose value consists of new objects."""
 COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.Minus, n.With, n.Without)
 
 
@@ -253,6 +255,8 @@ class _Analysis:
                 found = bound[e.name]
             case n.Var() | n.Field() | n.After():
                 found = heap.held.get(self.holder_of(e), frozenset())
+            case n.Bind() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
+                found = frozenset(x for x in self.objects_in(e.value, heap, bound) if x[0] == TWICE)
             case n.Bind():
                 value = self.objects_in(e.value, heap, bound) | _new(id(e), e.value.sort)
                 found = self.objects_in(e.body, heap, {**bound, e.name: value})

@@ -66,7 +66,7 @@ EXPRESSIONS = {
         all(<C x=I y=I> for <x>, <y> in combinations(<X>, 2)); any(<C x=J !> for <x> in self.notes); all(<C x=W !> for <x> in self.cells.values())
         any(self.load[<x>] == self.load[<y>] for <x>, <y> in combinations(Node, 2)); self.is_odd; is_small(<I>)
         <I> > <I> / 2; <I> / 3 + <I> <= <I>; <I> - <I> / 2 == <I>; <Y>.issubset(<X>); <Z>.issuperset(<Y>); <Y>.isdisjoint(<R>); <I> in self.queue; <I> in self.tally
-        ?self.queue == <X>; ?self.tally == <G>; ?<I> / <I> < 1
+        isinstance(<Q>, (Ask, Tell)); isinstance(<Q>, Tell | Ask); ?self.queue == <X>; ?self.tally == <G>; ?<I> / <I> < 1
         ?all(<C x=N y=N !> for <x>, <y> in combinations(<S>, 2)); ?<X> == <L>; ?<X> == (1, 0); ?<K> == (<I>, <I>); ?<X> is <X>; ?<H> < <H>
         ?<X> in {<L>}; ?{<I>} in <G>; ?list(<Y>) == <X>; ?list(<G>) == list(<G>); ?<N> in self.grid[<N>]; ?<K> == Twin(<I>, <I>); ?<X> < <X>
     """,
@@ -90,7 +90,7 @@ EXPRESSIONS = {
         ~sorted(<R>, key=clamp, reverse=True); <W>.items; <J>.items; !<F>[<I>]; self.logs.get(<N>, []); ~max(<F>, key=len, default=<X>); <call X>
         ?<X> + <L>; ?<X> or <X>; ?list(<Y>); ?[0 for _ in Node]; ?sorted(<Y>, key=abs); ?<X> * 2
     """,
-    "F": "[<X>]; [<X>, <X>]; <F> + [<X>]; <F>[:1]; list(<F>); ~[<X x=I> for <x> in range(2)]; ~[<x> for <x> in <F> for _ in range(2)][:3]; ?[<X>] * 2",
+    "F": "deepcopy(<F>); [<X>]; [<X>, <X>]; <F> + [<X>]; <F>[:1]; list(<F>); ~[<X x=I> for <x> in range(2)]; ~[<x> for <x> in <F> for _ in range(2)][:3]; ?[<X>] * 2",
     "Y": "<Y>.union(<X>); <Y>.intersection(<Z>); <Y>.difference(<R>); set(<X>); set(<Z>); set(<Y>); <Y>.copy(); <Y> | {<I>}; <Y> - <Z>; <Y> & <Y>; set(<G>.values()); <Y> if <C> else set(); <call Y>; ?<Z>",
     "G": """
         {<I>: <I>}; {<I>: 0, <I>: 1}; dict(<G>); <G>.copy(); {<x>: <I x=I> for <x> in <R>}; {<x>: <y> + 1 for <x>, <y> in <G>.items() if <C x=I y=I>}
@@ -98,7 +98,7 @@ EXPRESSIONS = {
     """,
     "H": "<H> if <C> else <H>; <call H>; ?<H> + 'x'; ?f'{<I>}'",
     "K": "Pair(<I>); Pair(<I>, high=<I>); <K>._replace(low=<I>); ~max(<K>, <K>); ?replace(<K>, low=1); ?(<I>, <I>)",
-    "W": "Cell(<I>); Cell(<I>, <X>, <O>); replace(<W>, number=<I>); <W> if <C> else <W>; <call W>",
+    "W": "deepcopy(<W>); Cell(<I>); Cell(<I>, <X>, <O>); replace(<W>, number=<I>); <W> if <C> else <W>; <call W>",
     "J": "Note(<I>, <X>); replace(<J>, number=<I>)",
 }  # fmt: skip
 

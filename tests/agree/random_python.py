@@ -23,6 +23,7 @@ IMPORTS = {
     "enum": "import enum",
     "functools": "import functools",
     "combinations": "from itertools import combinations",
+    "deepcopy": "from copy import deepcopy",
     "math": "import math",
     **{x: f"from collections import {x}" for x in ("Counter", "deque")},
     "lang": "from ballotproof.spec import lang",

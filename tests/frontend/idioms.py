@@ -173,5 +173,7 @@ IDIOMS = {
     'true_division': Idiom(top='import math', claim='(self.n > len(Node) / 2) == (self.n == 2) and self.n / 2 + 1 != 0 and math.ceil(-self.n / 2) == -(self.n // 2) and (1 - self.n / 3 >= 1) == (self.n == 0)'),
     'set_queries': Idiom(claim='{1}.issubset(self.log) and {0}.isdisjoint(self.log) and len({0, 1}.union(self.log)) == 4 and {0, 1}.difference(self.log) == {0}'),
     'bool_as_summand': Idiom(claim='self.n + (self.n > 0) == [0, 2, 3][self.n]'),
+    'deep_copy': Idiom(top='import copy\n' + NODE_OBJECT, fields='s: dict[Node, S]\nold: dict[Node, S]', init='self.s = {a: S() for a in Node}\nself.old = {}', step='self.old = copy.deepcopy(self.s)\nfor a in Node:\n    self.s[a].log.append(1)', claim='all(len(self.old[a].log) == self.n - 1 for a in Node if self.n)'),
+    'several_classes': Idiom(top='@record\nclass A:\n    term: int\n@record\nclass B: pass', fields='m: Entry | A | B', init='self.m = B()', step='self.m = A(self.n) if self.n == 1 else Entry(self.n, 0)', claim='(self.m.term if isinstance(self.m, (A, Entry)) else 0) == self.n and isinstance(self.m, B | A) == (self.n < 2)'),
     'any_string': Idiom(top="NAMES = ('', 'pre-vote', 'len')", fields='role: str', init="self.role = ''", step="self.role = 'pre-vote'", claim='self.role in NAMES'),
 }  # fmt: skip

@@ -19,6 +19,7 @@ from ..coercion import (
 )
 from ..context import MethodContext, is_sort_or_enum
 from ..dispatch import builtin, builtin_name, has_length, translate_condition, translate_expression
+from ..narrowing import split_class_test
 from ..python_sorts import ListSort, retag
 from ..scope import Scope
 from ..strictness import force_evaluation
@@ -149,6 +150,8 @@ def refuse_range_as_value(
 def translate_isinstance(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
+    if split := split_class_test(m, node, scope):
+        return translate_expression(m, split, scope)
     span = m.span(node)
     value, cls = m.expect_arguments(node, 2, "isinstance")
     e = translate_expression(m, value, scope)

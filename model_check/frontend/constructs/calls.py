@@ -4,6 +4,7 @@ constructors of whole fields."""
 from __future__ import annotations
 
 import ast
+import copy
 import dataclasses
 import inspect
 import math
@@ -51,7 +52,13 @@ from .all_values import translate_all_values
 from .builtins import translate_as_set
 from .choices import READERS, replace_fields
 from .collections import translate_generators
-from .containers import SET_METHODS, translate_counter, translate_deque, translate_set_method
+from .containers import (
+    SET_METHODS,
+    translate_counter,
+    translate_deep_copy,
+    translate_deque,
+    translate_set_method,
+)
 from .dicts import copy_entries, translate_from_keys, translate_get
 from .division import translate_rounding
 from .lists import translate_sequence_search
@@ -60,7 +67,7 @@ from .networks import deliverable_messages, resolve_network_field
 
 __all__ = ["is_super", "translate_map_comprehension"]
 
-LIBRARY_FUNCTIONS = (dataclasses.replace, deque, Counter, math.ceil, math.floor)
+LIBRARY_FUNCTIONS = (dataclasses.replace, copy.deepcopy, deque, Counter, math.ceil, math.floor)
 
 
 @expression(ast.Call)
@@ -120,6 +127,8 @@ def _translate_global_call(
         return _translate_record_constructor(m, value, node, scope)
     if value is deque or value is Counter:
         return (translate_deque if value is deque else translate_counter)(m, node, scope, expect)
+    if value is copy.deepcopy:
+        return translate_deep_copy(m, node, scope)
     if value is math.ceil or value is math.floor:
         return translate_rounding(m, node, scope)
     for function, reader in (*READERS, (all_values, translate_all_values)):

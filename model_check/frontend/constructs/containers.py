@@ -1,4 +1,4 @@
-"""Translate ``deque``, ``Counter``, and the methods of a set that stand for operators."""
+"""Translate ``deque``, ``Counter``, ``deepcopy``, and set methods that stand for operators."""
 
 from __future__ import annotations
 
@@ -12,14 +12,21 @@ from ...ir import sorts as ir
 from ..builders import bind, fresh_variable, make_tuple, number, over
 from ..coercion import has_unknown_element_sort, nonempty_test, strip_optional
 from ..context import MethodContext
-from ..dispatch import translate_expression
+from ..dispatch import translate_expression, translate_immutable_value
 from ..python_sorts import CounterSort, DequeSort
 from ..scope import Scope
+from ..sharing import DEEP_COPY
 from .builtins import translate_as_set
 from .collections import translate_iteration
 from .lists import make_list, translate_sequence
 
-__all__ = ["SET_METHODS", "translate_counter", "translate_deque", "translate_set_method"]
+__all__ = [
+    "SET_METHODS",
+    "translate_counter",
+    "translate_deep_copy",
+    "translate_deque",
+    "translate_set_method",
+]
 
 SET_METHODS: dict[str, ast.operator | ast.cmpop] = {
     "union": ast.BitOr(), "intersection": ast.BitAnd(), "difference": ast.Sub(),
@@ -73,6 +80,15 @@ def _may_be_none(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
     with suppress(SpecError):  # an iterable that is not a value
         return isinstance(translate_expression(m, node, scope).sort, ir.OptionSort)
     return False
+
+
+def translate_deep_copy(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+    """Translate ``deepcopy(x)``: the same value, in which :mod:`..sharing` sees new objects."""
+    e = translate_immutable_value(m, m.expect_arguments(node, 1, "deepcopy")[0], scope)
+    if has_unknown_element_sort(e.sort):
+        return e
+    x = fresh_variable(scope, DEEP_COPY, e.sort, m.span(node))
+    return n.Bind(x.name, e, x, e.sort, span=x.span)
 
 
 def translate_set_method(

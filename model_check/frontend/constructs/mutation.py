@@ -160,7 +160,9 @@ def _change_list(c: _Change, sort: ListSort, name: str, node: ast.Call) -> Effec
             if node.args or any(
                 k.arg == "key" for k in node.keywords
             ):  # it would see an empty list
-                advice = f"write `{ast.unparse(c.node)} = sorted({ast.unparse(c.node)}, key=...)`"
+                advice = (
+                    f"write `{ast.unparse(c.node)}[:] = sorted({ast.unparse(c.node)}, key=...)`"
+                )
                 raise m.unsupported_error(node, "sort() with a key", advice)
             return c.become(translate_sort(m, c.node, node, c.scope), replaces=ELEMENT), None
 

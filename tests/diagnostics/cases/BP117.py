@@ -21,7 +21,7 @@ class Election(Protocol):
         self.votes[candidate] = self.votes[candidate] | {s}
 
     def has_voted(self, s: Server):
-        return None
+        return []
 
 
 MODEL = Model(name="3 servers", protocol=Election, sizes={Server: 3})
