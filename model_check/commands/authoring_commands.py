@@ -169,7 +169,7 @@ def list_(**given: Any) -> int:
       ballotproof list broken
       ballotproof list mine.py
     """
-    from .run import run_list  # noqa: PLC0415  # keeps --help quick
+    from .list_and_show import run_list  # noqa: PLC0415  # keeps --help quick
 
     return run_list(Options(**given))
 
@@ -198,7 +198,7 @@ def show(target: str, form: str | None, **given: Any) -> int:
       ballotproof show mine.py::MyPaxos --python
       ballotproof show single_decree --native > search.py; python search.py
     """
-    from .run import run_show  # noqa: PLC0415  # keeps --help quick
+    from .list_and_show import run_show  # noqa: PLC0415  # keeps --help quick
 
     return run_show(Options(targets=(target,), form=form or "text", **given))
 

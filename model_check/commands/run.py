@@ -1,9 +1,7 @@
-"""The commands ``check``, ``simulate``, ``bound``, ``resume``, ``list`` and ``show``."""
+"""The commands ``check``, ``simulate``, ``bound`` and ``resume``."""
 
 from __future__ import annotations
 
-import inspect
-import linecache
 import os
 import sys
 import time
@@ -20,12 +18,10 @@ from ...spec.lang.errors import (
     SpecError,
     Unsupported,
     UsageError,
-    shown_path,
 )
 from ...spec.lang.model import Expectation, Model
-from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour
-from ..answers.expectation import format_expectation, outcome_of
+from ..answers.expectation import outcome_of
 from ..answers.paint import colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
@@ -70,13 +66,12 @@ if TYPE_CHECKING:
 
 __all__ = [
     "CommandRun",
+    "apply_options",
     "prepare_bound",
     "prepare_check",
     "run_bound",
     "run_check",
-    "run_list",
     "run_resume",
-    "run_show",
     "run_simulate",
     "select_models",
     "select_python_models",
@@ -633,76 +628,3 @@ def print_chart(behaviour: Behaviour, options: Options) -> None:
     chart = [] if drawn is None else space_time(behaviour, width=width(), marks=drawn)
     if behaviour.steps and chart:
         echo_lines(["", *chart, ""])
-
-
-# ------------------------------------------------------------------------------ list and show
-def run_list(options: Options) -> int:
-    """``ballotproof list``."""
-    from ..frontend.discover import find_models, shipped_models  # noqa: PLC0415  # TLA+ does not need it
-
-    found = (
-        [f for t in options.targets for f in find_models(t)]
-        if options.targets
-        else shipped_models()
-    )
-    if options.json:
-        from ..answers.document import encode_model_list  # noqa: PLC0415  # slow to load
-
-        echo_lines(encode_model_list(found).decode())
-        return int(ExitCode.HOLDS)
-    paint = colouriser_for(sys.stdout)
-    module = ""
-    for one in found:
-        if one.module != module:
-            module = one.module
-            echo_lines(f"{paint('action', module)}  {module_title(one)}")
-        model = one.model
-        sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
-        expected = "" if model.expect is None else format_expectation(model.expect)
-        details = "; ".join(text for text in (sizes, expected, "slow" * model.slow) if text)
-        echo_lines(f"  {one.slug}  {paint('dim', details)}")
-    return int(ExitCode.HOLDS)
-
-
-def module_title(found: FoundModel) -> str:
-    """Return the first line of the module's docstring."""
-    from ..frontend.discover import SPEC  # noqa: PLC0415  # TLA+ does not need it
-
-    module = sys.modules.get(f"{SPEC}.{found.module}")
-    text = None if module is None else module.__doc__
-    return (text or "").strip().split("\n")[0]
-
-
-def run_show(options: Options) -> int:
-    """``ballotproof show``."""
-    from ..frontend.discover import find_models  # noqa: PLC0415  # TLA+ does not need it
-
-    found = find_models(options.targets[0])
-    one = found[0]
-    if options.form == "text":
-        file = inspect.getsourcefile(one.model.protocol)
-        if file is None:
-            raise UsageError(f"there is no source text of {one.model.protocol.__name__}")
-        click.echo(f"# {shown_path(file)}", err=True)
-        echo_lines("".join(linecache.getlines(file)).rstrip("\n"))
-        return int(ExitCode.HOLDS)
-    from ..backends.interpret import generated_source  # noqa: PLC0415  # only for this form
-    from ..frontend.read import read  # noqa: PLC0415  # likewise
-    from ..ir.show import show  # noqa: PLC0415  # likewise
-
-    made = apply_options(one, options)
-    click.echo(f"# {made.identity}: {bounds_of(made.model, made.model.universe())}", err=True)
-    spec = read(made.model.protocol, made.model)
-    if options.form == "native":
-        from ..languages.python_search import uses_symmetry  # noqa: PLC0415  # only for this form
-        from ..native.standalone_program import render_standalone_program  # noqa: PLC0415  # brings the compiler
-
-        symmetric = uses_symmetry(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
-        bounds = str(bounds_of(made.model, made.model.universe()))
-        text = render_standalone_program(
-            f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric
-        )
-    else:
-        text = show(spec) if options.form == "ir" else generated_source(spec, made.model)
-    echo_lines(text.rstrip("\n"))
-    return int(ExitCode.HOLDS)
