@@ -111,7 +111,6 @@ def certificates(settings: Settings) -> list[Row]:
         found = [certified(name) for _ in range(settings.repeats)]
         producing = Spread(tuple(x.producing for x in found))
         checking = Spread(tuple(x.checking for x in found))
-        proving = Spread(tuple(x.proving_s for x in found))
         rows.append(
             Row(
                 f"{name}, all obligations certified: CPU time to produce "
@@ -119,7 +118,7 @@ def certificates(settings: Settings) -> list[Row]:
                 f"{producing.shown(2, 'times')} and {checking.shown(2, 'times')}",
                 "3 and 0.3",
                 "1.5 and 0.1",
-                f"`prove` {proving.shown(1, 's')}; {found[0].size_bytes / 1000:,.0f} kB",
+                f"{found[0].size_bytes / 1000:,.0f} kB",
             )
         )
     return rows

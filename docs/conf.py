@@ -39,10 +39,15 @@ nitpicky = True
 
 # The addresses of removed pages, each with its target relative to that address.
 redirects = {
+    "explanation/comparison": "../theory/comparison.html",
     "how_to/ask": "explore.html#find-an-example-behaviour",
     "how_to/index": "../index.html",
+    "how_to/large": "slow.html#search-a-large-model",
     "how_to/operate": "cluster.html",
+    "how_to/smaller": "slow.html#make-the-model-smaller",
+    "reference/benchmarks": "evidence.html",
     "reference/cost": "evidence.html#cluster-performance",
+    "reference/counts": "evidence.html#counts",
     "reference/index": "../index.html",
     "theory/index": "what_a_search_shows.html",
 }

@@ -108,27 +108,27 @@ Made by `python -m benchmarks certificates --repeats 1` on Linux, AMD EPYC, Pyth
 
 | what | measured |
 | --- | --- |
-| paxos.single_decree, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.9 s; 64 kB) | 0.50 times and 0.07 times |
-| raft.replication, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.2 s; 1,303 kB) | 1.14 times and 0.06 times |
-| raft.election, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.0 s; 113 kB) | 0.40 times and 0.08 times |
-| raft.history, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 9.5 s; 1,417 kB) | 1.24 times and 0.06 times |
-| consensus, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.3 s; 3 kB) | 0.25 times and 0.18 times |
-| voting, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.4 s; 56 kB) | 0.21 times and 0.04 times |
-| commit.transaction_commit, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.3 s; 10 kB) | 0.22 times and 0.13 times |
-| commit.two_phase, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.5 s; 31 kB) | 0.49 times and 0.12 times |
-| paxos.flexible, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s; 65 kB) | 0.70 times and 0.07 times |
-| paxos.multi, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.3 s; 122 kB) | 0.86 times and 0.06 times |
-| paxos.fast, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.5 s; 277 kB) | 1.20 times and 0.05 times |
-| sharding.handover, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.2 s; 212 kB) | 0.74 times and 0.09 times |
-| commit.paxos_commit, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.2 s; 103 kB) | 0.79 times and 0.06 times |
-| paxos.cas, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.6 s; 48 kB) | 0.36 times and 0.08 times |
-| paxos.disk, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 1.3 s; 161 kB) | 0.71 times and 0.07 times |
-| paxos.egalitarian, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 8.5 s; 454 kB) | 0.51 times and 0.02 times |
-| paxos.vertical, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.8 s; 51 kB) | 0.47 times and 0.07 times |
-| primary.viewstamped, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 3.2 s; 204 kB) | 0.55 times and 0.03 times |
-| primary.zab, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.0 s; 190 kB) | 1.33 times and 0.04 times |
-| raft.logless, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 2.1 s; 105 kB) | 0.26 times and 0.03 times |
-| sharding.sharded_store, all obligations certified: CPU time to produce and to check, relative to `prove` (`prove` 0.4 s; 36 kB) | 0.51 times and 0.12 times |
+| paxos.single_decree, all obligations certified: CPU time to produce and to check, relative to `prove` (64 kB) | 0.50 times and 0.07 times |
+| raft.replication, all obligations certified: CPU time to produce and to check, relative to `prove` (1,303 kB) | 1.14 times and 0.06 times |
+| raft.election, all obligations certified: CPU time to produce and to check, relative to `prove` (113 kB) | 0.40 times and 0.08 times |
+| raft.history, all obligations certified: CPU time to produce and to check, relative to `prove` (1,417 kB) | 1.24 times and 0.06 times |
+| consensus, all obligations certified: CPU time to produce and to check, relative to `prove` (3 kB) | 0.25 times and 0.18 times |
+| voting, all obligations certified: CPU time to produce and to check, relative to `prove` (56 kB) | 0.21 times and 0.04 times |
+| commit.transaction_commit, all obligations certified: CPU time to produce and to check, relative to `prove` (10 kB) | 0.22 times and 0.13 times |
+| commit.two_phase, all obligations certified: CPU time to produce and to check, relative to `prove` (31 kB) | 0.49 times and 0.12 times |
+| paxos.flexible, all obligations certified: CPU time to produce and to check, relative to `prove` (65 kB) | 0.70 times and 0.07 times |
+| paxos.multi, all obligations certified: CPU time to produce and to check, relative to `prove` (122 kB) | 0.86 times and 0.06 times |
+| paxos.fast, all obligations certified: CPU time to produce and to check, relative to `prove` (277 kB) | 1.20 times and 0.05 times |
+| sharding.handover, all obligations certified: CPU time to produce and to check, relative to `prove` (212 kB) | 0.74 times and 0.09 times |
+| commit.paxos_commit, all obligations certified: CPU time to produce and to check, relative to `prove` (103 kB) | 0.79 times and 0.06 times |
+| paxos.cas, all obligations certified: CPU time to produce and to check, relative to `prove` (48 kB) | 0.36 times and 0.08 times |
+| paxos.disk, all obligations certified: CPU time to produce and to check, relative to `prove` (161 kB) | 0.71 times and 0.07 times |
+| paxos.egalitarian, all obligations certified: CPU time to produce and to check, relative to `prove` (454 kB) | 0.51 times and 0.02 times |
+| paxos.vertical, all obligations certified: CPU time to produce and to check, relative to `prove` (51 kB) | 0.47 times and 0.07 times |
+| primary.viewstamped, all obligations certified: CPU time to produce and to check, relative to `prove` (204 kB) | 0.55 times and 0.03 times |
+| primary.zab, all obligations certified: CPU time to produce and to check, relative to `prove` (190 kB) | 1.33 times and 0.04 times |
+| raft.logless, all obligations certified: CPU time to produce and to check, relative to `prove` (105 kB) | 0.26 times and 0.03 times |
+| sharding.sharded_store, all obligations certified: CPU time to produce and to check, relative to `prove` (36 kB) | 0.51 times and 0.12 times |
 
 Made by `python -m benchmarks inference --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
