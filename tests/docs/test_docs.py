@@ -182,7 +182,8 @@ def test_old_addresses_redirect() -> None:
     for page in {*published.splitlines()[1:], *redirects}:
         assert (DOCS / f"{page}.md").exists() != (page in redirects), page
     for page, target in redirects.items():
-        assert ((DOCS / page).parent / target.partition("#")[0]).with_suffix(".md").exists(), page
+        address = (DOCS / page).parent / target.partition("#")[0]
+        assert address.resolve().with_suffix(".md").exists(), page
 
 
 def test_an_unannounced_error_fails_its_page(
