@@ -119,7 +119,7 @@ def with_map_operations(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...]:
             case n.Item(n.Var(name=loop.name), i) if isinstance(loop.domain.sort, DictSort):
                 opaque = n.Unwrap(e, e.sort, span=e.span)  # the value is no part of the key
                 return opaque if i else n.Var(loop.name, e.sort, span=e.span)
-            case n.Field():
+            case n.Field() if e.name not in d.network_of:  # a send shares its reads on purpose
                 return replace(e)  # the analysis tells reads apart by identity
             case _:
                 return map_children(rewrite, e)
