@@ -27,13 +27,15 @@ class ProblemKind(StrEnum):
     """This server lacks committed entries, and does not receive them."""
     FOLLOWER_STALLED = "follower_stalled"
     """A follower of this leader does not answer, or does not advance."""
+    PEER_DIVERGED = "peer_diverged"
+    """A member has committed entries that this server's log contradicts."""
     STORE_NEARLY_FULL = "store_nearly_full"
     STORE_FULL = "store_full"
 
     @property
     def is_fatal(self) -> bool:
         """Whether this server fails requests because of it."""
-        return self not in (ProblemKind.FOLLOWER_STALLED, ProblemKind.STORE_NEARLY_FULL)
+        return self in (ProblemKind.NO_LEADER, ProblemKind.STALLED, ProblemKind.STORE_FULL)
 
 
 class Problem(NamedTuple):
@@ -51,14 +53,27 @@ class HealthMonitor:
         self.problems: list[Problem] = []
         self.refused_at_size: int | None = None
         """The size of the store when it refused a write, until it shrinks."""
+        self.diverged_peers: set[NodeId] = set()
+        """The servers whose committed entries differ from ours. Their messages are ignored."""
         self._lagging: dict[tuple[int, NodeId], tuple[object, int]] = {}
         """For each lagging server of a group: how far it is, and since when."""
 
     def update(self) -> None:
         self.problems = [
             *(x for replica in self.node.replicas.values() for x in self._check_group(replica)),
+            *self._check_peers(),
             *self._check_store(),
         ]
+
+    def _check_peers(self) -> Iterator[Problem]:
+        for peer in sorted(self.diverged_peers):
+            if not self.node.directory.is_removed(peer):
+                name = format_server_name(peer)
+                text = (
+                    f"{name} has acknowledged writes that this server lacks, because their logs "
+                    f"have diverged; keep the data of {name}, whose log says what to do"
+                )
+                yield Problem(ProblemKind.PEER_DIVERGED, text)
 
     def _check_group(self, replica: Replica) -> Iterator[Problem]:
         node, core, group = self.node, replica.core, replica.group
@@ -73,7 +88,9 @@ class HealthMonitor:
         for peer, x in core.progress:
             lags = replica.is_leader and (x.match < core.commit or not node.seems_alive(peer))
             reached = (core.term, x.match, x.sending and x.sending.arrived) if lags else None
-            if peer != node.me and self._is_stalled(group, peer, reached):
+            if peer not in (node.me, *self.diverged_peers) and self._is_stalled(
+                group, peer, reached
+            ):
                 name = format_server_name(peer)
                 text = f"{name} makes no progress in group {group}; restart or replace it"
                 yield Problem(ProblemKind.FOLLOWER_STALLED, text)

@@ -6,6 +6,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from ..raft.messages import Message
+from .divergence import History
 from .durable_state import LogPosition
 from .spans import Span
 
@@ -38,13 +39,15 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     ``traffic`` counts the sender's requests since its last pulse, by the first key of their range,
     and ``sample`` holds the keys of a few. A sender that is ``stopping`` must not be given a
     leadership. ``stored`` holds, for each group, the term and the commit index that the sender's
-    disk has reached (:mod:`.witness`).
+    disk has reached (:mod:`.witness`). ``histories`` is sent first on each connection, and then
+    once per election timeout (:mod:`.divergence`).
     """
 
     traffic: dict[bytes, int]
     stopping: bool = False
     sample: list[Span] = []
     stored: dict[int, LogPosition] = {}
+    histories: dict[int, History] = {}
 
 
 Note = Message | Forward | AskIndex | TellIndex | Pulse

@@ -29,6 +29,7 @@ from ..raft.requests import Transfer
 from ..raft.server import Role, Server, Timer
 from .balance import LoadMeter
 from .directory import Directory
+from .divergence import History, LogsDiverged, TermStart, find_history_conflict
 from .durable_state import DurableState, LogPosition
 from .errors import EtcdError
 from .health import HealthMonitor
@@ -93,6 +94,7 @@ class Node:
         self._storing: list[tuple[Replica, Server]] = []
         self._disks = dict(disk.groups)
         self._pulse_at, self._is_upkeep_due = now, False
+        self._histories_at = now
         self._compact_at: int | None = None
         self._first_to_apply = 0
         self._may_snapshot = True
@@ -128,6 +130,14 @@ class Node:
         for group in sorted(committed):  # the first group's log opens the others
             if group in self.replicas:
                 self.replicas[group].replay_log(committed[group])
+
+    def list_term_starts(self) -> dict[int, list[TermStart]]:
+        return {group: replica.term_starts for group, replica in self.replicas.items()}
+
+    def restore_term_starts(self, starts: Mapping[int, list[TermStart]]) -> None:
+        """Restore what :meth:`list_term_starts` returned, after :meth:`replay_logs`."""
+        for group, replica in self.replicas.items():
+            replica.term_starts = starts.get(group, [])
 
     def list_logs(self) -> dict[int, Durable]:
         """Return the Raft state of each group, also of those that are not open yet."""
@@ -170,7 +180,7 @@ class Node:
             for group, note in letters:
                 if isinstance(note, Pulse):
                     self._on_pulse(sender, note)
-                elif group in self.replicas:
+                elif group in self.replicas and sender not in self.health.diverged_peers:
                     self.replicas[group].receive(sender, note)
         if self._sleeping and not slow_work.is_running:
             awake = [task for at, task in self._sleeping if at <= now]
@@ -258,6 +268,11 @@ class Node:
             replica.compact()
 
     def _on_pulse(self, sender: NodeId, pulse: Pulse) -> None:
+        for group, history in pulse.histories.items():
+            if group in self.replicas:
+                self._compare_histories(sender, self.replicas[group], history)
+        if sender in self.health.diverged_peers:
+            return
         if sender not in self.detectors:
             self.detectors[sender] = Detector(self.tuning.heartbeat_ms, self.now)
         self.detectors[sender].record_heartbeat(self.now)
@@ -265,10 +280,30 @@ class Node:
         self.witness.record(sender, pulse.stored)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
+    def _compare_histories(self, peer: NodeId, replica: Replica, theirs: History) -> None:
+        """If a peer has committed other entries, one of the two stops, and the other ignores it.
+        The side that has a leader continues, or else the one with the more up-to-date log."""
+        ours = replica.update_history()
+        if (first := find_history_conflict(ours, theirs)) is None:
+            return
+        if replica.core.leader == peer or not (ours.has_leader or ours.rank > theirs.rank):
+            raise LogsDiverged(self.me, peer, replica.group, first, ours.commit.index)
+        self.health.diverged_peers.add(peer)
+
+    def make_history_pulse(self) -> Pulse:
+        """Return the pulse that must precede all other messages on a connection."""
+        return Pulse({}, self.me in self.stopping, histories=self._update_histories())
+
+    def _update_histories(self) -> dict[int, History]:
+        return {group: replica.update_history() for group, replica in self.replicas.items()}
+
     def _send_pulses(self) -> None:
         self._pulse_at, self._is_upkeep_due = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
         pulse = replace(self.meter.make_pulse(stopping=self.me in self.stopping), stored=stored)
+        if self.now >= self._histories_at:
+            self._histories_at = self.now + self.tuning.election_ms
+            pulse = replace(pulse, histories=self._update_histories())
         for peer in self.peers:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)

@@ -19,7 +19,7 @@ from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from ..raft import sessions
 from ..raft.configuration import Configuration
 from ..raft.log import Entry
-from ..raft.messages import AppendEntries, AppendReply
+from ..raft.messages import AppendEntries, AppendReply, InstallSnapshot
 from ..raft.records import Durable, Record
 from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
 from ..raft.restart import recovered
@@ -27,6 +27,7 @@ from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
 from .api import Answer
 from .commands import Command, Proposal
+from .divergence import History, LogsDiverged, TermStart, extend_term_starts, find_leader_conflict
 from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
@@ -103,6 +104,7 @@ class Replica:
         """The index of the last entry that the core has delivered as committed. After a restart the
         state machine may be ahead of it (:meth:`replay_log`)."""
         self._replayed = LogPosition()
+        self.term_starts: list[TermStart] = []
         self.led_at = home.now
         """When this replica last had a leader, or was started."""
         self.stalled_ms = 0
@@ -233,7 +235,14 @@ class Replica:
     # --------------------------------------------------------------------------------- Raft
     def receive(self, sender: NodeId, note: Note) -> None:
         match note:
-            case AppendEntries() | AppendReply():  # first, because they are most frequent
+            case AppendReply():  # first, because it and the next are most frequent
+                self.step_core(Receive(sender, note, self.home.now))
+            case AppendEntries():
+                if note.prev_index < self.core.commit or note.prev_index < self._replayed.index:
+                    self._verify_leader(sender, note)
+                self.step_core(Receive(sender, note, self.home.now))
+            case InstallSnapshot():
+                self._verify_leader(sender, note)
                 self.step_core(Receive(sender, note, self.home.now))
             case Forward():
                 self._flush_commit_notice(sender)
@@ -252,6 +261,13 @@ class Replica:
                 pass
             case _:
                 self.step_core(Receive(sender, note, self.home.now))
+
+    def _verify_leader(self, sender: NodeId, m: AppendEntries | InstallSnapshot) -> None:
+        """**Errors** LogsDiverged if the message contradicts a committed entry."""
+        core = self.core
+        commit = max(core.commit, self._replayed.index)
+        if m.term >= core.term and (first := find_leader_conflict(core.log, commit, m)) is not None:
+            raise LogsDiverged(self.home.me, sender, self.group, first, commit)
 
     def _flush_commit_notice(self, to: NodeId) -> None:
         self.eager[to] = self.home.now + self.home.tuning.election_ms
@@ -442,6 +458,12 @@ class Replica:
             return self._replayed
         return LogPosition(self.stable.log.term_at(commit), commit)
 
+    def update_history(self) -> History:
+        """Record the terms that have started since the last call, and return the history."""
+        commit = self.stored_commit
+        self.term_starts = extend_term_starts(self.term_starts, self.stable.log, commit.index)
+        return History(self.term_starts, commit, self.has_leader)
+
     def _replay_until(self, last: int) -> None:
         log = self.core.log
         while log.base <= self.machine.index < last:
@@ -556,5 +578,6 @@ class Replica:
         )
 
     def compact(self) -> None:
+        self.update_history()
         self.log_bytes = 0
         self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))

@@ -4,7 +4,7 @@ Raft assumes that a server never forgets what it has acknowledged. The server it
 that its disk was rolled back, but its peers can: on one disk, the term never falls and a committed
 entry is never removed. Each server remembers how far it has seen the others get, and compares that
 with what a peer reports when it connects. A peer that was out of contact since the copy was made
-cannot tell.
+cannot tell. Nor do lengths help once the log has grown again; see :mod:`.divergence`.
 
 etcd makes a weaker check: a follower stops if the leader's heartbeat commits beyond its log.
 """

@@ -35,7 +35,7 @@ RECALL_BYTES = 64 << 10
 """A session remembers a batch's results up to this size."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that has it"
 
-Observer = Callable[["ObjectMachine", Call], None]
+Observer = Callable[["ObjectMachine", Call, Answer], None]
 """Called after each command. The simulator uses it to compare the replicas at every step."""
 
 
@@ -168,7 +168,7 @@ class ObjectMachine(StateMachine):
             self._since_base.append(operation)
             self._logged_bytes += len(operation.arguments) + len(operation.keywords)
             if self.observer is not None:
-                self.observer(self, operation)
+                self.observer(self, operation, answer)
             return answer
         if isinstance(operation, Check):
             self._check = operation

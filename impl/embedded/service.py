@@ -15,6 +15,7 @@ from typing import Any
 from ..cluster.commands import Command
 from ..cluster.directory import AddMember, RemoveMember
 from ..cluster.errors import EtcdError, GrpcCode, RequestError
+from ..cluster.health import ProblemKind
 from ..cluster.maintenance import Maintenance
 from ..cluster.node import Node
 from ..core import NodeId
@@ -54,7 +55,7 @@ class Status:
 
     ``members`` maps names to addresses. ``commands`` counts the commands applied here, and
     ``snapshot_commands`` those that the latest snapshot covers. ``problem`` says why the replica
-    has stopped, or takes no snapshots.
+    has stopped or takes no snapshots, or that a member's log has diverged.
     """
 
     name: str
@@ -152,6 +153,10 @@ class ObjectService:
 
     def describe_status(self) -> Status:
         core, machine = self.replica.core, self.machine
+        diverged = [
+            x.text for x in self.node.health.problems if x.kind is ProblemKind.PEER_DIVERGED
+        ]
+        problems = (self.failure and str(self.failure), *diverged, self._problem)
         return Status(
             self.name,
             None if core.leader is None else format_server_name(core.leader),
@@ -159,7 +164,7 @@ class ObjectService:
             tuple(map(format_server_name, core.configuration.voters)),
             machine.commands,
             machine.confirmed.commands,
-            self._problem if self.failure is None else str(self.failure),
+            next(filter(None, problems), None),
         )
 
     # -------------------------------------------------------------------------------- calls
@@ -229,12 +234,14 @@ class ObjectService:
         silent = [n for n in voters if not node.seems_alive(n)]
         reached = f"{self.name} hears from {len(voters) - len(silent)} of {len(voters)} voters"
         parts = [f"{reached}, itself included, and needs {majority(voters)}"]
-        for n in silent:
-            why = self.describe_peer(n) or "no answer"
-            parts.append(f"{format_server_name(n)} at {node.peers.get(n, '?')}: {why}")
+        parts += map(self._describe_silence, silent)
         if node.slow_work.is_running:
             parts.append(f"{self.name} is busy with a snapshot of the state")
         return "; ".join(parts)
+
+    def _describe_silence(self, peer: NodeId) -> str:
+        why = self.describe_peer(peer) or "no answer"
+        return f"{format_server_name(peer)} at {self.node.peers.get(peer, '?')}: {why}"
 
     # ------------------------------------------------------------------------------ members
     def add_member(self, address: str, done: Callback, deadline: int) -> None:
@@ -250,16 +257,23 @@ class ObjectService:
         self._change_members("add_member", add, done, deadline)
 
     def remove_member(self, member: NodeId, done: Callback, deadline: int) -> None:
-        """Remove a member, unless the remaining ones could not form a quorum."""
+        """Remove a member, as soon as a majority of the remaining ones answers."""
         node = self.node
 
         async def remove(sent: list[bool]) -> None:
-            if node.directory.is_removed(member):
+            while not node.directory.is_removed(member):
+                leaving = {member, *(n for n, m in node.directory.members.items() if m.leaving)}
+                rest = set(self.replica.core.configuration.voters) - leaving
+                silent = sorted(n for n in rest if not node.seems_alive(n))
+                if len(rest) - len(silent) >= majority(rest):
+                    break
+                if not silent or node.now + node.tuning.heartbeat_ms >= deadline:
+                    error = EtcdError.FEW_MEMBERS()
+                    reasons = [error.text, *map(self._describe_silence, silent)]
+                    raise RequestError(error.code, "; ".join(reasons))
+                await node.pause()
+            else:
                 return
-            leaving = {member, *(n for n, m in node.directory.members.items() if m.leaving)}
-            rest = set(self.replica.core.configuration.voters) - leaving
-            if sum(map(node.seems_alive, rest)) < majority(rest):
-                raise EtcdError.FEW_MEMBERS()
             sent.append(True)
             await self.replica.write(RemoveMember(member))
             while member != node.me and not node.directory.is_removed(member):

@@ -36,6 +36,12 @@ class RequestFailed(Exception):
         self.status = status
 
 
+def _describe_failure(error: Exception) -> str:
+    if isinstance(error, TimeoutError):
+        return "it does not answer"
+    return str(getattr(error, "strerror", None) or error)
+
+
 class Client:
     """Sends each request to the first server that answers and has a leader, or else to the first
     that answers. A read that fails there goes to the next server; a write is never sent twice.
@@ -119,7 +125,7 @@ class Client:
                 connection.connect()
             except OSError as error:
                 connection.close()
-                failures[url] = str(error.strerror or error)
+                failures[url] = _describe_failure(error)
             else:
                 connection.sock.settimeout(self.timeout_s)
                 return url, connection
@@ -140,11 +146,10 @@ class Client:
                             if b'"leader":' in response.read():
                                 return [url, *answering]
                     answering.append(url)
-                except TimeoutError:
-                    silent.append(url)
-                    failures[url] = "it does not answer"
                 except (OSError, http.client.HTTPException) as error:
-                    failures[url] = str(getattr(error, "strerror", None) or error)
+                    failures[url] = _describe_failure(error)
+                    if isinstance(error, TimeoutError):
+                        silent.append(url)
             urls = [] if answering else silent
         return answering
 

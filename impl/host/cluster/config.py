@@ -98,7 +98,8 @@ class Config:
 
     @property
     def outdated_marker(self) -> Path:
-        """The file in which a server notes that its data directory is an older copy."""
+        """The file in which a server notes why its data directory must not be served again: it is
+        an older copy, or its log has diverged from the cluster's."""
         return self.data / "outdated"
 
 

@@ -1,8 +1,9 @@
 """The file ``hints`` in a data directory: what a server would like to remember, but may forget.
 
 It holds the commit indices, with which a server without a leader can serve reads after a restart,
-and how far the other servers have got (:mod:`ballotproof.impl.cluster.witness`). Each statement in
-it stays true for ever, so the file is not synced, and is ignored if it is missing or torn.
+how far the other servers have got (:mod:`ballotproof.impl.cluster.witness`), and where the terms
+start (:mod:`ballotproof.impl.cluster.divergence`). Each statement in it stays true for ever, so the
+file is not synced, and is ignored if it is missing or torn.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from pathlib import Path
 import msgspec
 from msgspec import Struct, msgpack
 
+from ...cluster.divergence import TermStart
 from ...cluster.durable_state import LogPosition
 from ...core import NodeId
 
@@ -29,6 +31,7 @@ class Hints(Struct, frozen=True):
     disk: int = 0
     committed: dict[int, LogPosition] = {}
     seen: dict[NodeId, dict[int, LogPosition]] = {}
+    term_starts: dict[int, list[TermStart]] = {}
 
 
 class HintFile:

@@ -124,7 +124,7 @@ def supervise(
             for file in [x for x, process in running.items() if process.poll() is not None]:
                 name, code = configs[file].name, running.pop(file).returncode
                 if configs[file].outdated_marker.exists():
-                    say(f"{name} has an older copy of its data, and has ended; see {logs[file]}")
+                    say(f"{name} has ended, because its data is outdated; see {logs[file]}")
                     continue
                 if code > 0 and starting:
                     last = logs[file].read_text(errors="replace").strip().rpartition("\n")[2]

@@ -24,6 +24,7 @@ from typing import BinaryIO
 
 import msgspec
 
+from ...cluster.divergence import LogsDiverged
 from ...cluster.health import Problem
 from ...cluster.node import Node, TurnOutput
 from ..storage.failures import StorageFailure
@@ -35,7 +36,7 @@ from .config import Config
 from .counters import Counters
 from .disk import Disk, persist_records
 from .hints import HintFile, Hints
-from .peers import OUTDATED, REMOVED, PeerConnections
+from .peers import DISK_REPLACED, OUTDATED, REMOVED, PeerConnections
 
 __all__ = ["NodeHost", "now_ms"]
 
@@ -79,6 +80,7 @@ class NodeHost(ABC):
         if (hints := self._hint_file.read()).disk == node.disk:
             node.witness.seen = hints.seen
             node.replay_logs(hints.committed)
+            node.restore_term_starts(hints.term_starts)
         node.slow_work.start_thread = self._start_slow_job
         self._hint_timer: asyncio.TimerHandle | None = None
         self._hints_changed, self._hint_writes = False, 0
@@ -101,6 +103,10 @@ class NodeHost(ABC):
     @abstractmethod
     def waiting_requests(self) -> int:
         """The number of clients' requests that are not answered yet."""
+
+    @abstractmethod
+    def _advise_on_divergence(self, group: int) -> str:
+        """Say which writes of a group only this server has, and how to get at them."""
 
     def _hold_responses(self) -> None:  # noqa: B027 - an optional hook
         """Called before a turn with many waiting requests, whose entries should leave first."""
@@ -152,13 +158,29 @@ class NodeHost(ABC):
                 f". {self.config.data} is an older copy, or its disk has lost writes. Remove "
                 f"{self.config.name} from the cluster, and add a new member"
             )
-            with suppress(OSError):  # the next start might meet only servers that cannot tell
-                self.config.outdated_marker.write_text(why + "\n", encoding="utf-8")
+            self._prevent_restart(why)
+        elif why == DISK_REPLACED:
+            why = (
+                f"it had another disk before, and {self.config.data} is not that directory. If the "
+                f"path is wrong, correct it; if the data is lost, remove {self.config.name} from "
+                "the cluster, and add a new member"
+            )
         log.warning("%s ends: %s", self.config.name, why)
         if why == REMOVED:
             with suppress(OSError):
                 self.config.removal_marker.touch()
         self._finish(None if why == REMOVED else StorageFailure(why))
+
+    def _on_diverged(self, error: LogsDiverged) -> None:
+        why = f"{error}. {self._advise_on_divergence(error.group)}"
+        self._prevent_restart(why)
+        self.peers.report_divergence(error.peer)
+        log.warning("%s ends: %s", self.config.name, why)
+        self._finish(StorageFailure(why))
+
+    def _prevent_restart(self, why: str) -> None:
+        with suppress(OSError):  # the next start might meet only servers that cannot tell
+            self.config.outdated_marker.write_text(why + "\n", encoding="utf-8")
 
     # ------------------------------------------------------------------------------ batches
     def wake(self) -> None:
@@ -198,6 +220,9 @@ class NodeHost(ABC):
             if output.records:
                 self._sync_s += (self._persist(output) - self._sync_s) / 4
                 self._background_syncs = 0
+        except LogsDiverged as error:
+            self._on_diverged(error)
+            return
         except Exception as error:
             self._finish(error)
             return
@@ -254,7 +279,9 @@ class NodeHost(ABC):
         node, self._hint_timer = self.node, None
         if self._hints_changed:
             self._hints_changed = False
-            hints = Hints(node.disk, node.list_committed(), node.witness.seen)
+            hints = Hints(
+                node.disk, node.list_committed(), node.witness.seen, node.list_term_starts()
+            )
             if self._hint_file.save(hints):
                 self._hint_writes += 1
                 wait = HINTS_S if self._hint_writes < HINTS_BURST else POLL_S

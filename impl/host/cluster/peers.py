@@ -43,7 +43,7 @@ from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
 from .counters import Counters
 
-__all__ = ["OUTDATED", "READY", "REMOVED", "VERSION", "PeerConnections"]
+__all__ = ["DISK_REPLACED", "OUTDATED", "READY", "REMOVED", "VERSION", "PeerConnections"]
 
 READY, VERSION = 3, 4
 """A server that announces version 3 speaks version 2, and waits until all can speak version 4."""
@@ -56,6 +56,7 @@ UNSENT_BYTES = 32 << 20
 REMOVED = "it was removed from the cluster"
 DISK_REPLACED = "it had another disk before; remove it from the cluster, and add a new member"
 OUTDATED = "its log lacks what it has acknowledged"
+DIVERGED = "their committed entries differ"
 
 
 class Here(Struct, frozen=True, tag=True):
@@ -107,6 +108,7 @@ class PeerLink(Link):
         logs = self.peers.node.list_logs()
         ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
         writer.write(encode_batch(replace(self.peers.here, ends=ends)))
+        writer.write(encode_batch([(0, self.peers.node.make_history_pulse())]))
         self.transport, self.plain = writer.transport, get_plain_transport(writer.transport)
         try:
             await super().exchange_frames(reader, writer, version)
@@ -116,6 +118,8 @@ class PeerLink(Link):
                     self.peers.on_rejected(why)
             if OUTDATED in str(error):
                 self.peers.on_rejected(OUTDATED + str(error).partition(OUTDATED)[2])
+            if str(error).endswith(DIVERGED):
+                self.peers.node.health.diverged_peers.add(self.to)
             raise
         finally:
             self.transport = None
@@ -145,6 +149,7 @@ class PeerConnections:
         self.links: dict[NodeId, PeerLink] = {}
         self.announced_addresses: dict[NodeId, str] = {}
         self._wanted: dict[NodeId, str] = {}
+        self._receivers: set[PeerReceiver] = set()
 
     def update_links(self) -> None:
         """Keep exactly one link to each other member. An address that a server announced takes
@@ -157,6 +162,13 @@ class PeerConnections:
         for n in wanted.keys() - self.links.keys():
             self.links[n] = PeerLink(self, n, parse_address(wanted[n]))
         self._wanted = wanted
+
+    def report_divergence(self, peer: NodeId) -> None:
+        """Tell a peer that this server stops because their logs differ. It uses the peer's
+        connection, since ours may not be open yet."""
+        for receiver in self._receivers:
+            if receiver.sender == peer and not receiver.transport.is_closing():
+                receiver.transport.write(encode_frame(Refusal(DIVERGED)))
 
     async def close(self) -> None:
         for link in self.links.values():
@@ -194,11 +206,13 @@ class PeerConnections:
             writer.write(encode_frame(Welcome(VERSION, self.belonging.name)))
             with IdleWatchdog(writer) as watch:
                 receiver = PeerReceiver(self, hello.sender, reader, writer, watch)
+                self._receivers.add(receiver)
                 try:
                     if await reader.read(1):
                         raise MalformedFrame("it does not wait for its welcome")
                 finally:
                     receiver.over = True
+                    self._receivers.discard(receiver)
                     if hello.sender in self.node.peers:
                         self.announced_addresses.pop(hello.sender, None)
 

@@ -60,6 +60,14 @@ class Server(NodeHost):
             await listener.close()
             self._helper.shutdown(cancel_futures=True)
 
+    def _advise_on_divergence(self, group: int) -> str:
+        revision = self.node.replicas[group].machine.keys.revision
+        return (
+            f"They are this server's last writes, up to revision {revision}. Save them with "
+            f"`ballotproof cluster backup diverged.backup --data {self.config.data}`, and follow "
+            'the runbook "Resolve diverged logs"'
+        )
+
     @property
     def waiting_requests(self) -> int:
         return self.gateway.waiting

@@ -79,8 +79,18 @@ class ObjectHost(NodeHost):
     def waiting_requests(self) -> int:
         return len(self.node.tasks)
 
+    def _advise_on_divergence(self, group: int) -> str:
+        return (
+            f"They are this replica's last commands, up to number {self.service.machine.commands}. "
+            f"To read them, delete {self.config.outdated_marker}, start this replica while the "
+            "others are stopped, and use read_stale. Then replace it with remove_member and "
+            "add_member"
+        )
+
     def _describe_link(self, peer: NodeId) -> str:
-        return self.peers.links[peer].failure if peer in self.peers.links else ""
+        """Say why a peer is not reached, without its address, which the caller adds."""
+        failure = self.peers.links[peer].failure if peer in self.peers.links else ""
+        return failure.removeprefix(f"{self.node.peers.get(peer)}: ")
 
     def _finish(self, error: Exception | None = None) -> None:
         """Record why the replica stops, before the host ends the waiting calls."""

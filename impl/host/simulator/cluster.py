@@ -19,6 +19,7 @@ from typing import Any
 
 import msgspec
 
+from ...cluster.divergence import TermStart
 from ...cluster.durable_state import DurableState, LogPosition, TurnRecord, apply_record
 from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
@@ -111,6 +112,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self.disks = {n: DurableState(founders, {}, n + 1) for n in founders}
         self.syncs: dict[NodeId, int] = {}
         self.hints: dict[NodeId, dict[int, LogPosition]] = {}
+        self.term_starts: dict[NodeId, dict[int, list[TermStart]]] = {}
         self.keeps_hints = False
         """Whether a server's latest commit indices survive a crash. They are never synced, so a
         power failure may lose them. Keeping them changes the run that a seed gives."""
@@ -151,6 +153,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         now = int(self.now * rate)
         node = Node(n, disk, self.tuning, self.limits, chance, now, tracer, self.create_machine)
         node.replay_logs(self.hints.get(n, {}))
+        node.restore_term_starts(self.term_starts.get(n, {}))
 
         def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
             self.schedule_after(1, partial(self._run_on_server, process, lambda: done(work())))
@@ -165,6 +168,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         process = self.up.pop(n)
         if self.keeps_hints:
             self.hints[n] = process.node.list_committed()
+            self.term_starts[n] = process.node.list_term_starts()
         if process.storing is not None and self.chance.random() < 0.5:
             self._write(n, process.storing)
 

@@ -1,8 +1,9 @@
 """Deterministic simulation of a replicated object, for the tests of ``ballotproof.raft``'s users.
 
 The replicas run the code of real ones, on the simulated clock, network and disks of
-:class:`~.cluster.SimulatedCluster`. After every command, the replica's state is compared with that
-of a plain instance, which has run the same commands and was never restored from a snapshot.
+:class:`~.cluster.SimulatedCluster`. After every command, the replica's state and result are
+compared with those of a plain instance, which has run the same commands and was never restored from
+a snapshot.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from functools import partial
 from random import Random
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, cast
 
+from ...cluster.api import Answer
 from ...cluster.settings import Tuning
 from ...core import NodeId
 from ...embedded.definition import Call, Definition, EncodedState
@@ -111,7 +113,7 @@ class Simulation(Generic[T]):
         self.events: list[str] = []
         self._definition = Definition(kind)
         self._reference = self._definition.create_instance()
-        self._history: list[tuple[Call, EncodedState]] = []
+        self._history: list[tuple[Call, EncodedState, object]] = []
         self._calls: list[SimulatedCall[Any]] = []
         self._faults, self._injecting = Random(f"faults {seed}"), False
         create = partial(ObjectMachine, self._definition, self._compare_with_reference)
@@ -319,20 +321,28 @@ class Simulation(Generic[T]):
         self.events.append(f"{self.now:.3f} s: {text}")
 
     # ------------------------------------------------------------------------------- checks
-    def _compare_with_reference(self, machine: ObjectMachine, call: Call) -> None:
+    def _compare_with_reference(self, machine: ObjectMachine, call: Call, answer: Answer) -> None:
         title = f"command {machine.commands}, {self._definition.name}.{call.name}"
         try:
             if machine.commands > len(self._history):
-                machine.execute_call(self._reference, call)
-                self._history.append((call, self._definition.encode_state(self._reference)))
+                result = _summarise_answer(machine.execute_call(self._reference, call))
+                self._history.append((call, self._definition.encode_state(self._reference), result))
             found = self._definition.encode_state(machine.instance).attributes
         except EncodingError as error:
             raise EncodingError(f"the state after {title}, cannot be saved: {error}") from None
-        logged, state = self._history[machine.commands - 1]
+        logged, state, result = self._history[machine.commands - 1]
         assert logged == call, "two replicas applied different commands; this is a ballotproof bug"
-        for name in found | state.attributes:
-            if found.get(name) != state.attributes.get(name):
-                raise Diverged(
-                    f"{title}, is not deterministic: attribute {name} differs between two runs of "
-                    "it. Compute such values in the caller, and pass them as arguments"
-                )
+        expected = state.attributes
+        differing = [f"attribute {x}" for x in found | expected if found.get(x) != expected.get(x)]
+        if _summarise_answer(answer) != result:
+            differing.append("its result")
+        if differing:
+            raise Diverged(
+                f"{title}, is not deterministic: {differing[0]} differs between two runs of it. "
+                "Compute such values in the caller, and pass them as arguments"
+            )
+
+
+def _summarise_answer(answer: Answer) -> object:
+    """Return the encoded value, or the class of the exception, whose text may hold an address."""
+    return answer["error"].__class__.__qualname__ if "error" in answer else answer["value"]

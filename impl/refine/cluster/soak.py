@@ -70,6 +70,8 @@ class SoakRun:
         world.loss = 0.0
         world.run(PATIENCE_MS)
         everything = self.wait_for_convergence()
+        if any(x.node.health.diverged_peers for x in world.up.values()):
+            raise ConsistencyViolation("a server reports that the logs have diverged")
         self.workload.check(everything)
         for process, reply in self.watches:
             self.workload.check_watch(

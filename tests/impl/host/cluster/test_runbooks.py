@@ -92,6 +92,36 @@ def test_an_older_copy_stops_even_if_all_have_restarted_and_is_replaced(cluster,
     assert read_colour(cluster, 3) == "cmVk"
 
 
+def test_a_server_with_writes_that_the_majority_lost_stops_and_has_them_restored(cluster, tmp_path):
+    for n in (2, 1):
+        read_colour(cluster, n)
+    for n in (2, 1):
+        cluster.kill(n)
+    data = cluster.config(1).data
+    shutil.copytree(data, tmp_path / "copy")
+    cluster.start(1)
+    eventually(lambda: cluster.client(0).ask("kv/put", key=b"colour", value=b"blue"))
+    last = cluster.processes[0][0].server.node.first.core.log.last_index
+    for n in (1, 0):
+        cluster.kill(n)
+    shutil.rmtree(data)
+    (tmp_path / "copy").rename(data)
+    for n in (1, 2):
+        cluster.start(n)
+    for _ in range(last + 5):  # the length of the copy's log then shows nothing
+        eventually(lambda: cluster.client(1).ask("kv/put", key=b"other"))
+    for _ in range(2):
+        cluster.start(0)
+        with pytest.raises(StorageFailure, match=r"s1 has committed entries .* Save them with"):
+            cluster.ended(0)
+    eventually(lambda: any("peer_diverged" in get(cluster, n, "/health") for n in (1, 2)))
+    follow(cluster, "Resolve diverged logs")
+    for n in (1, 2):
+        cluster.kill(n)
+    follow(cluster, "Restore a backup", "diverged.backup")
+    assert [read_colour(cluster, n) for n in range(3)] == ["Ymx1ZQ=="] * 3
+
+
 @pytest.mark.parametrize("source", ["a survivor", "a data folder"])
 def test_a_lost_majority_is_restored(cluster, source):
     read_colour(cluster, 0)
@@ -172,6 +202,9 @@ def test_the_client_passes_over_a_server_that_accepts_and_never_answers(tmp_path
         client.urls, client.timeout_s = [silent, silent], 0.1
         with pytest.raises(RequestFailed, match="it does not answer"):
             client.ask("kv/put", key=b"a")
+        client.urls = [silent.replace("http:", "https:")]
+        with pytest.raises(RequestFailed, match=r"\d: it does not answer$"):
+            client.ask("/health")
 
 
 def test_torn_hints_are_ignored_and_a_foreign_file_is_left_alone(tmp_path):

@@ -89,6 +89,32 @@ def test_threads_call_all_replicas_and_the_state_survives_a_restart(tmp_path: Pa
             replicas[0].read_stale(Ledger.append, Item(0))
 
 
+def test_a_replica_with_commands_that_the_others_lost_stops_and_keeps_them(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 3)
+    with cluster.running() as replicas:
+        for replica in replicas:
+            replica.call(Ledger.read)
+    shutil.copytree(tmp_path / "s2", tmp_path / "copy")
+    with cluster.replica("s1") as s1, cluster.replica("s2"):
+        s1.call(Ledger.append, Item(1))
+    shutil.rmtree(tmp_path / "s2")
+    (tmp_path / "copy").rename(tmp_path / "s2")
+    with cluster.replica("s2") as s2, cluster.replica("s3") as s3:
+        for n in range(2, 50):
+            s2.call(Ledger.append, Item(n))
+        s2.close()
+        with cluster.replica("s1") as s1, pytest.raises(Stopped, match=r"diverged.*read_stale"):
+            s1.call(Ledger.read)
+        wait_until(lambda: "s1 has acknowledged writes" in (s3.status().problem or ""))
+    with pytest.raises(InvalidSettings, match="diverged"), cluster.replica("s1"):
+        pass
+    (tmp_path / "s1" / "outdated").unlink()
+    with cluster.replica("s1", timeout=0.3) as s1:
+        assert s1.read_stale(Ledger.read) == [Item(1)]
+        with pytest.raises(Unavailable, match=r"s2 at [\d.:]+: Connection refused"):
+            s1.call(Ledger.read)
+
+
 THREADS: set[int] = set()
 
 
@@ -169,7 +195,10 @@ def test_a_replica_that_lost_its_directory_is_refused(tmp_path: Path) -> None:
         replicas[2].call(Ledger.append, Item(1))
         replicas[2].close()
         shutil.rmtree(tmp_path / "s3")
-        with cluster.replica("s3") as empty, pytest.raises(Stopped, match="another disk before"):
+        with (
+            cluster.replica("s3") as empty,
+            pytest.raises(Stopped, match=r"disk before, and /.*s3 "),
+        ):
             empty.wait()
         assert replicas[0].call(Ledger.read) == [Item(1)]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import threading
 from contextlib import suppress
 from functools import partial
@@ -25,6 +26,7 @@ from ballotproof.raft import (
     Simulation,
     Stopped,
     Unavailable,
+    command,
 )
 from tests.impl.embedded.objects import Item, Ledger, Overdrawn
 
@@ -152,8 +154,23 @@ def test_all_members_are_replaced() -> None:
         assert cluster.call("s6", Ledger.read) == [Item(0), Item(1), Item(2)]
         cluster.crash("s4")
         cluster.run(3)
-        with pytest.raises(InvalidSettings, match="not enough started members"):
+        with pytest.raises(InvalidSettings, match=r"started members; s4 at .*: no answer$"):
             cluster.remove_member("s5")
+        cluster.restart("s4")
+        cluster.remove_member("s5")
+
+
+@pytest.mark.parametrize("raises", [False, True])
+def test_a_result_that_is_not_deterministic_is_named(raises: bool) -> None:
+    tickets = itertools.count()
+
+    class Tickets:
+        @command
+        def draw(self) -> int:
+            return 1 // next(tickets) if raises else next(tickets)
+
+    with pytest.raises(Diverged, match=r"Tickets\.draw, is not deterministic: its result differs"):
+        Simulation(Tickets, seed=1).call("s1", Tickets.draw)
 
 
 def test_a_run_settles_after_a_removal_whose_outcome_was_unknown() -> None:
