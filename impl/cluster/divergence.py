@@ -38,7 +38,8 @@ MOST_TERMS = 64
 
 class TermStart(Struct, frozen=True, array_like=True):
     """The first entry of a term, which is committed. It is a no-op, so ``checksum`` is that of the
-    term's second entry, or 0 unless that is a committed command."""
+    term's second entry, or 0 unless that is a command. That entry need not be committed, because
+    index and term identify it (5.3)."""
 
     term: int
     index: int
@@ -61,6 +62,7 @@ class LogsDiverged(ProtocolError):
     """This server has committed entries that a peer contradicts, and must stop."""
 
     def __init__(self, me: NodeId, peer: NodeId, group: int, first: int, last: int) -> None:
+        last = max(first, last)
         super().__init__(
             f"{format_server_name(me)} has committed entries {first} to {last} of group {group}, "
             f"and {format_server_name(peer)} has others in their place: the logs have diverged. "
@@ -77,7 +79,7 @@ def extend_term_starts(starts: list[TermStart], log: Log, commit: int) -> list[T
         if term < last.term or (term == last.term and last.checksum):
             break
         first = bisect_left(range(commit), term, lo=log.base + 1, key=log.term_at)
-        second = log.at(first + 1).payload if first < commit else None
+        second = log.at(first + 1).payload if log.holds(first + 1, term) else None
         found.append(TermStart(term, first, zlib.crc32(second) if isinstance(second, bytes) else 0))
         commit = first - 1
     if not found:

@@ -39,7 +39,7 @@ def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):
 def test_a_server_on_an_older_copy_does_not_stop_the_others(tmp_path, monkeypatch):
     said = supervise_with_a_failing_server(tmp_path, monkeypatch, outdated=True)
     assert "ready" in said
-    assert sum(line.startswith("s3 has an older copy") for line in said) == 1
+    assert sum(line.startswith("s3 has ended, because its data") for line in said) == 1
 
 
 def test_any_other_failure_at_the_start_is_reported_once(tmp_path, monkeypatch):
