@@ -93,8 +93,8 @@ def find_history_conflict(ours: History, theirs: History) -> int | None:
     here, there = ([x for x in h.starts if x not in shared] for h in (ours, theirs))
     conflicts = [
         min(a.index, b.index)
-        for a in (*here, ours.commit)
-        for b in (*there, theirs.commit)
+        for a in _list_positions(here, ours.commit)
+        for b in _list_positions(there, theirs.commit)
         if (a.term < b.term and a.index >= b.index) or (a.term > b.term and a.index <= b.index)
     ]
     for a in here:
@@ -104,6 +104,10 @@ def find_history_conflict(ours: History, theirs: History) -> int | None:
             elif a.term == b.term and a.checksum and b.checksum:
                 conflicts.append(a.index + 1)
     return min(conflicts, default=None)
+
+
+def _list_positions(starts: list[TermStart], commit: LogPosition) -> list[LogPosition]:
+    return [*(LogPosition(x.term, x.index) for x in starts), commit]
 
 
 def find_leader_conflict(log: Log, commit: int, m: AppendEntries | InstallSnapshot) -> int | None:

@@ -156,7 +156,7 @@ class ObjectService:
         diverged = [
             x.text for x in self.node.health.problems if x.kind is ProblemKind.PEER_DIVERGED
         ]
-        problems = (self.failure and str(self.failure), *diverged, self._problem)
+        problem = diverged[0] if diverged else self._problem
         return Status(
             self.name,
             None if core.leader is None else format_server_name(core.leader),
@@ -164,7 +164,7 @@ class ObjectService:
             tuple(map(format_server_name, core.configuration.voters)),
             machine.commands,
             machine.confirmed.commands,
-            next(filter(None, problems), None),
+            problem if self.failure is None else str(self.failure),
         )
 
     # -------------------------------------------------------------------------------- calls
