@@ -23,7 +23,7 @@ import click
 from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
-from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, restrict
+from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, dropped_properties, restrict
 from ..answers.verdict import AssumptionFalse, FalseAssumptionError, OtherConfigurationFails
 from ..check import check
 from ..convert.from_tla import module as translator
@@ -94,6 +94,10 @@ def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundPro
         model, translation = _import(found, careful=True)
         done = _cross_check(found.model, translation, model)
     protocol = model.protocol
+    if for_every_size:  # the configuration asks for these too, but induction does not prove them
+        parts = translation.correspondence.marked.values()
+        unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]
+        drop_properties(protocol, [*dropped_properties(protocol), *unproved])
     proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
     return FoundProof(found.module, proof, (done.states, done.configurations))
 

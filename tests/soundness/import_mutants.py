@@ -127,7 +127,7 @@ Next == UNCHANGED x
 Inv == x = Boss /\ x \in S""",
     ),
     "an ill-typed expression is dropped": ImportMutant(
-        (BaseTranslator, "translate", "if unreachable.is_type_error and", "if False and"),
+        (BaseTranslator, "declare_ill_typed", "if not self.is_ill_typed or", "if True or"),
         "N = 3",
         r"""CONSTANT N  VARIABLE r
 Init == r = [n |-> 0, ok |-> TRUE]

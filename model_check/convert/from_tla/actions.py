@@ -95,6 +95,8 @@ class ActionTranslator:
                 self.t.narrowing.assume(f"no step gets past {format_location(e.at)}")
                 self.t.narrowing.assumes_values = True
                 return []
+            finally:
+                self.t.is_ill_typed = self.t.declare_ill_typed(e)
             if len(found) > MOST_METHODS:
                 raise cannot_import("an action with too many cases")
             return found
@@ -146,7 +148,7 @@ class ActionTranslator:
             case s.If(_, then, orelse):
                 return self.has_choice(then, scope) or self.has_choice(orelse, scope)
             case s.Case(arms, other):
-                results = [*(then for _, then in arms), *filter(None, [other])]
+                results: list[s.Expr] = [*(then for _, then in arms), *([other] if other else [])]
                 return any(self.has_choice(x, scope) for x in results)
             case s.Quantified("\\A", bounds, body):
                 names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
@@ -159,7 +161,7 @@ class ActionTranslator:
                 return False
 
     def add_guard(self, test: TypedCode, m: PartialMethod) -> list[PartialMethod]:
-        if test is FALSE:
+        if self.t.as_condition(test) is FALSE:
             return []
         said: list[TypedCode] = []
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
@@ -308,7 +310,7 @@ class ActionTranslator:
     ) -> list[PartialMethod]:
         """Translate a conditional to an ``if``, or to a method per arm if an arm has choices."""
         t = self.t
-        test = t.translate_set_or_condition(e, scope)
+        test = t.as_condition(t.translate_set_or_condition(e, scope))
         if test is TRUE or test is FALSE:
             return self.translate_conjunct(then if test is TRUE else orelse, scope, m)
         inner = replace(m, body=(), unnamed=False, nested=True)

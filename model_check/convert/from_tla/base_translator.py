@@ -11,7 +11,7 @@ from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.levels import children, count_uses
+from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, unfold
 from ...tla.names import (
@@ -243,14 +243,12 @@ class BaseTranslator(ValueBuilder, ABC):
             if self.work > MOST_PARTS:
                 raise cannot_import("an expression that is very long when it is written out")
             risks, earlier = self.risks, len(self.risky_texts)
+            is_outer_ill_typed, self.is_ill_typed = self.is_ill_typed, False
             try:
                 made = self.translate_node(e, scope)
             except UnreachableCode as unreachable:
-                if unreachable.is_type_error and e.at is not s.NOWHERE:
-                    unreachable.is_type_error = False
-                    place = format_location(e.at)
-                    self.narrowing.assume(f"the ill-typed part of {place} is never evaluated")
-                    self.narrowing.assumes_values = True
+                self.is_ill_typed |= not unreachable.is_explained
+                unreachable.is_explained = True
                 if self.spelling:
                     self.spelling, self.spelled = False, e
                 raise
@@ -258,6 +256,8 @@ class BaseTranslator(ValueBuilder, ABC):
                 if found := self.evaluate_as_literal(e, scope):
                     return found
                 raise
+            finally:
+                self.is_ill_typed = self.declare_ill_typed(e) or is_outer_ill_typed
             if isinstance(made, SymbolicFunction):
                 return made
             if self.risks > risks and e.at is not s.NOWHERE:
@@ -272,6 +272,15 @@ class BaseTranslator(ValueBuilder, ABC):
                 value = self.constant_value(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
+
+    def declare_ill_typed(self, e: s.Expr) -> bool:
+        """Declare an ill-typed operand of ``e``, if any. Return whether that is left to the
+        enclosing expression, because ``e`` is not in the module's text."""
+        if not self.is_ill_typed or e.at is s.NOWHERE or e.at.file.startswith("<"):
+            return self.is_ill_typed
+        self.narrowing.assume(f"the ill-typed part of {format_location(e.at)} is never evaluated")
+        self.narrowing.assumes_values = True
+        return False
 
     def record_dropped_operands(self, e: s.Expr, made: TypedCode, earlier: int) -> None:
         """Declare it if the text of ``e`` has lost an operand that may be undefined, as when
@@ -356,6 +365,7 @@ class BaseTranslator(ValueBuilder, ABC):
             unchecked = f.how[:1] == ("table",) or (
                 f.how[:1] == ("put",) and f.how[2].text == key.text
             )
+            unchecked |= bool(self.record_classes(f)) and not isinstance(key.value, str)
         else:
             over, *more = f.domains
             covered = not more and over.how[:1] == ("all",) and key.type <= self.element_type(over)
@@ -370,7 +380,7 @@ class BaseTranslator(ValueBuilder, ABC):
             of = self.element_type(over)
             inner = self.unbox(self.to_code(part), type_family(only_alternative(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
-                raise UnreachableCode(is_type_error=True)
+                raise self.type_error(inner)
             yield self.convert_to(inner, of).text
 
     # ------------------------------------------------------------------------- definitions
@@ -414,6 +424,8 @@ class BaseTranslator(ValueBuilder, ABC):
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
                     plain = plain and definition.at not in self.types.lessons.inlined
+                    if self.levels.level_of(e, scope) & ENABLES:  # it has another next state
+                        plain = plain and not self.levels.level_of(body, scope) & (NOW | NEXT)
                     if plain and not is_primed(e, definition.name):
                         inner = self.bind(
                             scope,

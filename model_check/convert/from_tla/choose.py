@@ -15,7 +15,7 @@ from ...tla import syntax as s
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
-from .code import FALSE, OR, TypedCode, int_literal, make_comparison, make_junction, make_not
+from .code import FALSE, OR, TRUE, TypedCode, int_literal, make_comparison, make_junction, make_not
 from .context import HelperMethod
 from .sets import Comprehension
 from .types import (
@@ -44,6 +44,8 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
         made = t.to_storable(item)
         form, x = only_alternative(made.type), t.declare_local("x", made.type).text
         if not loops.names:
+            if make_junction("and", loops.tests) is not TRUE:
+                t.narrowing.partial.add("CHOOSE")
             return t.read_field(made, field) if field else made
         if form.kind == "label":
             among = (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
@@ -60,11 +60,17 @@ class TranslationContext(ABC):
         self.used: Mapping[str, Type] = {}
         self.facts: Mapping[str, Type] = {}
         self.risks = 0
+        self.is_ill_typed = False  # the current expression has an operand that TLC may reject
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
 
     @abstractmethod
     def record_constant_dependence(self, *codes: TypedCode) -> None:
         """Record that the translation depends on the values of these expressions in this model."""
+
+    def type_error(self, code: TypedCode) -> UnreachableCode:
+        """Record that an operand has the wrong type, unless it has no values at all."""
+        self.is_ill_typed |= bool(code.type)
+        return UnreachableCode(is_explained=True)
 
     # ------------------------------------------------------------------------------- names
     @contextmanager
@@ -129,10 +135,30 @@ class TranslationContext(ABC):
             return made
         return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
+    def as_condition(self, code: TypedCode) -> TypedCode:
+        """Use a value as a truth value, which Python allows for a set but TLC does not."""
+        self.is_ill_typed |= code.type != BOOL
+        return code
+
+    def short_circuit(self, word: str, makers: Iterable[Callable[[], TypedCode]]) -> TypedCode:
+        """Build ``and`` or ``or``. Each part is translated with the facts from earlier parts."""
+
+        def translate_parts() -> Iterator[TypedCode]:
+            for make in makers:
+                try:
+                    part = self.as_condition(make())
+                except UnreachableCode:  # unreachable, so the earlier parts decide
+                    return
+                yield part
+                self.facts = {**self.facts, **(part.yes if word == "and" else part.no)}
+
+        with self.nested_scope():
+            return make_junction(word, translate_parts())
+
     def downcast(self, code: TypedCode, wanted: Type) -> TypedCode:
         """Cast a value to a narrower type, where the module knows more than the type says."""
         if not wanted:
-            raise UnreachableCode(is_type_error=bool(code.type))
+            raise self.type_error(code)
         if wanted == code.type:
             return code
         self.risks += 1

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ...tla import syntax as s
-from ...tla.evaluate.levels import LOCAL, NEXT, NOW, PRIMED
+from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED
 from ...tla.model import unfold
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
@@ -56,15 +56,19 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     definition, body = defined.definition, unfold(defined, e, scope)
     if body is None:
         raise cannot_import("an instance as a value")
+    level = t.levels.definition_level(defined)
+    # Under ENABLED, an argument is read with another next state, so it must be passed by name.
+    by_name = level & ENABLES and any(t.levels.level_of(a, scope) & (NOW | NEXT) for a in e.args)
     if is_recursive(defined):
+        if by_name:
+            raise cannot_import("recursion with ENABLED and an argument that reads a variable")
         with t.evaluated_elsewhere():
             if (terms := recognise_sum(definition)) is None:
                 made = t.evaluate_as_literal(e, scope)
             else:
                 made = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
             return made or call_recursive_helper(t, defined, e, scope)
-    level = t.levels.definition_level(defined)
-    if level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
+    if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
         with t.evaluated_elsewhere():  # TLC evaluates an argument only where it is used
@@ -188,7 +192,7 @@ def call_recursive_helper(
         args = {n: t.to_storable(t.translate(given[n], scope)) for n in outer.types}
         outer.types = {n: t.types.join(outer.types[n], x.type) for n, x in args.items()}
         if not outer.result:
-            raise UnreachableCode
+            raise UnreachableCode(is_explained=True)
         text = ", ".join(t.convert_to(x, outer.types[n]).text for n, x in args.items())
         return TypedCode(
             f"self.{outer.placeholders[0]}({text}{outer.placeholders[1]})", outer.result

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...tla import syntax as s
+from ...tla.evaluate.levels import ENABLES, PRIMED
 from ...tla.evaluate.values import ModelValue, Value
 from ...tla.names import (
     BuiltInOperator,
@@ -143,6 +144,11 @@ class ExpressionTranslator(BaseTranslator):
             self.narrowing.partial.add(made.name)  # its domain is not checked
             operator = self.operators.setdefault(f, DefinedOperator(made, f.scope))
             given = {f"{i}": Substitution(a, scope) for i, a in enumerate(args)}
+            if self.levels.definition_level(operator) & (PRIMED | ENABLES):
+                # The argument of a function is a value, which a prime in the body does not change.
+                values = {f"value {i}": self.translate(a, scope) for i, a in enumerate(args)}
+                inside = self.bind(scope, values)
+                given = {f"{i}": Substitution(s.Apply(x), inside) for i, x in enumerate(values)}
             call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)
             return definitions.translate_call(
                 self, operator, call, scope.child_scope({**given, made.name: operator})

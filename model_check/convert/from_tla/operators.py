@@ -18,6 +18,7 @@ from .code import (
     TIMES,
     TRUE,
     UNION,
+    SymbolicFunction,
     Thing,
     TypedCode,
     add_constant,
@@ -36,18 +37,45 @@ from .types import (
     cannot_import,
     make_type,
     only_alternative,
+    type_family,
 )
 
 __all__ = ["translate_operator", "translate_unchanged"]
 
 
+OPERAND_KINDS: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys(("~", "<=>"), ("bool", "bool")),
+    **dict.fromkeys(
+        ("\\cup", "\\cap", "\\", "UNION", "Cardinality", "IsFiniteSet"), ("set", "set")
+    ),
+    **dict.fromkeys(("Len", "Head", "Last", "Tail", "SubSeq", "Append"), ("seq",)),
+    **dict.fromkeys(("\\o", "IsPrefix"), ("seq", "seq")),
+}
+"""What TLC requires of the first operands, where Python's counterpart accepts more."""
+
+
 def is_partial(e: s.Apply) -> bool:
     """Whether the translation may have a value where TLC stops with an error."""
     if e.name in ("%", "^"):
-        return not isinstance(e.args[1], s.Number)
+        return not (isinstance(e.args[1], s.Number) and e.args[1].value)
     if e.name in ("Print", "PrintT"):  # the first argument is dropped
         return not isinstance(e.args[0], s.String | s.Number)
     return e.name in ("Tail", "SubSeq")
+
+
+def is_accepted(operand: Thing, kind: str) -> bool:
+    """Whether TLC accepts an operand as a ``kind``. None and boxes are left to the cast, which is a
+    proof obligation."""
+    if isinstance(operand, SymbolicFunction):
+        over, *more = operand.domains
+        return kind == "seq" and not more and over.how[:1] == ("range",) and over.how[1].text == "1"
+    return all(
+        form.kind == "none"
+        or (form.kind == "record" and form.of.box is not None)
+        or (form.kind == "sort" and form.of.base is not None and kind == "set")
+        or (type_family(form) == kind and form.kind != "fun" and form.low == 1)
+        for form in operand.type
+    )
 
 
 def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
@@ -111,7 +139,9 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case "Nat" | "Int" | "Real" | "STRING" | "Seq", _:
             raise cannot_import("a choice from an infinite set")
         case name, args if name in OPERATORS:
-            return OPERATORS[name](t, *[t.translate(x, scope) for x in args])
+            operands = [t.translate(x, scope) for x in args]
+            t.is_ill_typed |= not all(map(is_accepted, operands, OPERAND_KINDS.get(name, ())))
+            return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import(f"the operator {e.name}")
 
@@ -194,6 +224,8 @@ def translate_size(t: BaseTranslator, of: Thing) -> TypedCode:
         else t.expect_family(code, "set", "seq")
     )
     form = only_alternative(code.type)
+    if code.how == ("bag",):  # its length counts every copy
+        raise t.types.retry_without_bags()
     if code.how[:1] == ("range",):
         difference = translate_arithmetic("-", ADD, t, code.how[2], code.how[1])
         return TypedCode(f"max({add_constant(difference, 1).text}, 0)", INT)

@@ -100,6 +100,7 @@ class PropertyTranslator:
                 self.translate_formula(claim.formula, claim.scope, around)
         except UnreachableCode:
             raise cannot_import("a property that never has a value") from None
+        self.t.is_ill_typed = self.t.declare_ill_typed(replace(claim.formula, at=claim.at))
 
     def add_assertions(self, step: Formula) -> None:
         ways = ActionTranslator(self.t).translate_conjunct(

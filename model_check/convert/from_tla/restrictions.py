@@ -6,6 +6,7 @@ configured value instead, the result is valid for that value only.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -61,9 +62,11 @@ class Restrictions:
         self.fixed.update(self.constants_in(e, scope))
 
     def fix_constants_of_text(self, text: str) -> None:
-        """Call :meth:`fix_constants` for every expression that was translated to this text."""
-        for formula in self.sources.pop(text, ()):
-            self.fix_constants(*formula)
+        """Call :meth:`fix_constants` for every expression that was translated to this text, or to
+        a name in it."""
+        for part in (text, *re.findall(r"\bself\.\w+(?:\(\))?", text)):
+            for formula in self.sources.pop(part, ()):
+                self.fix_constants(*formula)
 
     def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -63,7 +63,7 @@ class Comprehension:
         return loops if test is TRUE else f"{loops} if {test.as_operand(OR)}"
 
     def add_condition(self, test: TypedCode) -> None:
-        if test is FALSE:
+        if self.t.as_condition(test) is FALSE:
             raise UnreachableCode
         self.tests.append(test)
         self.t.facts = {**self.t.facts, **test.yes}
@@ -238,7 +238,7 @@ def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) ->
     if every and isinstance(body, s.Apply) and body.name == "=>":
         loops.add_condition(t.translate_set_or_condition(body.args[0], scope))
         body = body.args[1]
-    made = t.translate_set_or_condition(body, scope)
+    made = t.as_condition(t.translate_set_or_condition(body, scope))
     if made is (TRUE if every else FALSE):
         return made
     if not loops.names:
@@ -387,9 +387,18 @@ def make_typed_membership_test(
         ) or form == t.types.find_wrapper_record(code.type, kind)
 
     there = t.type_test(code, filter(is_in_family, code.type))
+    record_other_kinds(t, (form for form in code.type if not is_in_family(form)), kind)
     if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
     return t.short_circuit("and", [lambda: there, lambda: test(t.expect_family(code, kind))])
+
+
+def record_other_kinds(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
+    """Record it if TLC cannot tell whether values of these forms are in a set of another kind."""
+    t.types.lessons.mixes_kinds |= any(
+        t.types.may_be_string(form) or type_family(form) in {"int", "bool", "set", "seq"} - {kind}
+        for form in forms
+    )
 
 
 def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope) -> TypedCode:
@@ -428,7 +437,8 @@ def product_membership(
         return t.make_equality(t.domain(f), t.make_range(int_literal(1), int_literal(count)))
 
     def has_entries() -> TypedCode:
-        pairs = zip(factors, t.split_key(f, count), strict=True)
+        parts = [t.to_code(t.read_entry(f, int_literal(i + 1))) for i in range(count)]
+        pairs = zip(factors, parts, strict=True)
         return make_junction(
             "and", (translate_membership(t, factor, scope, x) for factor, x in pairs)
         )
@@ -449,6 +459,8 @@ def function_set_membership(
             for a, b in pairs
             if a.value is None or not t.assume_equal_constant_sets([a], [b])
         ]
+        if pairs[1:] and any(x is not TRUE for x in same):  # all empty products are equal
+            same = [t.make_equality(t.domain(f), t.translate_to_code(e.domain, scope))]
         return make_junction(
             "and",
             [
@@ -465,7 +477,9 @@ def function_set_membership(
         )
         return make_junction("and", [t.make_equality(own, over), entries])
     if over.how[:1] == ("range",) and over.how[1].text == own.how[1].text:
-        own, over = own.how[2], over.how[2]
+        own, over, least = own.how[2], over.how[2], own.how[1].value - 1
+        if over.how != ("number",) or over.value < least:  # all empty intervals are equal
+            over = TypedCode(f"max({over.text}, {least})", INT)
     return make_junction(
         "and",
         [t.make_equality(own, over), translate_subset(t, t.expect_sequence(f), e.range, scope)],
@@ -490,11 +504,12 @@ def record_set_membership(
         )
         return make_junction("and", [domain, *entries])
 
+    record_other_kinds(t, x.type, "seq")
     records = [r for r in t.record_classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records
     ]
-    if any(f.kind == "fun" and only_alternative(f.of[0]).kind == "label" for f in x.type):
+    if any(f.kind == "fun" and any(map(t.types.may_be_string, f.of[0])) for f in x.type):
         ways.append(
             partial(make_typed_membership_test, t, x, "seq", pairs_membership)
         )  # a function of strings

@@ -78,13 +78,14 @@ class RetryTranslation(Exception):
 class UnreachableCode(Exception):
     """Under the types inferred so far an expression has no value, so it is never reached.
 
-    ``is_type_error`` is set until it has been recorded that an operand has values of a wrong type:
-    the types then do not show that the expression is never evaluated.
+    If this leaves an expression of the module, that expression is an error wherever it is
+    evaluated, and the import declares so. ``is_explained`` is set if that has been done, or if the
+    types show that it is never evaluated.
     """
 
-    def __init__(self, *, is_type_error: bool = False) -> None:
+    def __init__(self, *, is_explained: bool = False) -> None:
         super().__init__()
-        self.is_type_error = is_type_error
+        self.is_explained = is_explained
 
 
 def cannot_import(what: str) -> TlaError:
@@ -139,6 +140,10 @@ def is_heterogeneous_tuple(form: TypeForm) -> bool:
         form.kind == "tuple"
         and len({type_family(f) for part in form.of for f in part} - {"none"}) > 1
     )
+
+
+def may_be_empty_function(form: TypeForm) -> bool:
+    return form.kind in ("seq", "fun", "bag") or (form.kind == "record" and form.of.box == "seq")
 
 
 def is_incomplete(type_: Type) -> bool:
@@ -250,6 +255,12 @@ class TypeInference:
             else []
         )
 
+    def may_be_string(self, form: TypeForm) -> bool:
+        if form.kind == "record":
+            return bool(form.of.box) and any(map(self.may_be_string, form.of.fields["value"]))
+        values = self.enumeration_of(form.of) if form.kind == "label" else [form.of]
+        return any(isinstance(x, str) for x in values)
+
     def retry_without_bags(self) -> RetryTranslation:
         self.lessons.no_bags = True
         return RetryTranslation()
@@ -277,6 +288,9 @@ class TypeInference:
             and any(f == TypeForm("none", ()) or is_heterogeneous_tuple(f) for f in forms)
         ):
             forms = (forms - EMPTY) | make_type("none", ())  # `<<>>` says that there is no pair
+        if TypeForm("none", ()) in forms and any(map(may_be_empty_function, forms)):
+            self.lessons.no_nones.add(())  # `<<>>` would have two representations
+            raise RetryTranslation
         if forms > INT and any(map(self.numeric_members, forms)):
             forms -= INT
         kinds: dict[object, list[TypeForm]] = {}
@@ -320,7 +334,7 @@ class TypeInference:
             raise self.retry_without_sort(*(others or sorts))
         found = kinds.pop("record", [])
         keys = [k for f in kinds.get("seq", ()) if f.kind == "fun" for k in f.of[0]]
-        if any(isinstance(k.of, str) for k in keys) and any(f.of.box is None for f in found):
+        if any(map(self.may_be_string, keys)) and any(f.of.box is None for f in found):
             raise cannot_import("a place with records and with functions of strings")
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
             box = self.records.setdefault(kind, Record(None, {}, kind))

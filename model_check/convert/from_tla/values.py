@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -262,7 +262,7 @@ class ValueBuilder(TranslationContext):
     def make_conditional(
         self, test: TypedCode, then: Callable[[], Thing], orelse: Callable[[], Thing]
     ) -> Thing:
-        if test is TRUE or test is FALSE:
+        if self.as_condition(test) is TRUE or test is FALSE:
             return then() if test is TRUE else orelse()
         arms: list[Thing] = []
         for make, facts in ((then, test.yes), (orelse, test.no)):
@@ -315,7 +315,7 @@ class ValueBuilder(TranslationContext):
                 and only_alternative(code.type).kind == "label"
             )
             # The type may yet be widened to such values.
-            raise UnreachableCode(is_type_error=bool(code.type))
+            raise self.type_error(code)
         return code
 
     def expect_integer(self, thing: Thing) -> TypedCode:
@@ -378,7 +378,11 @@ class ValueBuilder(TranslationContext):
             return self.to_code(self.read_entry(code, self.to_code(self.literal(name))))
         records = self.record_classes(code)
         tags = {TypeForm("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
+        if tags and any(name in r.fields for r in records):  # another field is their tag
+            self.types.lessons.no_tags.add(name)
+            raise RetryTranslation
         if tags:
+            self.is_ill_typed |= code.type != tags.keys()
             labels = [(form, self.to_code(self.literal(tag))) for form, tag in tags.items()]
             text = "".join(
                 f"{x.text} if {self.type_test(code, [f]).text} else " for f, x in labels[:-1]
@@ -436,6 +440,8 @@ class ValueBuilder(TranslationContext):
     def split_key(self, key: TypedCode, count: int) -> list[TypedCode]:
         if count == 1:
             return [key]
+        form = only_alternative(key.type)
+        self.is_ill_typed |= form.kind != "tuple" or len(form.of) != count
         return [self.to_code(self.read_entry(key, int_literal(i + 1))) for i in range(count)]
 
     def join_key(self, parts: Sequence[TypedCode]) -> TypedCode:
@@ -451,7 +457,8 @@ class ValueBuilder(TranslationContext):
         if only_alternative(f.type).kind == "bag":
             if f.how[:1] != ("field",):
                 raise self.types.retry_without_bags()
-            return TypedCode(f.text, make_type("set", only_alternative(f.type).of), loose=True)
+            type_ = make_type("set", only_alternative(f.type).of)
+            return TypedCode(f.text, type_, how=("bag",), loose=True)
         if self.record_classes(f):
             return self.dispatch_on_class(f, lambda _, names: self.literal(frozenset(names)))
         if f.type == EMPTY:
@@ -478,6 +485,15 @@ class ValueBuilder(TranslationContext):
             body = test(key)
         return body if body is TRUE else TypedCode(f"all({body.text} {loops})", BOOL)
 
+    def is_total(self, f: Thing) -> bool:
+        """Whether a map has no entries outside the domains of the function that it stands for."""
+        if not isinstance(f, SymbolicFunction):
+            return True
+        with self.nested_scope():
+            return all(x.how[:1] == ("all",) for x in f.domains) and self.is_total(
+                f.entry(self.iterate_product(f.domains, "k")[0])
+            )
+
     def make_equality(self, a: Thing, b: Thing) -> TypedCode:
         if (
             isinstance(a, SymbolicFunction)
@@ -491,10 +507,13 @@ class ValueBuilder(TranslationContext):
                 and {a.how[1], b.how[1]}
                 == {f"{x}.{a.how[1].partition('.')[2]}" for x in ("self", "after")}
                 and "[" not in a.how[1]
+                and self.is_total(a)
             ):
                 return make_comparison(TypedCode(a.how[1], NEVER), "==", TypedCode(b.how[1], NEVER))
             f, g = a.entry, b.entry
             same = [self.make_equality(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
+            if same[1:] and any(x is not TRUE for x in same):  # all empty products are equal
+                same = [self.make_equality(self.domain(a), self.domain(b))]
             return make_junction(
                 "and",
                 [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
@@ -508,6 +527,8 @@ class ValueBuilder(TranslationContext):
                     one.how[1], [f for f, x in one.how[2].items() if x == other.value]
                 )
             if only_alternative(other.type).kind == "none":
+                if only_alternative(other.type).of == ():  # an empty sequence is equal to it
+                    self.types.join(one.type, other.type)
                 return self.type_test(one, other.type)
             if other.how in (("set",), ("tuple",)) and only_alternative(one.type).kind in (
                 "set",
@@ -605,21 +626,6 @@ class ValueBuilder(TranslationContext):
             return TypedCode(" <= ".join(ends), BOOL, COMPARE)
 
         return self.short_circuit("and", [lambda: self.type_test(x, possible), membership_test])
-
-    def short_circuit(self, word: str, makers: Iterable[Callable[[], TypedCode]]) -> TypedCode:
-        """Build ``and`` or ``or``. Each part is translated with the facts from earlier parts."""
-
-        def translate_parts() -> Iterator[TypedCode]:
-            for make in makers:
-                try:
-                    part = make()
-                except UnreachableCode:  # unreachable, so the earlier parts decide
-                    return
-                yield part
-                self.facts = {**self.facts, **(part.yes if word == "and" else part.no)}
-
-        with self.nested_scope():
-            return make_junction(word, translate_parts())
 
     # ---------------------------------------------------------------------------- updating
     def update_entry(self, f: Thing, key: TypedCode, new: Thing) -> Thing:

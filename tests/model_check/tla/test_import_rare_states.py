@@ -1,0 +1,123 @@
+"""``prove Foo.tla`` is not green for a module that fails only after 450 steps.
+
+No sample of translation validation goes that far, so the translation itself has to be right. Each
+module counts ``x`` up to ``N``, and ``Far`` holds at 450.
+"""
+
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
+from ballotproof.model_check.convert.from_tla.module import import_as_text
+from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.model import load
+
+from .test_command import run
+from .test_native import put
+
+ABSTRACT = r"""---- MODULE Abstract ----
+EXTENDS Integers
+VARIABLE z
+Spec == z = 0 /\ [][z' = z + 1 /\ z + z # 900]_z
+====
+"""
+
+
+def write(folder, claim, first="0", step="y' = y", more=""):
+    is_temporal = claim.startswith(("[]", "A!"))
+    text = rf"""EXTENDS Integers, FiniteSets, Sequences, Bags
+CONSTANTS N, Node, Nil  VARIABLES x, y
+Far == x + x = 900  {more}
+Init == x = 0 /\ y = {first}
+Next == x < N /\ x' = x + 1 /\ {step}
+Claim == {claim}
+Inv == x >= 0 /\ {"TRUE" if is_temporal else "Claim"}"""
+    (folder / "Abstract.tla").write_text(ABSTRACT, encoding="utf-8")
+    configuration = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"
+    configuration += " PROPERTY Claim" * is_temporal
+    return put(folder, text, configuration + " CONSTANTS N = 2 Node = {a, b} Nil = Nil")
+
+
+def prove(path):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
+        done = run("prove", str(path), "--jobs", "1", "--time", "1")
+    return done.exit_code, " ".join(done.output.split())
+
+
+def check_far(path):
+    return run("check", str(path), "--const", "N=452", "--engine", "interpret").exit_code
+
+
+VIOLATED = {
+    "liveness": ("[]<>(x < 450)",),
+    "refinement": ("A!Spec", "0", "y' = y", "A == INSTANCE Abstract WITH z <- x"),
+    "an interval ends before it starts": (
+        r"y = <<>> /\ (Far => y \notin [1..(449 - x) -> Nat])",
+        "<<>>", "y' = IF x < 0 THEN <<1>> ELSE <<>>"),
+    "EXCEPT outside the domain": (
+        "[][Far => y' # y]_x", '[k \\in {"a", "b"} |-> 0]',
+        """y' = IF Far THEN [y EXCEPT !["c"] = @ + 1] ELSE y""", ),
+    "the empty tuple is None and a sequence": (
+        r"y = <<>> /\ (Far => y # IF x < 0 THEN <<1>> ELSE <<>>)",
+        "<<>>", r"\E n \in Node : y' = IF x < 0 THEN <<1, n>> ELSE y"),
+    "a field is the tag of one class only": (
+        'y.kind = "q"', '[kind |-> "q"]',
+        """y' = IF Far THEN [type |-> "a", kind |-> "p"] ELSE y"""),
+    "a function primes its argument": (
+        "[][Far => G[x] = x']_x", "0", "y' = y", r"G[i \in Int] == (i + y - y)'"),
+    "a LET name under ENABLED": (
+        "y = 0", "0", r"LET d == x' = 0 IN y' = IF Far /\ ENABLED d THEN 1 ELSE 0"),
+    "an action as an argument of ENABLED": (
+        "[][Far => ~Can(x' = 0)]_x", "0", "y' = y", "Can(A) == ENABLED A"),
+    "a variable as an argument of ENABLED": (
+        "Far => ~Can(x)", "0", "y' = y", "Can(v) == ENABLED (v' = 0)"),
+    "two empty products": (
+        r"Far => [i \in {n \in Node : x < 0}, j \in {1} |-> x]"
+        r" # [i \in {n \in Node : x < 0}, j \in {1, 2} |-> x]",),
+    "a key is None": (
+        r'Far => [k \in {"a"} |-> x] \notin [a : Int]', '"a"', "y' = IF x < 0 THEN 1 ELSE y"),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", VIOLATED)
+def test_a_violated_property_is_not_proved(name, tmp_path):
+    path = write(tmp_path, *VIOLATED[name])
+    assert check_far(path) in (12, 13)
+    code, said = prove(path)
+    assert code in (12, 14, 64), said
+    assert "could not be replayed" not in said
+
+
+@pytest.mark.parametrize(("module", "condition"), [
+    (("y = 0", "0", "y' = IF Far THEN Head(<<>>) ELSE 0"), "ill-typed part of It.tla:6"),
+    (("y = 0", "0", r"y' = IF Far THEN CHOOSE i \in {} : TRUE ELSE 0"), "ill-typed part"),
+    (("y = 0", "0", r"y' = (CHOOSE r \in [a : {0}] : ~Far).a"), "each use of CHOOSE"),
+    (('y.type = "q"', '[type |-> "q"]', "y' = IF Far THEN Nil ELSE y"), "ill-typed part"),
+    (("Far => Cardinality(y) >= 0", "<<1>>"), "ill-typed part of It.tla:7"),
+    (("Far => Len(y) >= 0", "{1}"), "ill-typed part"),
+    ((r"Far => \A v \in y : v = v", "<<1>>"), "ill-typed part"),
+    ((r"y = {1} /\ (Far => y)", "{1}"), "ill-typed part"),
+    (("Far => IsFiniteSet(x)",), "ill-typed part"),
+    (("Far => (x <=> x)",), "ill-typed part"),
+    ((r"Far => \A <<i, j>> \in {<<x, 1, 2>>} : j = 1",), "ill-typed part"),
+    ((r"Far => y \notin Nat", '"a"'), "no values of different kinds"),
+    ((r'y.b = 0 /\ y[IF Far THEN "c" ELSE "b"] = 0', "[b |-> 0]"), "each use of y"),
+])  # fmt: skip
+def test_a_lost_evaluation_error_is_in_the_headline(module, condition, tmp_path):
+    path = write(tmp_path, *module)
+    assert check_far(path) == 65
+    code, said = prove(path)
+    assert (code, condition in said) == (0, True), said
+
+
+def test_the_domain_of_a_bag_has_each_element_once(tmp_path):
+    step = """y' = y (+) SetToBag({"m"})"""
+    path = write(tmp_path, "Far => Cardinality(BagToSet(y)) = x", "EmptyBag", step)
+    assert "len(self.y)" not in with_large_stack(lambda: import_as_text(load(path)))
+
+
+def test_a_first_index_that_is_computed_from_a_constant_fixes_it(tmp_path):
+    claim = r"Far => 3 \in DOMAIN [[a |-> N] EXCEPT !.a = [i \in (@ + 1)..(@ + 1) |-> 0]].a"
+    assert "N is 2" in with_large_stack(lambda: import_as_text(load(write(tmp_path, claim))))
