@@ -34,6 +34,7 @@ from .induction.inference.proof_source import ProofSource
 from .induction.inference.search import LemmaSearch, SampledViolationError, SearchLimits
 from .induction.inference.starting_proof import StartingProof
 from .induction.prover import ProofStatus, ProverSettings
+from .induction.time_limit import interrupt_after
 from .induction.witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
 from .prove import ProofResult, cpu_time_s, prove
 
@@ -43,6 +44,9 @@ if TYPE_CHECKING:
 __all__ = ["DEFAULT_SECONDS", "QUERY_RESOURCES", "Inference", "Obstacle", "prove_automatically"]
 
 DEFAULT_SECONDS = 600.0
+GRACE_S = 2.0
+"""A phase that has not stopped by itself this long after the deadline is interrupted."""
+
 QUERY_RESOURCES = 1_600_000
 """The default limit for one query, in Z3's resource units; other lemmas may be easier to prove."""
 
@@ -112,7 +116,8 @@ def prove_automatically(
     limits = SearchLimits(deadline_s=deadline_s, states=states or SearchLimits().states)
     run = _Run(start, replace(settings, deadline_s=deadline_s), limits, report, cache, least)
     try:
-        return run.run()
+        with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
+            return run.run()
     except TimeoutError:
         return run.give_up("the time limit was reached")
     except KeyboardInterrupt:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 import sys
+import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -90,6 +91,7 @@ class Inferrer:
         self._starts, self._options = starts, options
         self._written: Path | None = None
         self._found = found
+        self._start_s = time.monotonic()
         self.results: dict[str, Inference] = {}
         if options.auto and not options.targets:
             raise UsageError("--auto needs a target: `ballotproof prove mine.py --auto`")
@@ -115,10 +117,11 @@ class Inferrer:
         options = self._options
         if (start := self._starts.start_of(one)) is None:
             return None
+        spent_s = time.monotonic() - self._start_s
         made = self.results[one.identity] = prove_automatically(
             replace(start, may_drop_lemmas=True),
             replace(settings, resources=options.resources or QUERY_RESOURCES),
-            seconds=options.time_s,
+            seconds=None if options.time_s is None else options.time_s - spent_s,
             cache=options.cache,
             least=options.minimise,
             report=lambda text: progress.report_text(lambda: text),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import json
 import keyword
 import re
 import sys
@@ -123,6 +124,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         Path(f"test_{module}.py"): test,
     }
     write_new_files(files)
+    proved = next((f"::{x}" for x in extensions_for_variant(own, protocol).values()), "")
     others = [action for action in actions if action != changed]
     click.echo(
         f"{' and '.join(map(str, files))} are written. {own} is {protocol.__name__} with "
@@ -130,7 +132,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         f"  ballotproof check {module}.py      explore it\n"
         f"  ballotproof compare {module}.py    how it differs from {protocol.__name__}\n"
         f"  ballotproof sweep {module}.py      look for deep bugs, for a minute\n"
-        f"  ballotproof prove {module}.py      every size\n"
+        f"  ballotproof prove {module}.py{proved}      every size\n"
         f"  pytest test_{module}.py            the same as a test"
     )
     if others:
@@ -169,10 +171,19 @@ def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
         raise UsageError(f"the file of {protocol.__name__} has no MODELS of it to begin with")
     names = {node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)}
     used = [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
-    lines = import_lines(used, protocol)
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
+    extensions = extensions_for_variant(name, protocol)
+    used += [(x.__name__, x, x.__module__) for x in extensions]
+    lines = import_lines(used, protocol)
     also = "".join(f' or model.name == "{x}"' for x in needed)
     quick = f"\n    and (not model.slow{also})" if also else " and not model.slow"
+    own_models = [
+        "MODELS = [",
+        f"    replace(model, protocol={name}, expect=None{', slow=False' * bool(also)})",
+        "    for model in KNOWN",
+        f"    if model.protocol is {protocol.__name__}" + quick * (not all(slow)),
+        "]",
+    ]
     return "\n".join(
         [
             f'"""{protocol.__name__}, with another {action}."""',
@@ -190,14 +201,38 @@ def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
             textwrap.indent(source, "    "),
             "",
             "",
-            "MODELS = [",
-            f"    replace(model, protocol={name}, expect=None{', slow=False' * bool(also)})",
-            "    for model in KNOWN",
-            f"    if model.protocol is {protocol.__name__}" + quick * (not all(slow)),
-            "]",
+            *(extension_lines(name, extensions, needed) if extensions else own_models),
             "",
         ]
     )
+
+
+def extensions_for_variant(name: str, protocol: type[Protocol]) -> dict[type[Protocol], str]:
+    """Return the subclasses that the models in ``FOR_VARIANTS`` check, such as one that adds the
+    history which the safety properties need, each with the name of its variant."""
+    home = sys.modules[protocol.__module__]
+    needed = getattr(home, "FOR_VARIANTS", ())
+    checked = [m.protocol for m in getattr(home, "MODELS", ()) if m.name in needed]
+    if protocol in checked:
+        return {}
+    return {
+        x: name + x.__name__.removeprefix(protocol.__name__)
+        for x in checked
+        if issubclass(x, protocol)
+    }
+
+
+def extension_lines(
+    name: str, extensions: dict[type[Protocol], str], models: Iterable[str]
+) -> Iterator[str]:
+    """Generate the variant of each extension, and the named models for these variants."""
+    for extension, variant in extensions.items():
+        yield f"class {variant}({extension.__name__}, {name}):"
+        yield from (f'    """{extension.__name__}, with the rules of {name}."""', "", "")
+    pairs = ", ".join(f"{x.__name__}: {variant}" for x, variant in extensions.items())
+    yield from (f"VARIANTS = {{{pairs}}}", "MODELS = [")
+    yield "    replace(model, protocol=VARIANTS[model.protocol], expect=None, slow=False)"
+    yield from ("    for model in KNOWN", f"    if model.name in {json.dumps(list(models))}", "]")
 
 
 def make_delegating_method(source: str) -> str:

@@ -38,7 +38,7 @@ from .shell import main
     "time_s",
     type=Duration(),
     metavar="TIME",
-    help="With --auto: stop each proof after 90, 90s, 5m or 1h (exit code 14). [default: 10m]",
+    help="With --auto: stop after 90, 90s, 5m or 1h (exit code 14). [default: 10m per proof]",
 )
 @output_file_option(
     "--write",

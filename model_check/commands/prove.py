@@ -498,6 +498,9 @@ def format_open_obligations(
     elif all(premises):
         yield "  The ranking may be wrong, a lemma may be missing, or the property may be false;"
         yield "  `ballotproof check` looks for a counterexample in a model with this fairness."
+        if any(r.reason.startswith(NOT_INDUCTIVE) for r in asked):
+            yield "  The solver's counterexample may be unreachable and is not shown. For a real"
+            yield "  one, check a `Model` in `MODELS` with its sizes and the proof's `fairness`."
     elif is_inferred:
         yield "  State the missing fact as an invariant or a ghost field, and run this again."
     elif all(r.reason.startswith(NOT_INDUCTIVE) for r in asked):

@@ -119,7 +119,7 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
         raise
     if (proof.rankings or proof.refinements) and not options.json:
-        rest = "rankings" if proof.rankings else "refinements"
+        rest = " or the ".join(x for x in ("rankings", "refinements") if getattr(proof, x))
         click.echo(f"{found.identity}: --bounded checks the invariants, not the {rest}", err=True)
     conditions.select_obligations(options.cells)
     return conditions

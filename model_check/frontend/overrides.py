@@ -5,11 +5,14 @@ A model that was changed has no expected verdict.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
 from enum import Enum
 from functools import cache
+from pathlib import Path
 from types import NoneType, UnionType
 from typing import Any, Union, assert_never, get_args, get_origin
 
@@ -18,6 +21,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork
+from ...spec.lang.protocol import Protocol
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Sort, SubsetOf
 
@@ -102,9 +106,25 @@ def _lookup_or_suggest(name: str, known: Mapping[str, Any], what: str, model: Mo
     close = get_close_matches(name.lower(), by_lower, n=1)
     hint = f"; did you mean {by_lower[close[0]]}?" if close else ""
     there = f"; it has {', '.join(known)}" if known else "; it has none"
-    if what == "sort" and not known and name.isidentifier():
+    if what == "sort" and (owners := _targets_with_sort(name, model.protocol)):
+        hint = f"; name a protocol that has it: {' or '.join(owners)}"
+    elif what == "sort" and not known and name.isidentifier():
         there += f": declare it as `class {name}(Sort)`, and use it in a field"
     raise UsageError(f"{model.protocol.__name__} has no {what} {name}{hint or there}")
+
+
+def _targets_with_sort(name: str, protocol: type[Protocol]) -> list[str]:
+    """Return, as ``file.py::Class``, the protocols of the same file that introduce this sort."""
+    home = sys.modules.get(protocol.__module__)
+    if home is None or "." in home.__name__ or not (file := getattr(home, "__file__", None)):
+        return []
+    owners: list[type[Protocol]] = []
+    for x in vars(home).values():
+        if isinstance(x, type) and issubclass(x, Protocol) and x.__module__ == home.__name__:
+            with suppress(SpecError):
+                if not issubclass(x, tuple(owners)) and name in (s.__name__ for s in sorts_of(x)):
+                    owners.append(x)
+    return [f"{Path(file).name}::{x.__name__}" for x in owners]
 
 
 # -------------------------------------------------------------------------------------- values

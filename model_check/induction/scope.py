@@ -156,8 +156,10 @@ def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bo
     ]
     names = ", ".join(x.goal.name for x in conditions.rankings)
     said = f"liveness ({names}) under {' and '.join(assumed) or 'no fairness'}"
-    provided = [*proof.timing, *["every message stays deliverable"] * keeps_messages]
-    return f"{said}, if {' and '.join(provided)}" if provided else said
+    said += ", if every message stays deliverable" * keeps_messages
+    if proof.timing:
+        said += f" (unchecked description of the guards: {' and '.join(proof.timing)})"
+    return said
 
 
 def relies_on_stuttering(conditions: VerificationConditions, scope: ProofScope) -> bool:

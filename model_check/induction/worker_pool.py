@@ -49,7 +49,7 @@ class _InterruptSafePool(ProcessPoolExecutor):
 
     def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
         """Submit a task. Workers are forked here, so Ctrl-C must wait until they ignore it."""
-        before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGALRM})
         try:
             return super().submit(fn, *args, **kwargs)
         finally:
@@ -77,7 +77,7 @@ class _KillOnInterruptPool(_InterruptSafePool):
 def _initialise_worker(parent: int) -> None:
     # SIG_IGN would be inherited by the programs that a worker starts.
     signal.signal(signal.SIGINT, _ignore_interrupt)
-    signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGINT})
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGINT, signal.SIGALRM})
     Thread(target=_exit_when_orphaned, args=(parent,), daemon=True).start()
 
 

@@ -65,7 +65,7 @@ class Proof:
     The solver needs that for an int.
 
     ``rankings`` prove liveness properties of ``of``, for the behaviours that satisfy ``fairness``.
-    ``timing`` says in words what the guards of ``of`` assume about time; the verdict quotes it.
+    ``timing`` says in words what the guards of ``of`` assume about time; it is only quoted.
     """
 
     name: str

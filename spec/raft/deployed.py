@@ -272,3 +272,6 @@ MODELS = [
         terms=2,
     ),
 ]
+
+FOR_VARIANTS = ["2 servers, 1 term, log 1", "3 servers, 2 terms, log 1"]
+"""The models that ``ballotproof new`` gives a variant. They check the safety properties."""

@@ -10,6 +10,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from threading import Event
 from typing import Any
 
 import pytest
@@ -279,6 +280,14 @@ def test_what_new_writes_is_proved(
     assert run.exit_code == 0, run.output
     assert answer_of(run)["inference"]["inherited"] == inherited
     assert prove(f"{name}_proof.py").exit_code == 0
+
+
+def test_the_time_limit_ends_a_phase_that_does_not_poll(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ballotproof.model_check.infer.GRACE_S", 0.05)
+    monkeypatch.setattr("ballotproof.model_check.infer._Run.run", lambda _: Event().wait(60))
+    run = prove(CASES / "views.py", "--time", "0.05")
+    assert run.exit_code == 14
+    assert "the time limit was reached" in run.output
 
 
 def test_the_time_limit_is_respected() -> None:

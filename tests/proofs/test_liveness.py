@@ -49,21 +49,23 @@ def small_model(proof: Proof) -> Model:
             PAXOS,
             "every size if quorums intersect; liveness (decides) under weak fairness of "
             "leader_prepares, each quorum_promises(a, m), each leader_proposes(b), each "
-            "quorum_accepts(a, m), if no ballot above the leader's is started",
+            "quorum_accepts(a, m) (unchecked description of the guards: no ballot above the "
+            "leader's is started)",
         ),
         (
             ELECTION,
             "every size if quorums intersect, without crashes; liveness (elects) under weak "
             "fairness of timeout, each quickest_asks(s, r), each quorum_answers(m), each "
-            "quickest_counts(m), quickest_leads, if only the quickest server times out and it "
-            "waits for its votes in some new term and every message stays deliverable",
+            "quickest_counts(m), quickest_leads, if every message stays deliverable (unchecked "
+            "description of the guards: only the quickest server times out and it waits for its "
+            "votes in some new term)",
         ),
         (
             COMMIT,
             "every size if quorums intersect, without crashes; liveness (commits) under weak "
             "fairness of each leader_sends(s, r), each quorum_appends(m), each leader_hears(m), "
-            "leader_commits, if the leader has the highest term and nobody times out and every "
-            "message stays deliverable",
+            "leader_commits, if every message stays deliverable (unchecked description of the "
+            "guards: the leader has the highest term and nobody times out)",
         ),
     ],
     ids=["paxos", "election", "commit"],

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import runpy
 import subprocess
 import sys
 from pathlib import Path
@@ -44,6 +45,17 @@ def test_a_protocol_of_ones_own(folder: Path) -> None:
     test = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "test_my_lock.py"]
     run = subprocess.run(test, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stdout
+
+
+def test_a_variant_of_the_deployed_raft_checks_safety_with_several_servers(folder: Path) -> None:
+    text = said("new", "loose", "--base", "raft.deployed", "--change", "advance_commit")[1]
+    assert "prove loose.py::LooseWithHistory" in text
+    made = runpy.run_path(str(folder / "loose.py"))
+    assert [m.sizes[made["Server"]] for m in made["MODELS"]] == [2, 3]
+    for model in made["MODELS"]:
+        assert {"election_safety", "leader_completeness"} <= set(model.properties)
+        owners = [x.__name__ for x in model.protocol.__mro__ if "advance_commit" in vars(x)]
+        assert all("History" in x for x in owners[: owners.index("Loose")])
 
 
 @pytest.mark.parametrize(("base", "name"), [("raft", "Raft"), ("paxos", "SingleDecree")])
