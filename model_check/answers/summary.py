@@ -325,7 +325,7 @@ def format_warnings(verdict: Verdict) -> list[str]:
         said += [f"warning: {name} was not reached so far" for name in evidence.unreached]
     if evidence.not_seen:
         blocks = count(evidence.not_seen, "block")
-        said.append(f"note: {blocks} not reached from some of the states; --coverage asks all")
+        said.append(f"note: {blocks} not reached in a sample of the states; --coverage checks all")
     if evidence.unjudged and evidence.gates is not None:
         names = ", ".join(evidence.unjudged)
         said.append(f"note: not checked: {names}; `ballotproof check` checks all properties")

@@ -100,6 +100,7 @@ class InstrumentedInterpreter:
         self, body: tuple[n.Stmt, ...], inside: Span | None, *, orelse: bool = False
     ) -> tuple[n.Stmt, ...]:
         result: list[n.Stmt] = []
+        counted = {inside, self.of.read.init.span}  # the latter is the span of generated statements
         for s in body:
             changed: n.Stmt
             parts = partial(self._instrument_expression, inside=s.span)
@@ -114,7 +115,8 @@ class InstrumentedInterpreter:
                     )
                 case _:
                     changed = map_statement(parts, s)
-            if s.span.line and s.span != self.of.read.init.span:  # the span of generated statements
+            if s.span.line and s.span not in counted:  # one line may be lowered to many statements
+                counted.add(s.span)
                 result.append(
                     n.Let(
                         self._register_point(CoveragePoint(s.span, inside, orelse)),

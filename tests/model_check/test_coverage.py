@@ -178,7 +178,7 @@ def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
         assert verdict.evidence.warnings == ()
         assert verdict.evidence.not_seen == 3
         assert format_warnings(verdict)[-1] == (
-            "note: 3 blocks not reached from some of the states; --coverage asks all"
+            "note: 3 blocks not reached in a sample of the states; --coverage checks all"
         )
 
 
@@ -280,3 +280,21 @@ def test_bound_tells_of_a_constraint_that_cuts_off_all() -> None:
     assert isinstance(none, Unknown)
     assert "near cuts off every step" in str(one.evidence.warnings)
     assert not two.evidence.warnings
+
+
+class Drain(Protocol):
+    queue: list[int]
+
+    def init(self) -> None:
+        self.queue = [1, 2]
+
+    @action
+    def take(self) -> None:
+        require(len(self.queue) > 0)
+        first = self.queue.pop(0)
+        require(first > 0)
+
+
+def test_a_line_that_is_lowered_to_several_statements_counts_once() -> None:
+    table = format_coverage_table(measure_full_coverage(Model(name="drain", protocol=Drain)))
+    assert [row.split()[0] for row in table[-3:]] == ["3", "2", "2"]
