@@ -436,12 +436,12 @@ def find_unchecked_bases(found: Iterable[FoundModel | FoundProof]) -> list[str]:
         for f in found
     }
     left_out: list[str] = []
-    for protocol, file in files.items():
-        module = sys.modules.get(protocol.__module__)
-        if module is not None and not any(getattr(module, x, ()) for x in ("MODELS", "PROOFS")):
+    for file in dict.fromkeys(x for x in files.values() if x.lower().endswith(".py")):
+        _, module = _import_target(file)
+        if not any(getattr(module, x, ()) for x in ("MODELS", "PROOFS")):
             bases = [p for p in _extended_without_models(module) if p not in files]
             left_out += [f"{file}::{p.__name__}" for p in bases if _has_properties(p)]
-    return list(dict.fromkeys(left_out))
+    return left_out
 
 
 def _has_properties(protocol: type[Protocol]) -> bool:
