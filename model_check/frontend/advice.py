@@ -24,10 +24,13 @@ from ..ir import sorts as ir
 from .python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort, inner_sorts
 
 __all__ = [
+    "DEFAULT_DICT",
     "advise_on_decorator",
     "advise_on_diagnostic",
     "advise_on_import_error",
     "advise_on_type",
+    "advise_on_unordered_list",
+    "advise_on_unordered_loop",
     "suggest_initial_value",
 ]
 
@@ -71,8 +74,8 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
 
 
 # --------------------------------------------------------------------------------------- loops
-def advise_on_deleting_loop(loop: ast.For) -> str | None:
-    """Suggest a comprehension for an unordered loop that only deletes its keys from a dict."""
+def advise_on_unordered_loop(loop: ast.For, reason: str) -> str | None:
+    """Suggest a rewrite of an unordered loop that deletes from a dict or appends to a list."""
     match loop:
         case ast.For(ast.Name(x), keys, [ast.Delete([ast.Subscript(entries, ast.Name(y))])]) if (
             x == y
@@ -80,7 +83,29 @@ def advise_on_deleting_loop(loop: ast.For) -> str | None:
             d, removed = ast.unparse(entries), ast.unparse(keys)
             return f"write `{d} = {{k: v for k, v in {d}.items() if k not in {removed}}}`"
         case _:
-            return None
+            pass
+    for node in ast.walk(loop):
+        match node:
+            case ast.Call(ast.Attribute(ast.Name(name), "append")) if name in reason.split():
+                source = f"for {ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
+                return f"write `{name} = [... {source} if ...]` for `{name} = []` and the loop"
+            case ast.Call(ast.Attribute(ast.Attribute(ast.Name()) as of, "append")) if (
+                ast.unparse(of) in reason.split()
+            ):
+                return (
+                    f"a list would record that order: declare `{of.attr}: set[...]`, start it as "
+                    "`set()` and write `.add` for `.append`; messages that may be in flight twice "
+                    "need a `Network[...]`, with `.send` and `.receive`"
+                )
+            case _:
+                pass
+    return None
+
+
+def advise_on_unordered_list(of: ir.Sort) -> str:
+    """Suggest what to write for a declared list whose elements come from a set."""
+    ordered = ", or `sorted(...)` to define an order" if ir.is_ordered(of) else ""
+    return f"write `set(...)` around it and declare `set[{of}]` in place of `list[{of}]`{ordered}"
 
 
 # ---------------------------------------------------------------------------------- parameters
@@ -194,7 +219,12 @@ def suggest_initial_value(sort: ir.Sort, changing: str | None) -> str:
 
 
 # --------------------------------------------------------------------------------------- calls
+DEFAULT_DICT = (
+    "read an entry with `.get(k, 0)` or the like, count with `d[k] = d.get(k, 0) + 1`, and change "
+    "an entry in place through `.setdefault(k, ...)`"
+)
 CALLS = {
+    "defaultdict": f"write `{{}}`; {DEFAULT_DICT}",
     "print": "remove it: `ballotproof simulate --sample` shows a run, and a counterexample shows "
     "what each step changes",
     "iter": "choose the element with an action parameter: every value is tried",
@@ -257,7 +287,8 @@ def _advise_on_python_object(node: ast.AST, values: Values, ask: Ask) -> str | N
 
 # ---------------------------------------------------------------------------------- statements
 STATEMENTS = {
-    "raise": "write `require(...)` instead, which disables a step that must not happen",
+    "raise": "write `require(...)` instead, which disables a step that must not happen; "
+    "`raise AssertionError` reports it as an error",
     "try": "test the condition first, with `if` or `require(...)`: there is nothing to catch",
     "with": "remove it: a step is atomic and needs no lock",
     "del": "assign another value, such as None: only a list or dict can lose an element",
@@ -265,7 +296,8 @@ STATEMENTS = {
     "from": "move it to the top of the file",
     "global": "keep it in a field, `self.x`",
     "nonlocal": "keep it in a field, `self.x`",
-    "def": "write it as a method of the protocol, and call `self.name(...)`",
+    "def": "write it as a method of the protocol, and call `self.name(...)` with the locals that "
+    "it reads as further arguments",
     "class": "move it to the top of the file",
 }
 

@@ -10,7 +10,7 @@ from ..ir import sorts as ir
 from .python_sorts import NamedTupleSort
 from .scope import Scope
 
-__all__ = [
+__all__ = ["reverse_sequence",
     "assertion", "bind", "bool_to_int", "boolean", "box", "fold_left", "fresh_variable",
     "make_tuple", "number", "over", "tuple_items", "unbox", "widen",
 ]  # fmt: skip
@@ -107,3 +107,15 @@ def assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
     index = n.If(test, number(0, span), number(1, span), ir.INT, span=span)
     only = n.Seq((boolean(True, span),), ir.SeqSort(ir.BOOL), span=span)
     return n.Let(scope.names.fresh("asserted"), n.At(only, index, ir.BOOL, span=span), span=span)
+
+
+def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
+    """Build a sequence in reverse order."""
+    assert isinstance(items.sort, ir.SeqSort)
+    at, length = items.span, n.Size(items, span=items.span)
+    i = fresh_variable(scope, "i", ir.INT, at)
+    x = n.At(
+        items, n.Sub(n.Sub(length, number(1, at), span=at), i, span=at), items.sort.of, span=at
+    )
+    indices = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
+    return n.Fold(n.Op.SEQ, x, (over(i, indices),), items.sort, span=at)

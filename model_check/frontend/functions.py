@@ -13,13 +13,13 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
-from ...spec.lang.source import span_of, statements_in, valid_hints_and_errors
+from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
 from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import is_subsort
 from ..ir.wellformed import always_returns
-from .coercion import strip_optional
+from .coercion import NOTHING, strip_optional
 from .constants import translate_python_constant
 from .context import Callee, HelperHasEffects, MethodContext, ProtocolContext, getattr_static
 from .dispatch import (
@@ -31,6 +31,7 @@ from .dispatch import (
 )
 from .scope import LocalBinding, NameAllocator, Scope
 from .signatures import RESULT, inferred_sort, note_sort
+from .strictness import force_evaluation
 from .truthiness import is_used_only_as_condition
 
 __all__ = [
@@ -74,6 +75,11 @@ def translate_value_call(
     target = callee.function
     note_arguments(m, callee, node, scope, receiver)
     function = _get_or_translate_function(m.declared, callee, after, m.span(node))
+    if function.result is None and _only_returns_none(target):
+        none: n.Expr = n.Literal(None, NOTHING, span=m.span(node))
+        for argument in reversed(_translate_arguments(m, callee, function, node, scope, receiver)):
+            none = force_evaluation(argument, none)
+        return none
     if function.result is None:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
     m.reads.update(dict.fromkeys(function.reads))
@@ -84,6 +90,13 @@ def translate_value_call(
         if result.sort == ir.BOOL
         else result
     )
+
+
+def _only_returns_none(function: Function) -> bool:
+    """Return whether a helper is just ``return None``, as a default that a variant overrides."""
+    tree = method_ast(function)
+    body = tree.body[ast.get_docstring(tree) is not None :]
+    return [ast.unparse(x) for x in body] == ["return None"]
 
 
 def translate_effect_call(
@@ -125,6 +138,8 @@ def note_arguments(
     names = function.__code__.co_varnames[callee.is_method : function.__code__.co_argcount]
     untyped = [x for x in names[receiver is not None :] if x not in function.__annotations__]
     if untyped and not hasattr(function, "__kind__"):
+        for error in _starred_parameter_errors(MethodContext(m.declared, function, callee=callee)):
+            raise error
         given = match_arguments(m, callee, list(names), node, receiver)
         for name in untyped:
             sort = translate_expression(m, given[name], scope).sort
@@ -287,7 +302,7 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         probe = MethodContext(d, method, after=after, callee=callee)
         probe.is_probe = True
         translate_block(probe, m.node.body, scope)  # notes the sorts of the returned values
-        probe.errors.merge_into(m.errors)
+        m.errors = probe.errors or m.errors  # they are why no sort was inferred
     _raise_signature_errors(m)
     statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
@@ -375,10 +390,8 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
     sort is not enumerable must be drawn from a domain by ``require(x in ...)``."""
     args = m.node.args
     check_function(m)
-    for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
-        if bad is not None:
-            m.errors.add(m.make_error(Diagnostic.PARAMETER_STAR, bad))
-            m.unknown_names.add(bad.arg)
+    for error in _starred_parameter_errors(m):
+        m.errors.add(error)
     defaults = (translate_python_constant(m, x, n.NOWHERE) for x in m.method.__defaults__ or ())
     if args.defaults and (draws or hasattr(m.method, "__kind__") or None in defaults):
         m.errors.add(m.make_error(Diagnostic.PARAMETER_DEFAULT, args.defaults[0]))
@@ -408,6 +421,19 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
         scope.locals[name] = LocalBinding(n.Var(name, sort, span=span), needs_domain=drawn)
         result.append(n.Parameter(name, sort, drawn, span=span))
     return result
+
+
+def _starred_parameter_errors(m: MethodContext) -> Iterator[SpecError]:
+    """Yield BP111 for each parameter that is not an ordinary one, and mark it as unknown."""
+    args = m.node.args
+    advice = (
+        "name each keyword as a parameter with a default, as in `term=0`, and pass it on by name"
+    )
+    for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
+        if bad is not None:
+            m.unknown_names.add(bad.arg)
+            error = m.make_error(Diagnostic.PARAMETER_STAR, bad)
+            yield error.advised(advice if bad is args.kwarg else None)
 
 
 def _refuse_private_parameter(m: MethodContext, parameter: ast.arg) -> None:

@@ -206,9 +206,10 @@ class _Analysis:
         changed = frozenset(x for x in own if x[1] == change.sort)
         lasting = sorted((x for x in changed if x[0] in self.d.fields), key=str)
         self.d.sharing.changes += [(x, change.span, change.shown) for x in lasting]
-        if (TWICE, change.sort) in own:
-            self.d.errors.add(_shared_error(change, f"another part of {_show(holder)}"))
         fields = [k for k, x in heap.held.items() if k[0] is None and k != holder and changed & x]
+        is_view = holder[0] is not None and bool(fields)  # reported below, with better advice
+        if (TWICE, change.sort) in own and not is_view:
+            self.d.errors.add(_shared_error(change, f"another part of {_show(holder)}"))
         for other, objects in heap.held.items():
             if other != holder and changed & objects:
                 error, frame, limit = _shared_error(change, _show(other)), other[0], self.boundary

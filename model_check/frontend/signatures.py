@@ -11,7 +11,7 @@ from typing import Any
 from ..ir import sorts as ir
 from .annotations import AnnotationTranslator
 from .coercion import has_unknown_element_sort, join_sorts
-from .python_sorts import UnorderedListSort, mutable_parts
+from .python_sorts import mutable_parts
 
 __all__ = ["RESULT", "inferred_sort", "note_sort"]
 
@@ -25,7 +25,7 @@ def note_sort(
     """Note that a parameter, or the result, may have a value of this sort."""
     old = known.new_locals.get((function, name)) or known.local_sorts.get((function, name))
     joined = sort if old is None else join_sorts(old, sort)
-    if joined is not None and not isinstance(joined, UnorderedListSort):
+    if joined is not None:
         known.new_locals[function, name] = joined
 
 

@@ -297,8 +297,8 @@ class Diagnostic(Enum):
     )
     LOOP_ELSE = (
         "BP209",
-        "`else` on a for loop is outside the specification language",
-        "write `if not any(...)` before or after the loop",
+        "`else` on a for loop that has no `break` is outside the specification language",
+        "remove the `else:`, and write its statements after the loop",
     )
     LOOP_JUMP = (
         "BP210",
@@ -369,7 +369,7 @@ class Diagnostic(Enum):
     MISSING_RETURN = (
         "BP223",
         "{name}() may end without returning a value",
-        "return a value on every path",
+        "return a value on every path, with `return None` where there is none",
     )
     ALIAS = (
         "BP224",

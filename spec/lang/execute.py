@@ -578,7 +578,7 @@ def _with_chosen(chosen: dict[TieChoice, Any], run: Callable[[], Any]) -> Any:
     """Call ``run`` with these results of the calls that have ties."""
 
     def is_chosen(tie: TieChoice, x: Any) -> bool:
-        return bool(freeze_value(x, tie.annotation) == chosen[tie])
+        return bool((x if x is None else freeze_value(x, tie.annotation)) == chosen[tie])
 
     token = CHOSEN.set({tie.position: partial(is_chosen, tie) for tie in chosen})
     try:

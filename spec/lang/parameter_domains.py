@@ -110,7 +110,8 @@ class DomainSource:
 @lru_cache(maxsize=256)
 def tie_source(method: Callable[..., Any], tie: TieChoice) -> DomainSource:
     """Return the source code that computes the possible results of a call with ties."""
-    given = [tie.call.func, *tie.call.args, tie.call.keywords[0].value]
+    has_default = ast.copy_location(ast.Constant(tie.has_default), tie.call)
+    given = [tie.call.func, *tie.call.args, tie.key, has_default]
     best = ast.copy_location(ast.Call(ast.Name(BEST_ELEMENTS, ast.Load()), given, []), tie.call)
     return DomainSource(tuple(method_ast(method).body[: tie.statement]), best)
 

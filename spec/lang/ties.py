@@ -8,16 +8,19 @@ user's own call with the chosen element moved to the front.
 from __future__ import annotations
 
 import ast
+import dataclasses
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
+from enum import Enum
 from functools import lru_cache
+from types import GenericAlias
 from typing import Any, NamedTuple, cast, get_args, get_origin
 
 from .errors import SpecError
 from .protocol import Disabled, Protocol, persistence
 from .resolution import local_names, resolve_expression
 from .source import hints_of, method_ast, written_hints_of
-from .values import Bag, Set, Sort, SubsetOf, TotalOrder
+from .values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 
 __all__ = ["CHOSEN", "TieChoice", "best_elements", "chosen_first", "is_keyed_call", "tie_choices"]
 
@@ -41,11 +44,25 @@ class TieChoice(NamedTuple):
     def position(self) -> Position:
         return self.call.lineno, self.call.col_offset
 
+    @property
+    def key(self) -> ast.expr:
+        return next(x.value for x in self.call.keywords if x.arg == "key")
+
+    @property
+    def has_default(self) -> bool:
+        """Whether the result is None if there is no element."""
+        return len(self.call.keywords) > 1
+
 
 def is_keyed_call(node: ast.AST) -> bool:
-    """Return whether a node is spelt ``max(values, key=...)`` or ``min(values, key=...)``."""
+    """Return whether a node is spelt ``max(values, key=...)`` or ``min(values, key=...)``, with or
+    without ``default=None``."""
     match node:
-        case ast.Call(ast.Name("max" | "min"), [values], [ast.keyword("key")]):
+        case ast.Call(ast.Name("max" | "min"), [values], (
+            [ast.keyword("key")]
+            | [ast.keyword("key"), ast.keyword("default", ast.Constant(None))]
+            | [ast.keyword("default", ast.Constant(None)), ast.keyword("key")]
+        )):  # fmt: skip
             return not isinstance(values, ast.Starred)
         case _:
             return False
@@ -57,21 +74,25 @@ def chosen_first(values: Iterable[Any], position: Position) -> Iterable[Any]:
     if is_chosen is None:
         return values
     ordered = sorted(values, key=lambda x: not is_chosen(x))
-    if not ordered or not is_chosen(ordered[0]):
+    if not is_chosen(ordered[0] if ordered else None):
         raise Disabled
     return ordered
 
 
-def best_elements(extremum: Callable[..., Any], values: Iterable[Any], key: Any) -> list[Any]:
+def best_elements(
+    extremum: Callable[..., Any], values: Iterable[Any], key: Any, has_default: bool
+) -> list[Any]:
     """Return what ``extremum``, which is ``max`` or ``min``, gives for some order of the values."""
     listed = list(values)
+    if has_default and not listed:
+        return [None]
     extremum(listed, key=key)  # an error if there is none
     return [x for x in listed if extremum([x, *listed], key=key) is x]
 
 
 def tie_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:
     """Find the statements ``x = max(values, key=...)`` at the top level of an action whose values
-    are the elements of a set field, a sort or a quorum, or some of them."""
+    are the elements of a set or dict, a sort or a quorum, or some of them."""
     is_action = getattr(action, "__kind__", None) == "action"
     if not is_action or {"max", "min"}.isdisjoint(action.__code__.co_names):
         return ()
@@ -96,7 +117,8 @@ def _find_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple
                 while name in taken or (call is not statement.value and name in local_names(tree)):
                     name += "_"
                 if annotation is not None and not any(map(_has_return, tree.body[:i])):
-                    found.append(TieChoice(name, annotation, i, call))
+                    result = annotation | None if call.keywords[1:] else annotation
+                    found.append(TieChoice(name, result, i, call))
             case _:
                 pass
     return tuple(found)
@@ -112,28 +134,77 @@ def _element_type(
     """Return the type of the elements of an unordered collection, or None if it is not evident."""
     match values:
         case (
-            ast.ListComp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
-            | ast.SetComp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
-            | ast.GeneratorExp(ast.Name(name), [ast.comprehension(ast.Name(target), source)])
-        ) if name == target:
+            ast.ListComp(ast.Name(name), [ast.comprehension(target, source)])
+            | ast.SetComp(ast.Name(name), [ast.comprehension(target, source)])
+            | ast.GeneratorExp(ast.Name(name), [ast.comprehension(target, source)])
+        ):
+            element = _element_type(protocol, action, source, before)
+            if isinstance(target, ast.Tuple) and get_origin(element) is tuple:
+                names = map(ast.unparse, target.elts)
+                return dict(zip(names, get_args(element), strict=False)).get(name)
+            return element if ast.unparse(target) == name else None
+        case ast.Call(ast.Name("list"), [source], []):
             return _element_type(protocol, action, source, before)
         case ast.Call(ast.Attribute(attr="of"), [cls]):
             found = resolve_expression(action, cls)
             return found if hasattr(found, "__record__") else None
+        case ast.Call(ast.Attribute(of, "keys" | "values" | "items" as part), [], []):
+            return _entry_type(_declared_type(protocol, action, of, before), part)
+        case ast.Name(name) if assigned := _last_assignment(name, before):
+            return _element_type(protocol, action, *assigned)
+        case _:
+            pass
+    cls, declared = (
+        resolve_expression(action, values),
+        _declared_type(protocol, action, values, before),
+    )
+    if isinstance(cls, type) and issubclass(cls, Sort):
+        return None if issubclass(cls, TotalOrder) else cls
+    if get_origin(declared) in (set, frozenset, Set, Bag):
+        return get_args(declared)[0]
+    if isinstance(declared, type) and issubclass(declared, SubsetOf):
+        return cast("Any", declared).base()
+    return _entry_type(declared, "keys")
+
+
+def _entry_type(mapping: Any, part: str) -> Any:
+    """Return the type of the keys, values or items of a mapping whose keys have no order."""
+    if get_origin(mapping) not in (dict, Map) or len(get_args(mapping)) != 2:
+        return None
+    key, value = get_args(mapping)
+    if isinstance(key, type) and issubclass(key, TotalOrder | Enum | bool):
+        return None
+    return {"keys": key, "values": value, "items": GenericAlias(tuple, (key, value))}[part]
+
+
+def _declared_type(
+    protocol: type[Protocol], action: Callable[..., Any], node: ast.expr, before: list[ast.stmt]
+) -> Any:
+    """Return the annotation of a field, a parameter or a part of one, or None."""
+    match node:
         case ast.Attribute(ast.Name("self"), name):
-            field = persistence(written_hints_of(protocol).get(name))[0]
-            return get_args(field)[0] if get_origin(field) in (set, frozenset, Set, Bag) else None
+            return persistence(written_hints_of(protocol).get(name))[0]
+        case ast.Attribute(of, name):
+            cls = _declared_type(protocol, action, of, before)
+            is_record = isinstance(cls, type) and dataclasses.is_dataclass(cls)
+            return written_hints_of(cls).get(name) if is_record else None
+        case ast.Subscript(of) | ast.Call(ast.Attribute(of, "get" | "setdefault")):
+            mapping = _declared_type(protocol, action, of, before)
+            return get_args(mapping)[-1] if get_origin(mapping) in (dict, Map) else None
+        case ast.Name(name) if assigned := _last_assignment(name, before):
+            return _declared_type(protocol, action, *assigned)
         case ast.Name(name):
-            for i, statement in reversed(list(enumerate(before))):
-                match statement:
-                    case ast.Assign([ast.Name(local)], value) if local == name:
-                        return _element_type(protocol, action, value, before[:i])
-                    case _:
-                        pass
-            cls, parameter = resolve_expression(action, values), hints_of(action).get(name)
-            if isinstance(cls, type) and issubclass(cls, Sort):
-                return None if issubclass(cls, TotalOrder) else cls
-            is_subset = isinstance(parameter, type) and issubclass(parameter, SubsetOf)
-            return parameter.base() if parameter and is_subset else None
+            return hints_of(action).get(name)
         case _:
             return None
+
+
+def _last_assignment(name: str, before: list[ast.stmt]) -> tuple[ast.expr, list[ast.stmt]] | None:
+    """Return the value that these statements last assign to a local, and those that precede it."""
+    for i, statement in reversed(list(enumerate(before))):
+        match statement:
+            case ast.Assign([ast.Name(local)], value) if local == name:
+                return value, before[:i]
+            case _:
+                pass
+    return None

@@ -78,14 +78,14 @@ EXPRESSIONS = {
         !~max(<X>, key=lambda <x>: <I x=I>); ~min(<R>, key=lambda <x>: (<B x=I>, <I x=I>), default=<I>); ~max(<I>, <I>, key=clamp)
         ~next((<I x=I> for <x> in <R> if <C x=I>), <I>); !~next(<x> for <x> in <X> if <C x=I>); ~len([<x> for <x> in self.notes if <C x=J>])
         math.ceil(<I> / 2); math.floor(<I> / 3 - <I>); <I> + (<B>); self.tally[<I>]; ~Counter(<X>)[<I>]; ~len(Counter(<I x=N> for <x> in Node)); !self.queue[<I>]; untyped(<I>); untyped(<I>, <B>)
-        ?max(<Y>, key=abs); ?next((<x> for <x> in <Y>), 0); ?list(<G>)[0]; ?<X>.pop(); ?<W>.bump(); ?len(<H>); ?len(<G>.keys())
+        ?max(<Y>, key=abs); ?next((<x> for <x> in <Y>), 0); ?list(<G>)[0]; ?<X>.pop(); ?<W>.bump(); ?len(<H>); ~len(<G>.keys()); len(SMALL); ~len(evens(<X>)); ~sum(parities(<Z>)); ~total([<I x=N> for <x> in Node])
     """,
-    "O": "<W>.owner",
+    "O": "<W>.owner; nobody(<I>)",
     "L": "<L>[-2:]; <L>[:-1]; tuple(<X>); (*<X>, <I>); ~tuple(reversed(<L>)); PRIMES[0], PRIMES[-1]",
     "Z": "frozenset(<X>); frozenset(<Y>); frozenset(<G>); <Z> | <Y>",
-    "R": "<X>; <X>; self.queue; ~range(3, 0, -1); ~range(<I> % 3, 4, 2); ~range(2, <I> % 3 - 2, -2); ~reversed(<X>); PRIMES; ?<Y>; ?<G>",
+    "R": "<X>; <X>; self.queue; ~range(3, 0, -1); ~range(<I> % 3, 4, 2); ~range(2, <I> % 3 - 2, -2); ~reversed(<X>); PRIMES; SMALL; ?<Y>; ?<G>",
     "X": """
-        [<I>]; [<I>, <I>]; <X> + <X>; <X> + [<I>]; <X>[-2:]; <X>[:]; !<X>[<I>:]; list(<R>); <X>.copy(); [*<X>, <I>]; <X> if <C> else []
+        [<I>]; [<I>, <I>]; <X> + <X>; <X> + [<I>]; <X>[-2:]; ~<X>[::-1]; <X>[:]; !<X>[<I>:]; list(<R>); <X>.copy(); [*<X>, <I>]; <X> if <C> else []
         ~[<I x=I> for <x> in <R> if <C x=I>]; ~[<I>] * 2; ~sorted(<X>); ~sorted(<Y>, reverse=True); ~sorted(<X>, key=lambda <x>: <I x=I>)
         ~sorted(<R>, key=clamp, reverse=True); <W>.items; <J>.items; !<F>[<I>]; self.logs.get(<N>, []); ~max(<F>, key=len, default=<X>); <call X>
         ?<X> + <L>; ?<X> or <X>; ?list(<Y>); ?[0 for _ in Node]; ?sorted(<Y>, key=abs); ?<X> * 2
@@ -94,7 +94,7 @@ EXPRESSIONS = {
     "Y": "<Y>.union(<X>); <Y>.intersection(<Z>); <Y>.difference(<R>); set(<X>); set(<Z>); set(<Y>); <Y>.copy(); <Y> | {<I>}; <Y> - <Z>; <Y> & <Y>; set(<G>.values()); <Y> if <C> else set(); <call Y>; ?<Z>",
     "G": """
         {<I>: <I>}; {<I>: 0, <I>: 1}; dict(<G>); <G>.copy(); {<x>: <I x=I> for <x> in <R>}; {<x>: <y> + 1 for <x>, <y> in <G>.items() if <C x=I y=I>}
-        <G> if <C> else {}; <call G>; ~{<I x=I>: <x> for <x> in <R>}; ~dict(zip(<X>, <R>)); dict(self.tally); ?{**<G>}; ?<G> | <G>
+        <G> if <C> else {}; <call G>; ~{<I x=I>: <x> for <x> in <R>}; ~dict(zip(<X>, <R>)); dict(self.tally); {**<G>}; {**<G>, <I>: <I>}; ?{<I>: 0, **<G>}; ?<G> | <G>
     """,
     "H": "<H> if <C> else <H>; <call H>; ?<H> + 'x'; ?f'{<I>}'",
     "K": "Pair(<I>); Pair(<I>, high=<I>); <K>._replace(low=<I>); ~max(<K>, <K>); ?replace(<K>, low=1); ?(<I>, <I>)",
@@ -118,7 +118,7 @@ WRITES = """
     self.queue.append(<I>); self.queue.appendleft(<I>); !self.count = self.queue.popleft(); !self.queue.pop(); self.queue.extend(<X>); self.tally[<I>] += <I>
     self.pending[<I>] = <W>; self.pending.pop(<I>, None); ~self.marks.update(<I x=I> for <x> in <R>); ~self.ys.extend(<I x=I> for <x> in <X>); self.marks.intersection_update(<X>)
     ?self.queue.pop(0); ?self.queue = self.queue[1:]; ?del self.tally[<I>]; ?self.tally.update(<G>)
-    push(self.xs, <I>); push(<X>, <I>); self.count, self.flag = <I>, <B>
+    self.logs.setdefault(<N>, [0])[-1] = <I>; push(self.xs, <I>); push(<X>, <I>); self.count, self.flag = <I>, <B>
     ?self.xs = <L>; ?self.log = <X>; ?self.marks = <Z>; ?self.group.add(<N>); ?self.marks.pop(); ?self.pair.low = 1; ?del self.terms[<N>]
     ?self.xs *= 2; ?self.cell.other = 1; ?self.peers[<N>] |= <S>; ?self.xs.extend(<x> for <x> in self.xs if <x> > 5); ?self.ys.sort(key=abs)
 """
@@ -140,6 +140,9 @@ STATEMENTS = """
     <let x=B> = False$for <y> in <D>:$    if <C y=N !>:$        <x> = True$        break
     ~<let x=I> = 0$while <x> < 2 and <C x=I>:$    <x> += 1$<block>; ~<let x=I> = 0$while True:$    <x> += 1$    if <x> > 2 or <C x=I>:$        break
     match <H>:$    case 'idle':$<block2>$    case <x>:$<block2 x=H>; match <K>:$    case Pair(0, <x>):$<block2 x=I>
+    for <x> in <R>:$<block x=I>$    if <C x=I>:$        break$else:$<block>; for <x> in <D>:$    if <C x=N !>:$        break$else:$<block>
+    for <x> in range(2):$    for <y> in <R>:$        if <C x=I y=I>:$            break$    else:$        continue$<block x=I>; !if <C>:$    raise AssertionError
+    for <x>, <y> in combinations(Node, 2):$    if self.load[<x>] == self.load[<y>]:$<return2 !>; ?for <x>, <y> in combinations(<Z>, 2):$    if <C x=I y=I !>:$<return2 !>
     ?while <C>:$    pass; ?for <x> in <Y>:$<block x=I !>$    break; ?for <x> in <D>:$    if <C x=N !>:$<return2 x=N !>
     ?for <x> in <G>:$<block x=I !>; ?<let x=I> = 0$for <y> in <Y>:$    <x> = <y>; ?<let x=B> = <B> and (<y> := <B>)
 """
@@ -152,6 +155,7 @@ ACTION_STATEMENTS = """
     for <x> in self.xs:$    self.ys.append(<x>); for <x> in list(self.xs):$    self.xs.append(<x>)$    break
     <let x=I> = self.advance(<I>); if self.advance(1) > 1:$<block>; ~while self.xs:$    self.xs.pop()
     !~<let x=N> = max(Node, key=lambda <y>: <I y=N>); !~<let x=J> = min(self.notes, key=lambda <y>: <y>.number)
+    !~<let x=I> = max(self.table.values(), key=lambda <y>: <I y=I>); ~<let x=O> = min((<y> for <y> in self.terms if <C y=N>), key=lambda <y>: <I y=N>, default=None)
     !~<z> = [<y> for <y> in self.notes if <C y=J>]$<let x=I> = max(<z>, key=lambda <y>: len(<y>.items)).number
     ?for <x> in self.xs:$    self.xs.pop(); ?for <x> in self.marks:$    self.marks.add(<x> + 1); ?for <x> in self.table:$    del self.table[<x>]
     for <x> in self.rows:$    <x>.append(<I>)$<block x=X>; for <x>, <y> in enumerate(self.rows):$    <y>.append(<x>)$<block x=I y=X>
@@ -179,6 +183,11 @@ DECLARATIONS = {
     "Pair": "class Pair(NamedTuple):$    low: int$    high: int = 2$    def span(self) -> int:$        return self.high - self.low",
     "Twin": "class Twin(NamedTuple):$    left: int$    right: int",
     "PRIMES": "PRIMES = (2, 3); ?PRIMES = [2, 3]",
+    "SMALL": "SMALL = range(1, 3); SMALL = range(2, -1, -2)",
+    "evens": "def evens(items):$    return {x for x in items if x % 2 == 0}",
+    "parities": "def parities(items):$    return [x % 2 for x in items]",
+    "total": "def total(items):$    return sum(items)",
+    "nobody": "def nobody(x):$    return None",
     "clamp": "def clamp(x: int, high: int = 1) -> int:$    return min(x, high)",
     "untyped": "def untyped(x, twice=False):$    if twice:$        return 2 * x$    return x",
     "is_small": "def is_small(x: int) -> bool:$    for limit in (0, 1):$        if x == limit:$            return True$    return False",

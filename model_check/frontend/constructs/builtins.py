@@ -17,10 +17,10 @@ from ..coercion import (
     strip_narrowing,
     unwrap_optional,
 )
-from ..context import MethodContext, is_sort_or_enum
+from ..context import MethodContext, Missing, is_sort_or_enum
 from ..dispatch import builtin, builtin_name, has_length, translate_condition, translate_expression
 from ..narrowing import split_class_test
-from ..python_sorts import ListSort, retag
+from ..python_sorts import DictSort, ListSort, retag
 from ..scope import Scope
 from ..strictness import force_evaluation
 from .collections import (
@@ -113,6 +113,19 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
     cls = m.resolve_class(argument, scope)
     if is_sort_or_enum(cls):
         return n.Size(all_elements(m, cls, m.span(argument)), span=m.span(node))
+    match argument:
+        case ast.Name() if type(numbers := m.resolve_object(argument, scope)) is range:
+            return number(len(numbers), m.span(node))
+        case ast.Call(ast.Attribute(of, "keys" | "values" | "items"), [], []) if (
+            not m.is_self(of, scope)
+            and not m.is_next_state(of, scope)
+            and m.resolve_object(argument.func, scope) is Missing
+            and isinstance((entries := translate_expression(m, of, scope)).sort, DictSort)
+            and has_length(entries.sort)
+        ):
+            argument = of
+        case _:
+            pass
     e = unwrap_optional(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)

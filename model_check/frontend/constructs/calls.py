@@ -8,8 +8,9 @@ import copy
 import dataclasses
 import inspect
 import math
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from ....spec.lang.callees import is_user_function
@@ -20,6 +21,7 @@ from ....spec.lang.protocol import implies, require
 from ....spec.lang.values import Bag, Map, Set, Sort, fill
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..advice import DEFAULT_DICT
 from ..coercion import element_sort_of, guarded_cast, int_literal, strip_optional, unwrap_optional
 from ..constants import translate_python_constant
 from ..context import Callee, MethodContext, Missing, is_record_class, is_sort_or_enum
@@ -189,6 +191,12 @@ def _default_arguments(
             )
         if value is not None:
             yield f.name, m.stand_in(value, node)
+        elif default is not inspect.Parameter.empty:
+            advice = f"give the value in the call: `{cls.__name__}({f.name}=...)`"
+            with suppress(Exception):  # of the user's factory
+                if callable(made) and isinstance(made(), defaultdict):
+                    advice = f"write `default_factory=dict` for the defaultdict; {DEFAULT_DICT}"
+            raise m.unsupported_error(node, f"the default of {cls.__name__}.{f.name}", advice)
 
 
 def _pair_positional_arguments(

@@ -11,7 +11,7 @@ from ....spec.lang.instrumentation import negative_literal
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..builders import fresh_variable, make_tuple, number, over, tuple_items
+from ..builders import fresh_variable, make_tuple, number, over, reverse_sequence, tuple_items
 from ..coercion import (
     element_sort_of,
     has_unknown_element_sort,
@@ -144,6 +144,10 @@ def translate_subscript(
     span = m.span(node)
     of = unwrap_optional(translate_expression(m, node.value, scope))
     match of.sort, node.slice:
+        case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (
+            negative_literal(step) == 1 and sort != NEVER and not isinstance(of.sort, DequeSort)
+        ):
+            return reverse_sequence(of, scope)
         case ir.SeqSort(), ast.Slice():
             return n.Slice(of, *translate_slice_bounds(m, of, node, scope), of.sort, span=span)
         case sort, ast.Slice():
@@ -204,9 +208,7 @@ def translate_slice_bounds(
     if isinstance(of.sort, DequeSort):
         raise m.unsupported_error(node, "a slice of a deque", "use a list: Python refuses it too")
     if cut.step is not None:
-        reverses = cut.lower is cut.upper is None and negative_literal(cut.step) == 1
-        advice = f"write `tuple(reversed({ast.unparse(node.value)}))`" if reverses else None
-        raise m.make_error(Diagnostic.SLICE, node).advised(advice)
+        raise m.make_error(Diagnostic.SLICE, node)
     return _translate_slice_bound(m, of, cut.lower, scope), _translate_slice_bound(
         m, of, cut.upper, scope
     )
@@ -271,6 +273,13 @@ def translate_iteration(
             entries = unwrap_optional(translate_expression(m, of, scope))
             if isinstance(entries.sort, DictSort | ir.MapSort):
                 return _iterate_over_entries(m, entries, part, node, scope)
+        case ast.Name() if type(numbers := m.resolve_object(node, scope)) is range:
+            if numbers.step != 1:
+                return _each_of(
+                    n.Seq(tuple(number(x, span) for x in numbers), ir.SeqSort(ir.INT), span=span)
+                )
+            low, high = number(numbers.start, span), number(numbers.stop, span)
+            return Iteration(n.Range(low, high, ir.SeqSort(ir.INT), span=span), ir.INT)
         case ast.Tuple(elts=[_, _, *_]) if not any(isinstance(x, ast.Starred) for x in node.elts):
             items = translate_set_elements(m, node, node.elts, scope)
             return _each_of(n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span))

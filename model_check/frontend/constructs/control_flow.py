@@ -9,20 +9,21 @@ from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import ErrorCollector, SpecError
+from ....spec.lang.errors import ErrorCollector, Span, SpecError
 from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
-from ..advice import advise_on_deleting_loop
+from ..advice import advise_on_unordered_loop
 from ..aliasing import record_set_locals
-from ..builders import assertion, number
+from ..builders import assertion, boolean, fresh_variable, number
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
 from ..dict_encoding import with_map_operations
 from ..dispatch import (
     Iteration,
+    is_mutable_set,
     keyword_node,
     statement,
     translate_block,
@@ -33,10 +34,13 @@ from ..dispatch import (
 from ..jumps import Break, Continue, loop_to_search, loop_with_flags, replace_jumps
 from ..loop_dependence import find_order_dependence
 from ..narrowing import narrow_by_test
+from ..python_sorts import MutableSetSort
 from ..scope import Scope
 from ..signatures import RESULT, note_sort
 from .changing_loops import refuse_changed_containers, translate_loop_iteration
 from .collections import bind_loop_target
+from .lists import pair_order_error
+from .pair_quantifiers import is_symmetric_search, iterate_over_pairs
 
 __all__ = ["merge_branch_scopes"]
 
@@ -106,8 +110,30 @@ def merge_branch_scopes(
 
 @statement(ast.For)
 def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]:
-    if node.orelse:
+    if not node.orelse:
+        return _translate_for_without_else(m, node, scope, None)
+    if not any(isinstance(x, ast.Break) for s in node.body for x in ast.walk(s)):
         raise m.make_error(Diagnostic.LOOP_ELSE, _locate_loop_else(m, node))
+    at = m.span(node.iter)
+    completed = fresh_variable(scope, "completed", ir.BOOL, at)
+    loop = _translate_for_without_else(m, node, scope, completed)
+    inner = scope.with_narrowed({})
+    orelse = translate_block(m, node.orelse, inner)
+    merge_branch_scopes(m, scope, [(orelse, inner), ((), scope.fork())], node)
+    start = n.Let(completed.name, boolean(True, at), span=at)
+    return [start, *loop, n.Branch(completed, orelse, (), span=at)]
+
+
+def _clear_at_breaks(body: tuple[n.Stmt, ...], flag: n.Var) -> tuple[n.Stmt, ...]:
+    """Make a flag false before each ``break`` of a loop's body."""
+    clear = n.Let(flag.name, boolean(False, flag.span), span=flag.span)
+    return replace_jumps(body, lambda s: (clear, s) if isinstance(s, Break) else (s,))
+
+
+def _translate_for_without_else(
+    m: MethodContext, node: ast.For, scope: Scope, completed: n.Var | None
+) -> list[n.Stmt]:
+    """Translate a loop, in which a ``break`` clears the flag ``completed``."""
     for x in ast.walk(node.target):
         if isinstance(x, ast.Name) and x.id in scope.locals:
             raise m.type_change_error(x, x.id, "a local or a parameter", "a loop variable")
@@ -115,21 +141,29 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
             if isinstance(x.ctx, ast.Store):
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
-    found, containers = translate_loop_iteration(m, node, scope, before)
+    pairs = iterate_over_pairs(m, node.iter, scope)
+    found, containers = (pairs, []) if pairs else translate_loop_iteration(m, node, scope, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
     loop = _translate_loop(m, node, node.target, node.body, found, scope)
+    if completed is not None:
+        loop = replace(loop, body=_clear_at_breaks(loop.body, completed))
+        kept.add(completed.name)
     jumps = [x for x in statements_in(loop.body) if isinstance(x, n.Return)]
     exits = [x for x in jumps if not isinstance(x, Continue)]
     if m.skipped_statements > gaps:
         return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: ()))]
     refuse_changed_containers(m, node, loop, containers)
+    changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
+    fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
+    search = loop_to_search(loop, fixed, scope) if exits else None
+    if pairs and not is_symmetric_search(search):
+        assert isinstance(node.iter, ast.Call)
+        raise pair_order_error(m, node.iter)
+    if search is not None:
+        return [*before, search]
     if exits:
-        changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
-        fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
-        if (search := loop_to_search(loop, fixed, scope)) is not None:
-            return [*before, search]
         if not is_ordered_domain(found.domain):
             shown = ast.unparse(node.iter)
             if isinstance(exits[0], Break):
@@ -145,7 +179,7 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
             error = m.make_error(
                 Diagnostic.LOOP_ORDER, keyword_node(node, "for"), reason=reason, domain=shown
             )
-            raise error.advised(advise_on_deleting_loop(node))
+            raise error.advised(advise_on_unordered_loop(node, reason))
     return [*before, loop]
 
 
@@ -171,9 +205,29 @@ def translate_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.S
     statements, running = loop_with_flags(loop, m.result, scope)
     result = [*statements, assertion(scope, n.Not(running, span=at), at)]
     if m.result is not None and not any(isinstance(x, Break) for x in statements_in(loop.body)):
-        nothing = n.Seq((), ir.SeqSort(m.result), span=at)  # the assertion has failed before
-        result.append(n.Return(n.At(nothing, number(0, at), m.result, span=at), span=at))
+        result.append(_failing_return(m.result, at))  # the assertion has failed before
     return result
+
+
+def _failing_return(sort: ir.Sort, at: Span) -> n.Stmt:
+    """Build a ``return`` that is a run-time error."""
+    nothing = n.Seq((), ir.SeqSort(sort), span=at)
+    return n.Return(n.At(nothing, number(0, at), sort, span=at), span=at)
+
+
+@statement(ast.Raise)
+def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.Stmt]:
+    """Translate ``raise AssertionError``, which is a run-time error like a failed ``assert``."""
+    match node:
+        case ast.Raise(
+            ast.Call(cls, [] | [ast.Constant() | ast.JoinedStr()], []) | (ast.Name() as cls), None
+        ) if m.resolve_object(cls, scope) is AssertionError:
+            at = m.span(node)
+            if m.result is not None:
+                return [_failing_return(m.result, at)]
+            return [assertion(scope, boolean(False, at), at)]
+        case _:
+            raise m.make_error(Diagnostic.STATEMENT, keyword_node(node, "raise"), statement="raise")
 
 
 def _translate_loop(
@@ -287,6 +341,8 @@ def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n
     if node.value is not None and m.node.returns is None and not hasattr(m.method, "__kind__"):
         with nullcontext() if m.is_probe else suppress(SpecError):
             sort = translate_operand(m, node.value, scope).sort
+            if isinstance(sort, ir.SetSort) and is_mutable_set(node.value, scope):
+                sort = MutableSetSort(sort.of)
             note_sort(m.declared.annotations, m.method, RESULT, sort)
     if m.is_probe:
         return [n.Return(None, span=span)]

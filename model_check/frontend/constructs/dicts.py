@@ -60,10 +60,17 @@ def translate_dict_display(
         (), sort or m.declared.annotations.use(DictSort(ir.NEVER, ir.NEVER)), span=at
     )
     for i, (key_node, value_node) in enumerate(zip(node.keys, node.values, strict=True)):
+        if key_node is None and i == 0:
+            result = _copy_dict(m, value_node, value_node, scope)
+            assert isinstance(result.sort, DictSort)
+            if sort is None and has_unknown_element_sort(result.sort):
+                raise m.unsupported_error(value_node, "`**` of an empty dict", "remove it")
+            sort = sort or result.sort
+            result = m.coerce(result, sort, value_node)
+            continue
         if key_node is None:
-            raise m.unsupported_error(
-                value_node, "`**` in a dict", "copy it, and assign the entries"
-            )
+            advice = f"assign the rest to `d`, and then write `d.update({ast.unparse(value_node)})`"
+            raise m.unsupported_error(value_node, "`**` after the start of a dict", advice)
         key = translate_immutable_value(m, key_node, scope, sort and sort.key)
         value = translate_immutable_value(m, value_node, scope, sort and sort.value)
         sort = sort or _infer_dict(m, node, key, value)
@@ -127,9 +134,14 @@ def translate_dict_call(
         each = ast.comprehension(ast.Tuple([k, v], ast.Store()), argument, [], 0)
         written = ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), node))
         return translate_dict_comprehension(m, written, scope, expect)
-    e = translate_expression(m, argument, scope)
+    return _copy_dict(m, argument, node, scope)
+
+
+def _copy_dict(m: MethodContext, source: ast.expr, node: ast.expr, scope: Scope) -> n.Expr:
+    """Translate ``dict(source)`` or ``{**source}``."""
+    e = translate_expression(m, source, scope)
     if not isinstance(e.sort, DictSort) or e.sort.is_map:
-        raise m.unsupported_error(node, "this call of dict()", "write `{k: v for k, v in ...}`")
+        raise m.unsupported_error(node, "a dict made from this", "write `{k: v for k, v in ...}`")
     return retag(copy_entries(e), DictSort(e.sort.key, e.sort.value))
 
 

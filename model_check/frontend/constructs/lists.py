@@ -8,8 +8,10 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..advice import advise_on_unordered_list
 from ..builders import bind, box, fold_left, fresh_variable, make_tuple, number, over, unbox
 from ..coercion import has_unknown_element_sort, is_ordered_domain, join_sorts, strip_optional
 from ..context import MethodContext
@@ -30,7 +32,7 @@ from .collections import translate_elements, translate_iteration
 __all__ = [
     "count_up",
     "make_list",
-    "reverse_sequence",
+    "pair_order_error",
     "translate_sequence",
     "translate_sequence_search",
 ]
@@ -96,7 +98,8 @@ def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | N
     )
     if inner is not None or repeats or has_unknown_element_sort(value.sort):
         unordered = next(g.domain for g in generators if not is_ordered_domain(g.domain))
-        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+        error = m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+        raise error.advised(None if inner is None else advise_on_unordered_list(inner))
     row = value if [value] == variables else make_tuple(*variables, value)
     return n.Fold(n.Op.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at)
 
@@ -230,6 +233,8 @@ def translate_combinations(m: MethodContext, node: ast.Call, scope: Scope, keep:
     source, size = m.expect_arguments(node, 2, "combinations")
     if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
         raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
+    if not is_ordered_domain(translate_iteration(m, source, scope).domain):
+        raise pair_order_error(m, node)
     (length, element), at = _indexed(m, source, scope, lambda e: e), m.span(node)
     i, j = (fresh_variable(scope, x, ir.INT, at) for x in "ij")
     first = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
@@ -238,16 +243,16 @@ def translate_combinations(m: MethodContext, node: ast.Call, scope: Scope, keep:
     return Iteration(n.Fold(n.Op.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort)
 
 
-def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
-    """Build a sequence in reverse order."""
-    assert isinstance(items.sort, ir.SeqSort)
-    at, length = items.span, n.Size(items, span=items.span)
-    i = fresh_variable(scope, "i", ir.INT, at)
-    x = n.At(
-        items, n.Sub(n.Sub(length, number(1, at), span=at), i, span=at), items.sort.of, span=at
+def pair_order_error(m: MethodContext, node: ast.Call) -> SpecError:
+    """Build the error for a use of the pairs of a set that may depend on their order."""
+    xs = ast.unparse(node.args[0])
+    advice = (
+        f"write `all(... for a, b in {ast.unparse(node)})` if swapping the two changes nothing; "
+        f"otherwise `for a in {xs}` and `for b in {xs}`, which also pairs each with itself"
     )
-    indices = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
-    return n.Fold(n.Op.SEQ, x, (over(i, indices),), items.sort, span=at)
+    return m.make_error(
+        Diagnostic.ORDER_DEPENDENT, node, name="combinations", values=xs, advice=advice
+    )
 
 
 # ----------------------------------------------------------------------------------- searches

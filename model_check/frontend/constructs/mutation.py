@@ -8,7 +8,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import subexpressions
-from ..builders import assertion, bind, fresh_variable, number, over
+from ..builders import assertion, bind, fresh_variable, number, over, reverse_sequence
 from ..coercion import filter_by_sort, guarded_cast, unwrap_optional
 from ..context import MethodContext
 from ..dict_encoding import has_key, look_up, viewed_map, with_entry, without_key
@@ -28,7 +28,7 @@ from ..strictness import make_test_strict
 from .builtins import translate_as_set
 from .collections import translate_index, translate_map_key, translate_slice_bounds
 from .dicts import translate_get, translate_key_test
-from .lists import reverse_sequence, translate_sequence, translate_sequence_search
+from .lists import translate_sequence, translate_sequence_search
 from .ordering import translate_sort
 
 __all__ = [

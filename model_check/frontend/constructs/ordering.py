@@ -20,10 +20,10 @@ from ..builders import (
     tuple_items,
     unbox,
 )  # fmt: skip
-from ..coercion import is_ordered_domain, join_sorts
+from ..coercion import is_ordered_domain, join_sorts, nonempty_test
 from ..context import MethodContext
 from ..dispatch import builtin, translate_expression, translate_immutable_value
-from ..python_sorts import ListSort
+from ..python_sorts import ListSort, is_hashable
 from ..scope import Scope
 from ..special_methods import has_generated_order
 from .collections import iterate_elements, translate_elements
@@ -188,9 +188,9 @@ def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope
     rounds, value, ordered = _translate_source(m, values, scope)
     if "key" in given and not ordered:
         advice = (
-            f"at the top level of an action, write `best = {name}((x for x in self.f if ...), "
-            "key=...)`, which tries every tie; elsewhere use the best key, as in "
-            f"`{name}(x.term for x in ...)`"
+            f"take the best key first, `top = {name}(<key of x> for x in ...)`; then use `top`, or "
+            "make the element a parameter of the action, and require that it is among the values "
+            "and that its key is `top`"
         )
         raise m.make_error(
             Diagnostic.ORDER_DEPENDENT, node, name=name, values=ast.unparse(values), advice=advice
@@ -238,26 +238,40 @@ def translate_tie_choice(
         if local.needs_domain:
             raise m.missing_domain_error(name, local.expr.sort, at)
     rounds, value, ordered = _translate_source(m, node.args[0], scope)
-    sort = m.declared.annotations.value_sort(tie.annotation, m.error_factory(node))
-    if ordered or value.sort != sort:
+    result, sort = (
+        m.declared.annotations.value_sort(tie.annotation, m.error_factory(node)),
+        value.sort,
+    )
+    if not is_hashable(sort):
+        advice = f"write `k = {ast.unparse(node.func)}(d, key=lambda k: ...)`, and then use `d[k]`"
+        raise m.unsupported_error(node, "a choice among mutable objects", advice)
+    if ordered or result != (ir.OptionSort(sort) if tie.has_default else sort):
         advice = "assign the values, and the result, to names that are not used otherwise"
         raise m.unsupported_error(node, "this choice among ties", advice)
     values = fresh_variable(scope, "candidates", ir.SetSort(sort), at)
-    key_of = _translate_key(m, node.keywords[0].value, scope)
-    best = n.Var(tie.name, sort, span=at)
+    key_of = _translate_key(m, tie.key, scope)
+    best = n.Var(tie.name, result, span=at)
     other, any_ = (fresh_variable(scope, x, sort, at) for x in ("other", "x"))
-    keys = key_of(best), key_of(other)
+    keys = key_of(unbox(best, sort) if tie.has_default else best), key_of(other)
     a, b = keys if m.resolve_object(node.func, scope) is max else reversed(keys)
     beaten = n.Fold(
         n.Op.ANY, _precedes(m, a, b, scope, node), (over(other, values),), ir.BOOL, span=at
     )
     # Python evaluates every key, and raises an error if there is no element.
     each = bind(scope, key_of(any_), lambda _: number(0, at))
-    checked = n.Fold(n.Op.MAX, each, (over(any_, values),), ir.INT, span=at)
-    m.choices.append(n.Parameter(tie.name, sort, drawn=True, span=at))
+    checked = n.Fold(
+        n.Op.SUM if tie.has_default else n.Op.MAX, each, (over(any_, values),), ir.INT, span=at
+    )
+    domain: n.Expr = values
+    if tie.has_default:
+        optional = ir.SetSort(result)
+        some = n.Fold(n.Op.SET, box(any_), (over(any_, values),), optional, span=at)
+        none = n.SetOf((n.Literal(None, result, span=at),), optional, span=at)
+        domain = n.If(nonempty_test(values), some, none, optional, span=at)
+    m.choices.append(n.Parameter(tie.name, result, drawn=True, span=at))
     return [
         n.Let(values.name, n.Fold(n.Op.SET, value, (rounds,), values.sort, span=at), span=at),
         n.Let(scope.names.fresh("checked"), checked, span=at),
-        n.Choose(best.name, sort, values, span=at),
+        n.Choose(best.name, result, domain, span=at),
         n.Require(n.Not(beaten, span=at), span=at),
     ], best

@@ -1,4 +1,4 @@
-"""Translate ``all`` and ``any`` over ``itertools.combinations(xs, 2)`` where ``xs`` has no order.
+"""Translate ``all``, ``any`` and search loops over ``combinations(xs, 2)`` of an unordered ``xs``.
 
 Python gives each pair in one of its two orders, and which one is not defined. So the condition must
 be symmetric in the two, and then it can be evaluated for both orders.
@@ -18,7 +18,7 @@ from ...ir import sorts as ir
 from ..builders import fresh_variable, make_tuple, over
 from ..coercion import is_ordered_domain
 from ..context import MethodContext
-from ..dispatch import translate_condition
+from ..dispatch import Iteration, translate_condition
 from ..scope import Scope
 from .collections import (
     bind_pattern,
@@ -28,19 +28,18 @@ from .collections import (
     translate_iteration,
 )  # fmt: skip
 
-__all__ = ["translate_pair_quantifier"]
+__all__ = ["is_symmetric_search", "iterate_over_pairs", "translate_pair_quantifier"]
 
 COMMUTATIVE = (n.And, n.Or, n.Eq, n.Add, n.Mul, n.Min, n.Max, n.UnionOf, n.Intersect, n.SetOf)
 
 
-def translate_pair_quantifier(
-    m: MethodContext, op: n.Op, node: ast.GeneratorExp, scope: Scope
-) -> n.Expr | None:
-    """Translate a quantifier that begins with the pairs of a set; return None for any other."""
-    first, *rest = node.generators
-    match first.iter:
+def _unordered_source(
+    m: MethodContext, node: ast.expr, scope: Scope
+) -> tuple[ast.expr, Iteration] | None:
+    """Return ``xs`` and its translation if this is ``combinations(xs, 2)`` and has no order."""
+    match node:
         case ast.Call(func, [source, ast.Constant(int(2))], []) if (
-            m.resolve_object(func, scope) is itertools.combinations and not first.is_async
+            m.resolve_object(func, scope) is itertools.combinations
         ):
             found = translate_iteration(m, source, scope)
         case _:
@@ -49,6 +48,45 @@ def translate_pair_quantifier(
         return None
     if isinstance(domain, n.All | n.Members):
         domain = dataclasses.replace(domain, as_set=True)
+    return source, found._replace(domain=domain)
+
+
+def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> Iteration | None:
+    """Iterate over the pairs of a set, each in both orders; return None for any other iterable.
+    The loop must pass :func:`is_symmetric_search`."""
+    if (unordered := _unordered_source(m, node, scope)) is None:
+        return None
+    found, at = unordered[1], m.span(node)
+    a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
+    both = over(a, found.domain), over(b, found.domain, n.Not(n.Eq(a, b, span=at), span=at))
+    pair = make_tuple(a, b)
+
+    def element(x: n.Expr) -> n.Expr:
+        return make_tuple(*(found.element(n.Item(x, i, found.sort, span=at)) for i in (0, 1)))
+
+    return Iteration(
+        n.Fold(n.Op.SET, pair, both, ir.SetSort(pair.sort), span=at), pair.sort, element
+    )
+
+
+def is_symmetric_search(search: n.Stmt | None) -> bool:
+    """Return whether a loop over pairs has become a search that ignores the order within a pair."""
+    if not isinstance(search, n.Branch) or not isinstance(test := search.test, n.Fold):
+        return False
+    pair = test.generators[0].name
+    one, other = ({f"{pair}[{i}]": "$0", f"{pair}[{1 - i}]": "$1"} for i in (0, 1))
+    return _normal_form(test.body, one) == _normal_form(test.body, other)
+
+
+def translate_pair_quantifier(
+    m: MethodContext, op: n.Op, node: ast.GeneratorExp, scope: Scope
+) -> n.Expr | None:
+    """Translate a quantifier that begins with the pairs of a set; return None for any other."""
+    first, *rest = node.generators
+    if first.is_async or (unordered := _unordered_source(m, first.iter, scope)) is None:
+        return None
+    source, found = unordered
+    domain = found.domain
     at = m.span(node)
     a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
     pair = make_tuple(found.element(a), found.element(b))
@@ -61,7 +99,7 @@ def translate_pair_quantifier(
     else:
         body = translate_condition(m, node.elt, inner)
     where = n.And((n.Not(n.Eq(a, b, span=at), span=at), *tests), span=at)
-    one, other = ({x.name: 0, y.name: 1} for x, y in ((a, b), (b, a)))
+    one, other = ({x.name: "$0", y.name: "$1"} for x, y in ((a, b), (b, a)))
     if _normal_form((where, body), one) != _normal_form((where, body), other):
         shown = ast.unparse(source)
         advice = f"write `for a in {shown} for b in {shown} if a != b`"
@@ -71,18 +109,20 @@ def translate_pair_quantifier(
     return n.Fold(op, body, (over(a, domain), over(b, domain, where)), ir.BOOL, span=at)
 
 
-def _normal_form(e: Any, names: Mapping[str, int]) -> str:
-    """Print an expression with numbered variables, and commutative operands in sorted order."""
+def _normal_form(e: Any, names: Mapping[str, str]) -> str:
+    """Print an expression with numbered variables, local definitions expanded, and commutative
+    operands in sorted order."""
     match e:
         case tuple():
             return f"({', '.join(_normal_form(x, names) for x in e)})"
         case n.Var():
-            return f"${names.get(e.name, e.name)}"
+            return names.get(e.name, f"${e.name}")
+        case n.Item(n.Var(name), index) if f"{name}[{index}]" in names:
+            return names[f"{name}[{index}]"]
         case n.Bind():
-            body = _normal_form(e.body, {**names, e.name: len(names)})
-            return f"let({_normal_form(e.value, names)}, {body})"
+            return _normal_form(e.body, {**names, e.name: _normal_form(e.value, names)})
         case n.Fold():
-            inner = {**names, **{g.name: len(names) + i for i, g in enumerate(e.generators)}}
+            inner = {**names, **{g.name: f"${len(names) + i}" for i, g in enumerate(e.generators)}}
             generators = tuple((g.domain, g.where) for g in e.generators)
             return f"{e.op}{_normal_form((generators, e.body, e.default), inner)}"
         case n.Expr():

@@ -17,9 +17,9 @@ from ....spec.lang.source import span_of
 from ...ir import nodes as n
 from ...ir.wellformed import always_returns
 from ..builders import fresh_variable, widen
-from ..coercion import unwrap_optional
+from ..coercion import has_unknown_element_sort, unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
-from ..dispatch import PRELUDES, expression, translate_block, translate_expression
+from ..dispatch import PRELUDES, expression, is_mutable_set, translate_block, translate_expression
 from ..functions import (
     has_effects,
     match_arguments,
@@ -53,6 +53,8 @@ def translate_leading_effects(
     whether nothing else is left of it."""
     result: list[n.Stmt] = []
     whole = node.value if isinstance(node, ast.Expr) else None
+    if isinstance(node, ast.Assign):
+        m.evaluated.pop(node.value, None)
     for part, only_methods in reversed(_evaluated_first(m, node, scope)):
         if isinstance(part, ast.NamedExpr) and not only_methods:
             result += assign_local(m, part.target, part.value, scope, None)
@@ -68,7 +70,32 @@ def translate_leading_effects(
                 if found[1] is None:
                     raise m.make_error(Diagnostic.NO_VALUE, part, name=ast.unparse(part.func))
                 m.evaluated[part] = found[1]
+    if isinstance(node, ast.Assign):
+        result += _translate_setdefault_target(m, node, scope)
     return result, False
+
+
+def _translate_setdefault_target(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
+    """Translate the call in ``d.setdefault(...)[k] = value``. Python evaluates the value first."""
+    match node.targets:
+        case [ast.Subscript(ast.Call(ast.Attribute(_, "setdefault")) as call)]:
+            m.evaluated.pop(call, None)
+        case _:
+            return []
+    value = translate_expression(m, node.value, scope)
+    is_object = (
+        mutable_parts(value.sort)
+        or m.mutable_field_kind(value)
+        or is_mutable_set(node.value, scope)
+    )
+    if is_object or has_unknown_element_sort(value.sort):
+        return []
+    found = _translate_call(m, call, scope, only_methods=True, unused=False)
+    if found is None or found[1] is None:
+        return []
+    kept = fresh_variable(scope, "value", value.sort, m.span(node.value))
+    m.evaluated[node.value], m.evaluated[call] = kept, found[1]
+    return [n.Let(kept.name, value, span=kept.span), *found[0]]
 
 
 PRELUDES.append(translate_leading_effects)
