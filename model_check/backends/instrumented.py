@@ -77,9 +77,7 @@ class InstrumentedInterpreter:
                 replace(a, body=self._instrument_block(a.body, None)) if a in written else a
                 for a in spec.actions
             ),
-            functions=tuple(
-                replace(f, body=self._instrument_block(f.body, None)) for f in called.values()
-            ),
+            functions=tuple(map(self._instrument_function, called.values())),
             properties=(),
             refinements=(),
         )
@@ -96,6 +94,11 @@ class InstrumentedInterpreter:
         ]
 
     # ----------------------------------------------------------------------- instrumentation
+    def _instrument_function(self, f: n.Function) -> n.Function:
+        if all(s.span == f.span for s in f.body):  # generated, with the location of its call
+            return f
+        return replace(f, body=self._instrument_block(f.body, None))
+
     def _instrument_block(
         self, body: tuple[n.Stmt, ...], inside: Span | None, *, orelse: bool = False
     ) -> tuple[n.Stmt, ...]:

@@ -28,6 +28,7 @@ from .strictness import may_fail
 
 __all__ = [
     "ELEMENT",
+    "PINNED",
     "change_in_place",
     "detach_references",
     "make_reference",
@@ -39,6 +40,8 @@ __all__ = [
 
 ELEMENT = "[]"
 """The step of a path that selects any element or entry. Other steps are names of fields."""
+PINNED = "pinned_value"
+"""The name of a generated variable that keeps a value while its place changes."""
 
 
 def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | None:
@@ -164,7 +167,7 @@ def pin_value(m: MethodContext, e: n.Expr, scope: Scope, statements: list[n.Stmt
 
     if is_constant(e):
         return e
-    kept = fresh_variable(scope, "kept", e.sort, e.span)
+    kept = fresh_variable(scope, PINNED, e.sort, e.span)
     statements.append(n.Let(kept.name, e, span=e.span))
     return kept
 

@@ -24,6 +24,7 @@ from ..ir import sorts as ir
 from ..ir.walk import children, expressions_of, subexpressions
 from .context import InPlaceChange, ProtocolContext
 from .dict_encoding import looked_up, viewed_map
+from .places import PINNED
 from .python_sorts import DictSort, mutable_parts
 
 __all__ = ["DEEP_COPY", "check_sharing", "suggest_copy"]
@@ -299,6 +300,8 @@ class _Analysis:
 
 
 def _show(holder: Holder) -> str:
+    if holder[1].startswith(PINNED):
+        return "an enclosing loop or expression"
     return f"self.{holder[1]}" if holder[0] is None and holder[1].isidentifier() else holder[1]
 
 
@@ -314,7 +317,7 @@ def suggest_copy(shown: str) -> str:
 
 def _advise_on_alias(changed: Holder, other: Holder, change: InPlaceChange) -> str | None:
     """Advise on a field and a local that share an object, where a copy would lose the change."""
-    if (changed[0] is None) == (other[0] is None) or other[1] == ITERATED:
+    if (changed[0] is None) == (other[0] is None) or other[1].startswith((ITERATED, PINNED)):
         return None
     if other[0] is None:
         return (

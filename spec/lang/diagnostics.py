@@ -447,7 +447,7 @@ class Diagnostic(Enum):
     ARITHMETIC = (
         "BP309",
         "`{operator}` is not defined for {left} and {right}",
-        "use +, -, *, // and % on int, + on sequences, and |, & and - on frozensets",
+        "use +, -, *, // and % on int, + on sequences, |, & and - on sets, `and` and `or` on bools",
     )
     IS_NOT_NONE = (
         "BP310",

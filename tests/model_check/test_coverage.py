@@ -283,15 +283,15 @@ def test_bound_tells_of_a_constraint_that_cuts_off_all() -> None:
 
 
 class Drain(Protocol):
-    queue: list[int]
+    queues: dict[int, list[int]]
 
     def init(self) -> None:
-        self.queue = [1, 2]
+        self.queues = {0: [1, 2]}
 
     @action
     def take(self) -> None:
-        require(len(self.queue) > 0)
-        first = self.queue.pop(0)
+        require(len(self.queues[0]) > 0)
+        first = self.queues[0].pop(0)
         require(first > 0)
 
 
