@@ -1,4 +1,4 @@
-"""The judge of histories beside Porcupine: on those that come with it, on many small ones that are
+"""The history checker beside Porcupine: on those that come with it, on many small ones that are
 drawn at random, and on two long ones."""
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ballotproof.model_check.observed.history.linearize import (
 from ballotproof.model_check.observed.history.objects import KEY_VALUE
 from ballotproof.model_check.observed.history.read import read_history
 
-from .porcupine import Judged, Porcupine, public_histories
+from .porcupine import Checked, Porcupine, public_histories
 from .process import Failed, ours
 from .row import Row, Settings
 
@@ -75,28 +75,28 @@ def _small(peer: Porcupine, folder: Path) -> Row:
 
 def _same_verdicts(peer: Porcupine, files: list[Path]) -> tuple[list[float], list[float]]:
     """How long each takes for each file. **Errors** Failed where they disagree."""
-    theirs = peer.judge(files)
-    mine = [_judged(file) for file in files]
+    theirs = peer.check(files)
+    mine = [_check_history(file) for file in files]
     for file, x, y in zip(files, mine, theirs, strict=True):
         if x.verdict != y.verdict:
             raise Failed(f"{file.name}: {x.verdict}, and to Porcupine {y.verdict}")
     return [x.took_s for x in mine], [x.took_s for x in theirs]
 
 
-def _judged(file: Path) -> Judged:
+def _check_history(file: Path) -> Checked:
     history = read_history(file)
     begin = time.perf_counter()
     found = linearize(history, KEY_VALUE)
     took_s = time.perf_counter() - begin
     names = {Linearizable: "Ok", NotLinearizable: "Illegal"}
-    return Judged(names.get(type(found), "Unknown"), took_s)
+    return Checked(names.get(type(found), "Unknown"), took_s)
 
 
 def _long(peer: Porcupine, file: Path, keys: int, values: int) -> Row:
     """The whole command, reading included, and of Porcupine what it takes after that."""
     write_history(file, Random(SEED), LONG, clients=50, keys=keys, values=values, lies=0)
     mine = ours("linearize", str(file))
-    (theirs,) = peer.judge([file], most_s=300)
+    (theirs,) = peer.check([file], most_s=300)
     return Row(
         f"{LONG:,} operations of 50 clients on {keys} keys, {values:,} different values",
         f"ours {mine.wall_s:.0f} s ({mine.cpu_s:.0f} s CPU, {mine.peak_bytes / 2**30:.1f} GiB), "

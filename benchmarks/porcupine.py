@@ -1,4 +1,4 @@
-"""Porcupine, a judge of histories in Go, and the histories that come with it.
+"""Porcupine, a linearizability checker in Go, and the histories that come with it.
 
 Go fetches it as a module, the first time over the network. Its 102 histories of etcd are by Jepsen;
 six are of a key-value store as students write one.
@@ -16,7 +16,7 @@ from typing import Any
 
 from .process import Failed, run
 
-__all__ = ["Judged", "Porcupine", "public_histories"]
+__all__ = ["Checked", "Porcupine", "public_histories"]
 
 PEER = Path(__file__).with_name("peers") / "porcupine"
 MODULE = "github.com/anishathalye/porcupine"
@@ -27,7 +27,7 @@ NAMES = {"get": "read", "put": "write", "append": "append"}
 
 
 @dataclass(frozen=True)
-class Judged:
+class Checked:
     """``Ok``, ``Illegal`` or ``Unknown``. **Units** seconds of wall time, without reading."""
 
     verdict: str
@@ -45,9 +45,9 @@ class Porcupine:
         found = run(["go", "list", "-m", "-f", "{{.Dir}}", MODULE], folder=PEER)
         self.home = Path(found.output.strip())
 
-    def judge(self, files: Sequence[Path], most_s: int = 60) -> list[Judged]:
+    def check(self, files: Sequence[Path], most_s: int = 60) -> list[Checked]:
         told = run([self.program, f"{most_s}s", *files]).output.split()
-        return [Judged(x, float(y)) for x, y in zip(told[::2], told[1::2], strict=True)]
+        return [Checked(x, float(y)) for x, y in zip(told[::2], told[1::2], strict=True)]
 
 
 def public_histories(home: Path, folder: Path) -> list[Path]:

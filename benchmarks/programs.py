@@ -1,4 +1,4 @@
-"""What is measured of the programs' surroundings: the judge of histories, and the simulator."""
+"""What is measured of the programs' surroundings: the history checker, and the simulator."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ __all__ = ["histories", "simulated"]
 
 OPERATIONS, CLIENTS, VALUES = 170, 5, 3
 HISTORIES = 100
-"""So many are judged, half of them spoiled."""
+"""The number of histories that are checked. Half of them have a planted fault."""
 MOST = 5_000_000
 """Configurations for one history; none needs as many."""
 
 
 def histories(settings: Settings) -> list[Row]:
     """Each of many histories by itself: the slowest is what somebody may have to wait for."""
-    worst = repeated(lambda: max(map(judged, range(HISTORIES))), settings.repeats)
+    worst = repeated(lambda: max(map(time_history_check, range(HISTORIES))), settings.repeats)
     bar_s = 1.0
     times = worst.map(lambda x: bar_s / x)
     return [
@@ -41,7 +41,7 @@ def histories(settings: Settings) -> list[Row]:
     ]
 
 
-def judged(seed: int) -> float:
+def time_history_check(seed: int) -> float:
     """**Units** seconds of CPU time. **Errors** Failed when there is no verdict."""
     history = drawn(Random(seed), spoiled=seed % 2 == 1)
     begin = time.process_time()

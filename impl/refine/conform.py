@@ -187,13 +187,13 @@ def check_raft_simulations(runs: int) -> Counter[str]:
         steps = 0
         cluster = ReplicationCluster(len(kind.program().nodes), 200, 100, 1000)
         for seed in range(runs):
-            judge = Stepwise(cluster)
+            checker = Stepwise(cluster)
             try:
-                run_of(seed, kind).run(judge)
+                run_of(seed, kind).run(checker)
             except Deviates as wrong:
                 report_result(f"simulated   {kind.name}, run {seed}", wrong.deviation)
-            steps += judge.steps
-            taken += judge.taken
+            steps += checker.steps
+            taken += checker.taken
         click.echo(f"simulated   {kind.name}: {runs} runs, {steps:,} steps, all explained")
     return taken
 
@@ -204,19 +204,19 @@ def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
     Each Multi-Paxos step is checked with all of its thousands of messages, so it gets fewer runs.
     """
     taken: dict[str, Counter[str]] = {}
-    for judged in checked_kinds():
+    for checked in checked_kinds():
         steps = 0
-        actions = taken.setdefault(judged.specification, Counter())
-        some = runs if judged.specification == "paxos.single_decree" else -(-runs // 4)
+        actions = taken.setdefault(checked.specification, Counter())
+        some = runs if checked.specification == "paxos.single_decree" else -(-runs // 4)
         for seed in range(some):
             try:
-                judge = judged.run(seed)
+                checker = checked.run(seed)
             except Deviates as wrong:
-                report_result(f"simulated   {judged.kind.name}, run {seed}", wrong.deviation)
+                report_result(f"simulated   {checked.kind.name}, run {seed}", wrong.deviation)
                 raise
-            steps += judge.steps
-            actions.update(judge.taken)
-        click.echo(f"simulated   {judged.kind.name}: {some} runs, {steps:,} steps, all explained")
+            steps += checker.steps
+            actions.update(checker.taken)
+        click.echo(f"simulated   {checked.kind.name}: {some} runs, {steps:,} steps, all explained")
     return taken
 
 

@@ -220,7 +220,7 @@ class _RefinementSearch:
         self.known: InternTable[Any] = InternTable()  # messages
         self.message_of: list[int] = []  # the bits of each packet's message and signs
         self.messages_of: dict[int, int] = {}
-        self.judged: set[tuple[int, int, int]] = set()
+        self.checked: set[tuple[int, int, int]] = set()
         self.result = ConformanceResult()
 
     def run(self, begin: Sequence[Event]) -> ConformanceResult:
@@ -308,11 +308,11 @@ class _RefinementSearch:
         if before == after:
             return True
         key = (before, after, move)
-        if key in self.judged:
+        if key in self.checked:
             return True
         for actions in self.candidate_steps(self.worlds.moves[move].event, before, after):
             if self.spec.take_steps(self.states[before], actions) == self.states[after]:
-                self.judged.add(key)
+                self.checked.add(key)
                 self.result.taken.update(name for name, _ in actions)
                 return True
         return False

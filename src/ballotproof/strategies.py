@@ -78,5 +78,5 @@ def behaviours(
 
 
 def states(model: Model, /, *, max_steps: int = 50) -> st.SearchStrategy[Mapping[str, Any]]:
-    """States that are reachable in so many steps: the value of each field, by its name."""
+    """States that are reachable in ``max_steps`` steps: the value of each field, by name."""
     return behaviours(model, max_steps=max_steps).map(lambda run: run.last)

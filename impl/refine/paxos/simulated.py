@@ -44,9 +44,9 @@ class CheckedKind:
 
     def run(self, seed: int) -> Stepwise:
         """Simulate and check one run. **Errors** Deviates."""
-        judge = self.make_checker()
-        run_of(seed, self.kind).run(judge)
-        return judge
+        checker = self.make_checker()
+        run_of(seed, self.kind).run(checker)
+        return checker
 
 
 def checked_kinds() -> Iterator[CheckedKind]:

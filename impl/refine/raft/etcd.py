@@ -285,7 +285,7 @@ def to_etcd_message(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
 
 # --------------------------------------------------------------------------------- command
 ETCD = Kind(
-    "raft that a specification of etcd's can judge",
+    "raft that a specification of etcd's can check",
     lambda: CommitStoringProgram(3, Config(pre_vote=False, check_quorum=False)),
     FaultProfile(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
 )

@@ -116,12 +116,12 @@ def check(text: str) -> Counter[str]:
     lines = list(parse_trace(text))
     if not lines:
         raise InvalidTrace(1, 'there is no line with "tag":"trace"')
-    judge = TraceChecker([e for _, _, e in lines])
+    checker = TraceChecker([e for _, _, e in lines])
     last = float("-inf")
     for number, ts, e in lines:
         try:
             require(ts > last, f"times must increase: {ts:g} does not come after {last:g}")
-            judge.check_line(e)
+            checker.check_line(e)
         except RuleViolation as broken:
             raise InvalidTrace(number, f"{e.name} of {e.nid}: {broken}") from broken
         last = ts

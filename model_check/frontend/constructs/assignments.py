@@ -426,7 +426,7 @@ def _reads_name(m: MethodContext, name: str) -> bool:
 def _split_sequence(
     m: MethodContext, whole: n.Expr, count: int, star: int | None
 ) -> tuple[n.Expr, tuple[n.Expr, ...]]:
-    """Return the test that a sequence fits so many targets, and the value of each. The one at the
+    """Return the test that a sequence fits ``count`` targets, and the value of each. The one at the
     position ``star`` gets a list of the rest."""
     assert isinstance(whole.sort, ir.SeqSort)
     at, of, size = whole.span, whole.sort.of, n.Size(whole, span=whole.span)

@@ -183,7 +183,7 @@ def translate_map_key(
 
 
 def _literal_position(index: ast.expr, length: int) -> int | None:
-    """Return the position that a number selects among so many items, or None."""
+    """Return the position that a number selects among ``length`` items, or None."""
     if (back := negative_literal(index)) is not None:
         return length - back if back <= length else None
     is_number = isinstance(index, ast.Constant) and type(index.value) is int

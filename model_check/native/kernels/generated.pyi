@@ -153,7 +153,7 @@ POLICY: int
 IDLE_WALKS: int
 CUT_WALKS: int
 INITIALS: int
-JUDGED: int
+STATE_CHECKED: int
 LAST: int
 LENGTH: int
 NOW: int

@@ -40,7 +40,6 @@ if TYPE_CHECKING:
         IS_GROW,
         IS_STATES,
         IS_STUCK,
-        JUDGED,
         LAST,
         LENGTH,
         LIMIT,
@@ -52,6 +51,7 @@ if TYPE_CHECKING:
         SEED,
         SEEN,
         SIZE,
+        STATE_CHECKED,
         STEPS,
         STRIDE,
         TARGET,
@@ -155,7 +155,7 @@ def start_walk(
     tmp: Memory,
 ) -> int:
     """Go to the initial state of the next walk, and return a status."""
-    if ld(walk, JUDGED) == 0:
+    if ld(walk, STATE_CHECKED) == 0:
         sto(walk, CHOSEN, seed_walk(walk))
     i = ld(walk, CHOSEN)
     copy_state(initial, i * W, tmp, NEW)
@@ -166,13 +166,13 @@ def start_walk(
     if n >= 0:
         inside = 1 - (ld32(parents, n) & 1)
     else:
-        if ld(walk, JUDGED) == 0:
+        if ld(walk, STATE_CHECKED) == 0:
             return IS_ENTER
         inside = new_state_within_constraint(tmp)
         n = store_visited(keys, parents, table, meta, key, inside)
         if ld(meta, INSIDE) > ld(meta, LIMIT):
             return IS_STATES
-    sto(walk, JUDGED, 0)
+    sto(walk, STATE_CHECKED, 0)
     sto(walk, NOW, n)
     sto(walk, AT, 0)
     if inside == 0:

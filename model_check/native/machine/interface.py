@@ -188,7 +188,7 @@ class Walk(IntEnum):
     STEPS = 7  # steps to take before returning
     INITIALS = 8  # how many initial states there are
     CHOSEN = 9  # which of them it begins at
-    JUDGED = 10  # whether that state has been checked
+    STATE_CHECKED = 10  # whether that state has been checked
     FULL = 11  # whether no more states can be kept
 
 

@@ -342,7 +342,7 @@ class NativeWalks(TrailSearch):
             self.result.outside += 1
         self.record_violations(self.claims.check_initial_state(state), lambda: Path(state))
         self._set_pending()
-        self.walk[Walk.JUDGED] = 1
+        self.walk[Walk.STATE_CHECKED] = 1
 
     def _confirm_witnesses(self) -> None:
         """Check with the interpreter the witnesses that native code has found."""
