@@ -1,15 +1,17 @@
 """Alias analysis for Python's mutable ``set``, which a set display or comprehension creates.
 
 The IR has values only, and reads ``x |= y`` as ``x = x | y``. That is what Python does unless ``x``
-is a ``set`` that another local also refers to.
+is a ``set`` that another local, or a running loop, also refers to.
 """
 
 from __future__ import annotations
 
 import ast
 from collections.abc import Iterator
+from itertools import pairwise
 
 from .dispatch import is_mutable_set
+from .error_recovery import nested_blocks
 from .scope import Scope
 
 __all__ = ["find_live_alias", "record_set_locals"]
@@ -23,8 +25,8 @@ def record_set_locals(block: ast.stmt, scope: Scope) -> None:
 
 
 def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> str | None:
-    """Find another local that may refer to the set which ``update`` mutates and that may be read
-    afterwards. Return None if there is none."""
+    """Find another local, or a loop, that may refer to the set which ``update`` mutates and that
+    may read it afterwards. Return None if there is none."""
     if not isinstance(update.target, ast.Name) or not is_mutable_set(update.target, scope):
         return None
     loops = [
@@ -34,13 +36,17 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     ]
     region: ast.stmt = loops[0] if loops else update  # the outermost loop
     copies = [
-        {name, value.id}
+        {name, *_names_of_object(value)}
         for name, value in _find_bindings(function)
-        if isinstance(value, ast.Name) and _start_position(value) < _end_position(region)
+        if _start_position(value) < _end_position(region)
     ]
     group = {update.target.id}
     while more := {name for pair in copies if pair & group for name in pair} - group:
         group |= more
+    for loop in loops:
+        is_iterated = isinstance(loop, ast.For) and group & _names_of_object(loop.iter)
+        if is_iterated and not _leaves_after(loop, update, is_innermost=loop is loops[-1]):
+            return "the loop"
     others = (group - {update.target.id}) & scope.names.sets
     read = [x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id in others]
     updated = [x.target for x in ast.walk(function) if isinstance(x, ast.AugAssign)]
@@ -49,6 +55,26 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
         if _start_position(x) >= after and (isinstance(x.ctx, ast.Load) or x in updated):
             return x.id
     return None
+
+
+def _names_of_object(value: ast.expr) -> set[str]:
+    """Return the names whose object an expression may evaluate to."""
+    match value:
+        case ast.Name(name):
+            return {name}
+        case ast.NamedExpr(target, inner):
+            return {target.id} | _names_of_object(inner)
+        case ast.IfExp(_, body, orelse):
+            return _names_of_object(body) | _names_of_object(orelse)
+        case _:
+            return set()
+
+
+def _leaves_after(loop: ast.stmt, update: ast.stmt, *, is_innermost: bool) -> bool:
+    """Return whether the statement after ``update`` ends the loop."""
+    jumps = (ast.Return, ast.Break) if is_innermost else (ast.Return,)
+    blocks = (x for s in ast.walk(loop) if isinstance(s, ast.stmt) for x in nested_blocks(s))
+    return any(a is update and isinstance(b, jumps) for x in blocks for a, b in pairwise(x))
 
 
 def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:

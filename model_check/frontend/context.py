@@ -86,11 +86,13 @@ class Callee(NamedTuple):
 
 
 class InPlaceChange(NamedTuple):
-    """A statement that changes the object of this ``sort`` at ``path``; see :mod:`.places`."""
+    """A statement that changes the object of this ``sort`` at ``path`` from ``root``; see
+    :mod:`.places`."""
 
     span: Span
     sort: ir.Sort
     shown: str
+    root: n.Expr
     path: tuple[str, ...]
     replaces: str | None
     stored: tuple[n.Expr, ...]

@@ -179,6 +179,8 @@ def _translate_new_set(
     """Translate a set display, comprehension or operation where a ``set`` is expected."""
     if isinstance(node, ast.IfExp):
         return translate_without_narrowing(m, node, scope, sort)
+    if isinstance(node, ast.NamedExpr):
+        node = node.target
     if isinstance(node, ast.Name):
         advice = f"write `set({node.id})`, or annotate it where it is assigned: `{node.id}: {sort}`"
         raise m.unsupported_error(node, "storing a set whose type is not declared", advice)
@@ -270,8 +272,12 @@ def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
     match node:
         case ast.Set() | ast.SetComp():
             return True
-        case ast.BinOp(left=left):
-            return is_mutable_set(left, scope)
+        case (
+            ast.BinOp(left=source)
+            | ast.NamedExpr(value=source)
+            | ast.Call(ast.Attribute(source, "union" | "intersection" | "difference"))
+        ):
+            return is_mutable_set(source, scope)
         case ast.IfExp(body=body, orelse=orelse):
             return is_mutable_set(body, scope) or is_mutable_set(orelse, scope)
         case ast.Name(id=name):

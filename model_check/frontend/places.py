@@ -99,7 +99,7 @@ def change_in_place(
         raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
     while (found := _split_place(d, place)) is not None:
         new, place = _replace_part(d, place, new, scope, at), found[0]
-    d.changes[id(at)] = InPlaceChange(at, changed, str(sort), path, replaces, stored)
+    d.changes[id(at)] = InPlaceChange(at, changed, str(sort), root, path, replaces, stored)
     if isinstance(root, n.Field):
         m.check_may_write(node)
         return m.write_field(root.name, new, at)

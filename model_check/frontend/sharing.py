@@ -127,6 +127,7 @@ class _Analysis:
         for s in body:
             reference = self.d.references.get(id(s.span))
             if reference is not None and isinstance(s, n.Let) and s.name == reference.marker:
+                self.check_reference(reference.root, s.span, heap)  # it may be made from another
                 heap.moved -= {id(s.span)}
             self.check_reads(s, heap)
             values = [self.objects_in(e, heap, {}) for e in expressions_of(s)]
@@ -203,6 +204,7 @@ class _Analysis:
         heap.stale.pop(holder, None)
 
     def change(self, holder: Holder, change: InPlaceChange, heap: _Heap) -> None:
+        self.check_reference(change.root, change.span, heap)  # `clear()` reads nothing
         own = heap.held.get(holder, frozenset())
         changed = frozenset(x for x in own if x[1] == change.sort)
         lasting = sorted((x for x in changed if x[0] in self.d.fields), key=str)
@@ -242,13 +244,15 @@ class _Analysis:
         for e in (x for root in expressions_of(s) for x in subexpressions(root)):
             if isinstance(e, n.Var) and (error := heap.stale.get(self.holder_of(e))):
                 self.d.errors.add(error)
-            if id(e.span) in heap.moved:
-                self.d.errors.add(self.stale_reference_error(id(e.span), s.span))
+            self.check_reference(e, s.span, heap)
 
-    def stale_reference_error(self, key: int, at: Span) -> SpecError:
-        x = self.d.references[key]
-        root = _show(self.holder_of(x.root))
-        return Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=text_of(x.span))
+    def check_reference(self, e: n.Expr, at: Span, heap: _Heap) -> None:
+        """Record an error if ``e`` is the root of a reference whose place has another object."""
+        if id(e.span) in heap.moved:
+            x = self.d.references[id(e.span)]
+            root, place = _show(self.holder_of(x.root)), text_of(x.span)
+            error = Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=place)
+            self.d.errors.add(error)
 
     def objects_in(self, e: n.Expr, heap: _Heap, bound: Mapping[str, Objects]) -> Objects:
         """Return the objects in the value of an expression that may have existed before."""

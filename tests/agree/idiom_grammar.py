@@ -164,6 +164,10 @@ ACTION_STATEMENTS = """
     if (<x> := self.pending.get(<I>)) is not None:$    <x>.bump()$<block x=W>; <x> = self.logs.get(<N>)$if <x>:$    <x>.append(<I>)$<block x=X>
     !<x> = self.pending.get(<I>)$<x>.number = <I>; !<let x=W> = self.pending[0]$<x>.number += 1$del self.pending[<I>]$self.count = <x>.number
     if <C>:$    <x> = self.xs$    <x>.append(1)$<block x=X>$else:$    <x> = self.ys$    <x>.append(2)$<block x=X>
+    <x> = self.cell$if <C>:$    self.cell = <W>$<y> = <x>.items$<y>.append(<I>); <x> = self.xs$if <C>:$    self.xs = <X>$<x>.clear()
+    <x> = self.xs$if <C>:$    self.xs = <X>$push(<x>, <I>); <x> = self.rows$if <C>:$    self.rows = <F>$for <y> in <x>:$    <y>.append(1)
+    ?<x> = {<I>}.union(<Z>)$<y> = <x>$<x> |= {5}$self.count = len(<y>); ?<x> = (<y> := {<I>})$<x> |= {5}$self.count = len(<y>)
+    ?<x> = {<I>}$for <y> in <x>:$    <x> |= {5}; ?self.load = dict.fromkeys(Node, <I>)
     ?self.count += self.advance(1)
 """
 

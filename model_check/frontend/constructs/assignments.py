@@ -126,7 +126,7 @@ def _assign_to_target(
             entry = translate_expression(m, value, scope, field.sort.value)
             changed = DictSort(field.sort.key, field.sort.value)
             m.declared.changes[id(span)] = InPlaceChange(
-                span, changed, str(field.sort), (), ELEMENT, (entry,)
+                span, changed, str(field.sort), field, (), ELEMENT, (entry,)
             )
             return [m.write_field(name, n.Put(field, key, entry, field.sort, span=span), span)]
         case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (

@@ -61,7 +61,7 @@ from .containers import (
     translate_deque,
     translate_set_method,
 )
-from .dicts import copy_entries, translate_from_keys, translate_get
+from .dicts import copy_entries, expected_dict, translate_from_keys, translate_get
 from .division import translate_rounding
 from .lists import translate_sequence_search
 from .names import resolve_method, resolve_record_member
@@ -255,7 +255,7 @@ def _translate_method_call(
     if is_record_class(named):
         return _translate_record_constructor(m, named, node, scope)
     if cls is dict and name == "fromkeys":
-        return translate_from_keys(m, node, scope, expect)
+        return translate_from_keys(m, node, scope, expected_dict(m, node, expect))
     function = m.resolve_object(func, scope)
     if any(function is x for x in LIBRARY_FUNCTIONS) or is_user_function(function):
         return _translate_global_call(m, ast.unparse(func), node, scope, expect)

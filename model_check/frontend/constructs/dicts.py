@@ -30,10 +30,16 @@ from ..scope import Scope
 from ..strictness import force_evaluation
 from .collections import translate_generators, translate_iteration
 
-__all__ = ["copy_entries", "translate_from_keys", "translate_get", "translate_key_test"]
+__all__ = [
+    "copy_entries",
+    "expected_dict",
+    "translate_from_keys",
+    "translate_get",
+    "translate_key_test",
+]
 
 
-def _expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> DictSort | None:
+def expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> DictSort | None:
     sort = expect and strip_optional(expect)
     if isinstance(sort, ir.MapSort) or (isinstance(sort, DictSort) and sort.is_map):
         error = m.make_error(Diagnostic.DICT_DISPLAY, node)
@@ -55,7 +61,7 @@ def _infer_dict(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Expr) ->
 def translate_dict_display(
     m: MethodContext, node: ast.Dict, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    sort, at = _expected_dict(m, node, expect), m.span(node)
+    sort, at = expected_dict(m, node, expect), m.span(node)
     result: n.Expr = n.SetOf(
         (), sort or m.declared.annotations.use(DictSort(ir.NEVER, ir.NEVER)), span=at
     )
@@ -87,7 +93,7 @@ def translate_dict_comprehension(
 ) -> n.Expr:
     """Translate a dict comprehension. Without an order, its key must determine its variables, so
     that no two iterations give different values to one key."""
-    sort, at = _expected_dict(m, node, expect), m.span(node)
+    sort, at = expected_dict(m, node, expect), m.span(node)
     generators, inner = translate_generators(m, node.generators, scope)
     key = translate_immutable_value(m, node.key, inner, sort and sort.key)
     value = translate_immutable_value(m, node.value, inner, sort and sort.value)
@@ -151,11 +157,10 @@ def copy_entries(e: n.Expr) -> n.Expr:
 
 
 def translate_from_keys(
-    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+    m: MethodContext, node: ast.Call, scope: Scope, wanted: ir.MapSort | DictSort | None
 ) -> n.Expr:
     """Translate ``dict.fromkeys(keys, value)``, also as the value of a field with every key."""
     keys_node, value_node = m.expect_arguments(node, 2, "fromkeys")
-    wanted = expect if isinstance(expect, ir.MapSort | DictSort) else None
     keys, at = translate_iteration(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
     m.refuse_repeated_object(value, value_node, "`{k: ... for k in ...}`")
