@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from .compression import is_compressed_outside, prefetch_compressed
     from .expansion import start_thin_level
     from .generated import (
         BEFORE,
@@ -49,9 +50,9 @@ if TYPE_CHECKING:
         Memory,
         R,
         call_hook,
+        compressed_count,
         hash_record,
         store_key,
-        stored_key_equals,
     )
     from .hash_table import find_state, home_bucket, insert_number, matching_slots
     from .hashing import hash_key
@@ -84,13 +85,6 @@ def key_equals(keys: Memory, b: int, q: Memory, j: int) -> int:
     return equal(keys, b >> 3, q, j, KEY_WORDS)
 
 
-def state_has_key(
-    keys: Memory, parents: Memory, extra: Memory, n: int, records: Memory, k: int
-) -> int:
-    """Test whether state ``n`` has the key of a record. This store compresses no states."""
-    return stored_key_equals(keys, n, records, k)
-
-
 def hash_records(records: Memory, total: int, tmp: Memory) -> int:
     """Fill in the hash of each record. Several threads may do that at once."""
     k = 0
@@ -100,14 +94,31 @@ def hash_records(records: Memory, total: int, tmp: Memory) -> int:
     return 0
 
 
-def prefetch_match(keys: Memory, actions: Memory, table: Memory, meta: Memory, h: int) -> int:
+def prefetch_match(
+    keys: Memory,
+    parents: Memory,
+    extra: Memory,
+    actions: Memory,
+    table: Memory,
+    meta: Memory,
+    h: int,
+) -> int:
     """Start loading the first state whose tag matches a hash, and its credited action."""
     b = home_bucket(h, ld(meta, SIZE))
     m = matching_slots(table, b, h)
     n = ld32(table, 16 * b + 4 + ctz(m | 2048)) & -(m != 0)
+    if (m != 0) & (n < compressed_count(extra)):
+        return prefetch_compressed(parents, extra, n)
     prefetch(keys, n * STRIDE >> 3)
     prefetch(keys, n * STRIDE + min(STRIDE, 8 * KEY_WORDS) - 1 >> 3)
     return prefetch(actions, max(n - ld(meta, FRESH), 0) >> 1)
+
+
+def is_inside(parents: Memory, extra: Memory, n: int) -> int:
+    """Test whether state ``n``, which has been checked, satisfies the constraint."""
+    if n < compressed_count(extra):
+        return 1 - is_compressed_outside(parents, extra, n)
+    return ld32(parents, n) >= 0
 
 
 def insert_batch(
@@ -139,9 +150,8 @@ def insert_batch(
         if not is_hashed and k + ahead < end:
             sto(records, k + ahead + HASH, hash_record(records, k + ahead, tmp))
         prefetch(table, 8 * home_bucket(ld(records, min(k + ahead, end - R) + HASH), size))
-        prefetch_match(
-            keys, actions, table, meta, ld(records, max(min(k + half, end - R), 0) + HASH)
-        )
+        h = ld(records, max(min(k + half, end - R), 0) + HASH)
+        prefetch_match(keys, parents, extra, actions, table, meta, h)
         if k >= 0:
             h = ld(records, k + HASH)
             a = ld(records, k + HASH + 1) >> 32
@@ -154,7 +164,7 @@ def insert_batch(
                 sto32(parents, n, ld(records, k + HASH + 1) & LOW_HALF)
                 insert_number(table, size, h, n)
             elif (n >= fresh) & (a < discovering_action(actions, max(n, fresh) + shift)):
-                if n < ld(meta, SETTLED) and ld32(parents, n) >= 0:
+                if n < ld(meta, SETTLED) and is_inside(parents, extra, n):
                     o = 2 * NA + discovering_action(actions, n + shift)
                     sto(counts, o, ld(counts, o) - 1)
                     sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
         COLUMNS,
         FULL_COLUMN,
         HEAD,
+        KEY_COLUMNS,
         LAST_COLUMN,
+        LAST_KEY_COLUMN,
         LOW_HALF,
         MAYBE_NEW,
         QUEUE,
@@ -137,15 +139,22 @@ def decompress_states(
     return 0
 
 
+def is_compressed_outside(parents: Memory, extra: Memory, n: int) -> int:
+    """Test whether the compressed state ``n`` is outside the constraint."""
+    at = block_start(parents, n)
+    end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
+    return read_cell(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+
+
 def compressed_key_equals(parents: Memory, extra: Memory, n: int, records: Memory, k: int) -> int:
     """Test whether the compressed state ``n`` has the key of a record."""
     at = block_start(parents, n)
     bit = row_start(parents, n)
     differs = 0
     c = 0
-    while c < COLUMNS:
-        bits = LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
-        differs = differs | read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c) & bits
+    while c < KEY_COLUMNS:
+        bits = LAST_KEY_COLUMN if c == KEY_COLUMNS - 1 else FULL_COLUMN
+        differs = differs | (read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
         bit = bit + popcount(ld(extra, at + 2 * c))
         c = c + 1
     return differs == 0
@@ -160,6 +169,14 @@ def state_has_key(
     return compressed_key_equals(parents, extra, n, records, k)
 
 
+def prefetch_compressed(parents: Memory, extra: Memory, n: int) -> int:
+    """Start loading the header and the row of the compressed state ``n``."""
+    prefetch(extra, block_start(parents, n))
+    prefetch(extra, block_start(parents, n) + 2 * KEY_COLUMNS - 1)
+    prefetch(extra, row_start(parents, n) >> 6)
+    return prefetch(extra, (row_start(parents, n) >> 6) + 2)
+
+
 def match_compressed(
     parents: Memory, extra: Memory, queued: int, records: Memory, first: int, tmp: Memory
 ) -> int:
@@ -167,11 +184,7 @@ def match_compressed(
     such entry of MAYBE_NEW becomes -2 if they are equal, else -1."""
     y = 0
     while y < queued:
-        n = ld(tmp, MAYBE_NEW + ld(tmp, QUEUE + y))
-        prefetch(extra, block_start(parents, n))
-        prefetch(extra, block_start(parents, n) + HEAD - 3)
-        prefetch(extra, row_start(parents, n) >> 6)
-        prefetch(extra, (row_start(parents, n) >> 6) + 2)
+        prefetch_compressed(parents, extra, ld(tmp, MAYBE_NEW + ld(tmp, QUEUE + y)))
         y = y + 1
     y = 0
     while y < queued:

@@ -44,6 +44,8 @@ INVERSE_R: int
 # Bit masks and sentinels.
 FULL_COLUMN: int
 LAST_COLUMN: int
+KEY_COLUMNS: int
+LAST_KEY_COLUMN: int
 LOW_HALF: int
 DUPLICATE: int
 MORE_LABELS: int

@@ -13,6 +13,7 @@ from ..kernels import kernel_functions, kernel_text
 from ..lower import fingerprints
 from ..lower.packing import Packing
 from ..machine.interface import BUCKET, LOOKAHEAD, Meta, Status
+from .compression import compression_constants
 
 __all__ = [
     "MOST_VERDICTS",
@@ -32,14 +33,22 @@ MOST_VERDICTS = 1 << 17
 """The most candidates that are checked at once."""
 
 STORE_FUNCTIONS = (
-    "add_step_counts", "admit_checked_candidates", "checksum_keys", "drop_duplicates",
-    "expand_thin_levels", "find_wanted_keys", "hash_records", "insert_batch", "locate_records",
-    "mark_candidates", "mark_duplicates_of_disk_states", "rehash",
+    "add_step_counts", "admit_checked_candidates", "checksum_keys", "compress_blocks",
+    "decompress_states", "drop_duplicates", "expand_thin_levels", "find_wanted_keys",
+    "hash_records", "insert_batch", "locate_records", "mark_candidates",
+    "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
 """The functions that Python calls."""
 
-ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "find_wanted_keys", "state_has_key")
+ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "find_wanted_keys")
+COMPRESSING = (
+    "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_states",
+    "state_has_key", "write_block_header", "write_block_rows",
+)  # fmt: skip
 """These, and the functions for the disk, are absent if fingerprints are stored."""
+READING_BLOCKS = (
+    "block_start", "is_compressed_outside", "prefetch_compressed", "read_cell", "row_start",
+)  # fmt: skip
 
 
 class GeneratorCallbacks(NamedTuple):
@@ -120,6 +129,7 @@ def build_store_program(
         "LOW_HALF": (1 << 32) - 1,
         "BUCKET": BUCKET,
         "DUPLICATE": -1,
+        **compression_constants(packing.size, key_packing.size),
         "THIN": THIN,
         "MOST_VERDICTS": MOST_VERDICTS,
         **{f"HOOK_{name.upper()}": i for i, name in enumerate(GeneratorCallbacks._fields)},
@@ -132,6 +142,7 @@ def build_store_program(
         "mix_key_words": _generate_key_sum(key_words),
         **kernel_functions("hash_table"),
         **_select_kernel_functions("expansion", "start_thin_level"),
+        **_select_kernel_functions("compression", *READING_BLOCKS),
         **kernel_functions("batch_store"),
     }
     if hashed:
@@ -140,6 +151,7 @@ def build_store_program(
         storage = fingerprints.generate_fingerprint_functions(key_packing, fingerprint_bytes)
     else:
         storage = kernel_text("full_keys")
+        functions |= _select_kernel_functions("compression", *COMPRESSING)
         functions |= _select_kernel_functions(
             "disk", "mark_candidates", "mark_duplicates_of_disk_states", "checksum_keys"
         )

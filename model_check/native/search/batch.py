@@ -21,7 +21,7 @@ from array import array
 from collections.abc import Callable, Iterator, Sequence
 from ctypes import memmove, memset
 from threading import Condition
-from typing import NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
@@ -55,6 +55,9 @@ LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 """The states of a batch, unless the generator has just failed on one of them."""
 WORTH_OPTIMISING = 1 << 14
 """The store's own code is optimised once it holds this many states. Other models reuse that."""
+RECENT = 1 << 15
+"""The newest states are not compressed: most duplicates equal one, and thin levels are among
+them."""
 
 
 class Batch(NamedTuple):
@@ -237,12 +240,14 @@ class BatchShard(BatchStore):
         self.batch_states = LEAST_BATCH
         self.blocked = False  # whether the next state needs the reference implementation
         self._round_start = 0  # the position at which the last round began
+        self.compresses_next_level = True
+        self._decompressed: tuple[Any, Any] | None = None  # the rows and parents of ``_window``
 
     # ---------------------------------------------------------------------------- expansion
     @property
     def is_at_thin_level(self) -> bool:
         """Whether the frontier is small and untouched, and the generator has not failed on it."""
-        untouched = not (self.meta[Meta.NEXT] or self.blocked)
+        untouched = not (self.meta[Meta.NEXT] or self.blocked or self.first < self.freezer.count)
         return untouched and self.size <= THIN and self.batch_states >= LEAST_BATCH
 
     def expand_thin_levels(self, hooks: GeneratorCallbacks, batch: Batch) -> None:
@@ -263,8 +268,26 @@ class BatchShard(BatchStore):
             self._expand_with_reference()
         elif self.unexpanded_count:
             self._round_start = self.meta[Meta.NEXT]
+            self.compression_task()()
             _Round(self, *self._frontier()).run()
         return Status.EDGE if self.base else self.admit_candidates()
+
+    @property
+    def _compressible_count(self) -> int:
+        """Rows are wide, so they are compressed before they are expanded."""
+        end = self.count - RECENT
+        return end if self.compresses_next_level else min(end, self.first + self.size)
+
+    def _next_batch(self) -> tuple[Any, Any]:
+        at, (start, end) = self.expanded_count, self._window
+        if at >= self.freezer.count:
+            return super()._next_batch()
+        buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
+        if not start <= at < end:
+            count = self.freezer.decompress_into(buffers, self.parents, at, self.first + self.size)
+            start, end = self._window = at, at + count
+        self.meta[Meta.FROM], self.meta[Meta.END] = self.first - start, end - self.first
+        return buffers
 
     def _frontier(self) -> tuple[int, int]:
         """Return the addresses that the row and the parent at position 0 would have."""
@@ -289,11 +312,13 @@ class BatchShard(BatchStore):
         """Count the steps of the last round only up to this position."""
         if not self._round_start < end < self.meta[Meta.NEXT]:
             return
+        last, self.meta[Meta.NEXT] = self.meta[Meta.NEXT], end
         rows, parents = self._frontier()
+        self.meta[Meta.NEXT] = last
         counts, first = self.code.allocate(2 * self.source.actions), end
         memmove(counts.address, self.counts.address, 16 * self.source.actions)
-        while first < self.meta[Meta.NEXT]:
-            stop = min(self.meta[Meta.NEXT], first + LEAST_BATCH)
+        while first < last:
+            stop = min(last, first + LEAST_BATCH)
             batch = self.generator.expand(0, rows, parents, first, stop)
             if batch.end == first:
                 return  # the generator needed smaller batches here: keep the count of the round

@@ -58,9 +58,16 @@ class CompressedStates:
     def decompress(self, parents: Any, first: int, end: int) -> tuple[Any, Any, int]:
         """Return the keys, the parents and the number of some states from ``first`` on. The buffers
         are valid until the next call."""
+        self._thawed = self._thawed or self.allocate_buffers()
+        return *self._thawed, self.decompress_into(self._thawed, parents, first, end)
+
+    def allocate_buffers(self) -> tuple[Any, Any]:
+        """Return memory for the keys and the parents that are decompressed at once."""
         memory = self._code.allocate
-        if self._thawed is None:
-            self._thawed = memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
+        return memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
+
+    def decompress_into(self, buffers: tuple[Any, Any], parents: Any, first: int, end: int) -> int:
+        """Fill such buffers with some states from ``first`` on, and return their number."""
         end = min(end, self.count, first + AT_ONCE)
-        self._code.function("decompress_states")(parents, self.memory, first, end, *self._thawed)
-        return *self._thawed, end - first
+        self._code.function("decompress_states")(parents, self.memory, first, end, *buffers)
+        return end - first

@@ -34,6 +34,8 @@ if TYPE_CHECKING:
 __all__ = ["LevelSearch"]
 
 S = TypeVar("S", bound=StoredLevels)
+SHED_BYTES = 16 << 20
+"""When the states take this much memory, the compiler frees what it can."""
 
 
 class LevelSearch(Search, Generic[S]):
@@ -233,7 +235,10 @@ class LevelSearch(Search, Generic[S]):
     def _make_room(self) -> None:
         """Make room for one more batch in each shard, if necessary by moving all states to disk.
         **Errors** LimitReached."""
-        self.budget.update_peak(rounds.used_bytes(self.shards))
+        used = rounds.used_bytes(self.shards)
+        self.budget.update_peak(used)
+        if used + self._bytes_outside_store() > SHED_BYTES and self.code.free_compiler_memory():
+            self.budget.measure(used)
         if self._has_room():
             return
         if self.marks is None and any(s.resident_count for s in self.shards):

@@ -49,8 +49,6 @@ BUDGET = 1 << 16
 SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
 """How much each of several shards expands and sends before they exchange successors."""
-SHED_BYTES = 16 << 20
-"""When the states take this much memory, the compiler frees what it can."""
 FROZEN_ANYWAY = 1_000_000
 """From this many states on they are compressed, even if they may still be repartitioned."""
 STATES_TO_DIVIDE = 300_000
@@ -227,11 +225,8 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     # ------------------------------------------------------------------------------- memory
     def _make_room(self) -> None:
         self._ahead.abandon_ranks_if_violated(self.shards)
-        used = rounds.used_bytes(self.shards)
-        self.budget.update_peak(used)
-        if used > SHED_BYTES and self.code.free_compiler_memory():
-            self.budget.measure(used)
         if len(self.shards) > 1 and self.resources.memory_bytes is None:
+            used = rounds.used_bytes(self.shards)
             rounds.balance_round(self.shards, self._round_size, self.budget.remaining_bytes(used))
         super()._make_room()
 

@@ -579,9 +579,13 @@ class Shard:
         Nothing reads states that have left the table, so another thread may compress those while
         this shard expands.
         """
-        end = self.expanded_count if self.past else self.first
+        end = self._compressible_count
         due = self.freezes and not self.base and self.freezer.prepare_compression(end, self.shards)
         return partial(self.freezer.compress, self.keys, self.parents, end if due else 0)
+
+    @property
+    def _compressible_count(self) -> int:
+        return self.expanded_count if self.past else self.first
 
     def expand(self, *, freezing: bool = True) -> Status:
         """Expand states, store the new successors, and put those of other shards into outboxes."""

@@ -126,10 +126,11 @@ class PackedStore:
         words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
         self._allocate_thread_buffers()
         self.runner.widen = self.parts.widen
-        rows = shard.keys.address, shard.parents.address, shard.count
-        self.runner.call("pack_rows", *rows, self._numbers.buffer_info()[0])
-        if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > shard.count:
-            raise NotCompilable("such states")
+        for keys, parents, first, end in shard.read_chunks(0, shard.count):
+            rows = keys.address + first * words[at.ROW_BYTES], parents.address + 4 * first
+            self.runner.call("pack_rows", *rows, end - first, self._numbers.buffer_info()[0])
+            if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > shard.count:
+                raise NotCompilable("such states")
         self.grow()
         self.runner.call("mark_range_seen", -self.outside, 0)
         self.runner.call("mark_range_seen", 0, self.inside)

@@ -84,6 +84,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.shard = self._create_store(resources)
         fresh = self.marks is None and not resources.resume
         self.graph = StateGraph(kernel, self.shard) if keeps_graph and fresh else None
+        self.shard.freezes = self.marks is None and self.graph is None  # a graph reads all rows
         self.rivals = RivalDetector(kernel, self.shard) if system.formulas.view else None
         if self.rivals is not None and not fresh:
             self.rivals.assume_rivals()
@@ -190,6 +191,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         is_watched = self.rivals is not None and self.rivals.is_watching
+        self.shard.compresses_next_level = not is_watched
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
             self._expand_thin_levels()
         with self.disk.stop_on_os_error():

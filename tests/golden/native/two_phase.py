@@ -8,6 +8,8 @@ COLUMNS = 1
 HEAD = 4
 FULL_COLUMN = 72057594037927935
 LAST_COLUMN = 65535
+KEY_COLUMNS = 1
+LAST_KEY_COLUMN = 65535
 R = 3
 HASH = 1
 LOW_HALF = 4294967295
@@ -1304,15 +1306,21 @@ def decompress_states(parents, extra, first, end, to_keys, to_parents):
         n = n + 1
     return 0
 
+def is_compressed_outside(parents, extra, n):
+    """Test whether the compressed state ``n`` is outside the constraint."""
+    at = block_start(parents, n)
+    end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
+    return read_cell(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+
 def compressed_key_equals(parents, extra, n, records, k):
     """Test whether the compressed state ``n`` has the key of a record."""
     at = block_start(parents, n)
     bit = row_start(parents, n)
     differs = 0
     c = 0
-    while c < COLUMNS:
-        bits = LAST_COLUMN if c == COLUMNS - 1 else FULL_COLUMN
-        differs = differs | read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c) & bits
+    while c < KEY_COLUMNS:
+        bits = LAST_KEY_COLUMN if c == KEY_COLUMNS - 1 else FULL_COLUMN
+        differs = differs | (read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
         bit = bit + popcount(ld(extra, at + 2 * c))
         c = c + 1
     return differs == 0
@@ -1323,16 +1331,19 @@ def state_has_key(keys, parents, extra, n, records, k):
         return key_equals(keys, n * STRIDE, records, k)
     return compressed_key_equals(parents, extra, n, records, k)
 
+def prefetch_compressed(parents, extra, n):
+    """Start loading the header and the row of the compressed state ``n``."""
+    prefetch(extra, block_start(parents, n))
+    prefetch(extra, block_start(parents, n) + 2 * KEY_COLUMNS - 1)
+    prefetch(extra, row_start(parents, n) >> 6)
+    return prefetch(extra, (row_start(parents, n) >> 6) + 2)
+
 def match_compressed(parents, extra, queued, records, first, tmp):
     """Compare the records in QUEUE with the compressed states that MAYBE_NEW names for them. Each
     such entry of MAYBE_NEW becomes -2 if they are equal, else -1."""
     y = 0
     while y < queued:
-        n = ld(tmp, MAYBE_NEW + ld(tmp, QUEUE + y))
-        prefetch(extra, block_start(parents, n))
-        prefetch(extra, block_start(parents, n) + HEAD - 3)
-        prefetch(extra, row_start(parents, n) >> 6)
-        prefetch(extra, (row_start(parents, n) >> 6) + 2)
+        prefetch_compressed(parents, extra, ld(tmp, MAYBE_NEW + ld(tmp, QUEUE + y)))
         y = y + 1
     y = 0
     while y < queued:

@@ -166,13 +166,13 @@ def encoded_images(m: int, variable: int, v: int, free: int) -> int:
 
 
 def pack_rows(m: int, rows: int, parents: int, count: int, origins: int) -> None:
-    """Pack the rows of the store. STATES within the constraints fill PACKED from its start, and
-    ``origins`` gets the row of each. The OUTSIDE ones fill it from its end."""
+    """Pack the next rows of the store. STATES within the constraints fill PACKED from its start,
+    and ``origins`` gets the number of each. The OUTSIDE ones fill it from its end."""
     for number in range(count):
         row = rows + ld(m, at.ROW_BYTES) * number + ld(m, at.STATE_OFFSET)
         place = ld(m, at.STATES)
         if ld32(parents, number) >= 0:
-            sto32(origins, place, number)
+            sto32(origins, place, place + ld(m, at.OUTSIDE))
             sto(m, at.STATES, place + 1)
         else:
             sto(m, at.OUTSIDE, ld(m, at.OUTSIDE) + 1)

@@ -1,0 +1,100 @@
+"""A native TLA+ search whose states are compressed gives the answers of the evaluator.
+
+Method: thresholds are lowered until every full block of 64 states is compressed after each round.
+"""
+
+from contextlib import contextmanager
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.check import check
+from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.native.search import batch, compressed_states
+from ballotproof.model_check.native.search.compressed_states import CompressedStates
+from ballotproof.model_check.tla.native import packing
+
+from .test_native import checked, outcome, put
+from .test_packing import packing_at_once
+from .test_resources import answer, in_several_runs, model_with, natively
+from .test_threads import eager
+
+WIDE = r"""EXTENDS Naturals
+VARIABLES x, y, hidden
+Init == x \in 0..19 /\ y \in {5 * i : i \in 0..19} /\ hidden = 0
+Up == x' = x /\ y' = (y + 1) % 100 /\ hidden' = hidden
+Jump == x' = (7 * x + 3) % 20 /\ y' = (y + 1) % 100 /\ hidden' = HIDDEN
+Next == Up \/ Jump
+Within == (x + y) % 7 # 3
+Inv == x # 11 \/ y # 43
+Reads == hidden < 2
+View == <<x, y>>"""
+"""It has 400 states in a level, many of which are found by Jump first and by Up later."""
+
+
+@contextmanager
+def compressing():
+    """Yield a list that gets the number of compressed states after each round."""
+    compress = CompressedStates.compress
+
+    def count(self, keys, parents, end):
+        compress(self, keys, parents, end)
+        counts.append(self.count)
+
+    counts = []
+    with (
+        eager(7),
+        patch.multiple(batch, RECENT=0, ROUND_CANDIDATES=20),
+        patch.multiple(compressed_states, FROM_BYTES=0, FROM_STATES=0, AT_ONCE=64),
+        patch.object(CompressedStates, "compress", count),
+    ):
+        yield counts
+
+
+def wide(folder, more, hidden="0"):
+    return put(folder, WIDE.replace("HIDDEN", hidden), f"INIT Init NEXT Next {more}")
+
+
+@pytest.mark.parametrize("reduction", ["SYMMETRY All", "VIEW View CONSTRAINT Within"])
+def test_counts_and_counterexamples(reduction, tmp_path):
+    for checks in ("INVARIANT Safe", "PROPERTY Slow"):
+        model = model_with(tmp_path, f"{reduction} {checks}")
+        expected = answer(check(model, engine=Engine.INTERPRET))
+        with compressing() as counts:
+            resumed, _ = in_several_runs(model, tmp_path / checks)
+            assert answer(natively(model, threads=3)) == answer(resumed) == expected
+        assert max(counts) >= 64
+
+
+@pytest.mark.parametrize("threads", [1, 3])
+@pytest.mark.parametrize("more", ["CONSTRAINT Within", "INVARIANT Inv"])
+def test_levels_are_compressed_before_they_are_expanded(more, threads, tmp_path):
+    model = TlaModel(wide(tmp_path, more))
+    for limits in (Limits(), Limits(states=1000)):
+        plain = natively(model, limits, threads=1)
+        with compressing() as counts:
+            compressed = natively(model, limits, threads=threads)
+        assert answer(compressed) == answer(plain)
+        if plain.evidence.complete:  # otherwise the credit for states depends on the batches
+            assert compressed.evidence.actions == plain.evidence.actions
+        assert max(counts) > compressed.evidence.states - 130
+
+
+def test_rivals_are_found_in_a_compressed_store(tmp_path):
+    for hidden, rivals in (("0", []), ("1", [2])):
+        with compressing() as counts:
+            _, search = checked(wide(tmp_path, "VIEW View INVARIANT Reads", hidden), "native")
+        assert ([*search.kernel.formulas.rival_variables], max(counts) > 1000) == (rivals, True)
+
+
+def test_compressed_states_are_packed(tmp_path):
+    path = wide(tmp_path, "CONSTRAINT Within")
+    with (
+        packing_at_once() as levels,
+        patch.object(packing, "FEWEST_PACKED", 600),
+        compressing() as counts,
+    ):
+        found = outcome(path, "native", threads=2)
+    assert (found, levels.called, max(counts) > 600) == (outcome(path, "interpret"), True, True)
