@@ -205,6 +205,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
         steps=walks.steps,
         first=walks.first,
         all_initial=loaded.walks_check_all_initial_states,
+        whole_actions=loaded.walks_check_whole_actions,
         keep_going=plan.keep_going,
         report=plan.report,
     )

@@ -27,6 +27,7 @@ def random_walks(
     steps: int,
     first: int = 0,
     all_initial: bool = False,
+    whole_actions: bool = False,
     keep_going: bool = False,
     report: Report | None = None,
 ) -> Exploration:
@@ -36,13 +37,14 @@ def random_walks(
     Every step out of a state is equally likely. A state outside the constraint is checked, and the
     walk takes another step instead. The result is never complete: at best it is ``Why.SAMPLED``.
     Transitions count the steps taken, not those that were possible. With ``all_initial``, every
-    initial state is checked before the first walk. Keys are ignored: each state is checked itself.
+    initial state is checked before the first walk. With ``whole_actions``, so are the other steps
+    of the action that a walk takes. Keys are ignored: each state is checked itself.
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     search = RandomWalks(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first
-    search.all_initial = all_initial
+    search.all_initial, search.whole_actions = all_initial, whole_actions
     return search.run()
 
 
@@ -62,6 +64,7 @@ class RandomWalks(Search):
     length = 100
     first = 0
     all_initial = False
+    whole_actions = False
 
     def explore(self) -> None:
         self._start: State | None = None
@@ -69,6 +72,7 @@ class RandomWalks(Search):
         self._seen: dict[State, bool] = {}  # whether it lies within the constraint
         self._expanded: dict[State, None] = {}
         self._checked_steps: set[tuple[State, State]] = set()
+        self._checked_actions: set[tuple[State, str]] = set()
         self._greatest_depth = 0
         self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
         self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
@@ -129,9 +133,24 @@ class RandomWalks(Search):
             self.result.transitions += 1
             self.result.actions[step.action].transitions += 1
             if self._check_step(source, step):
+                if self.whole_actions:
+                    self._check_untaken_steps(source, steps)
                 return target
             self._taken.pop()
         return None
+
+    def _check_untaken_steps(self, source: State, steps: Sequence[Transition]) -> None:
+        """Check those of the steps that have the action of the last step taken."""
+        taken = self._taken[-1]
+        if self._reevaluates or (source, taken.action) not in self._checked_actions:
+            self._checked_actions.add((source, taken.action))
+            for step in (step for step in steps if step.action == taken.action):
+                self._taken[-1] = step
+                if self.claims.of_steps:
+                    self._report_violations(self.claims.check_step(source, step.target))
+                if self._reevaluates or step.target not in self._seen:
+                    self._report_violations(self.claims.check_state(step.target))
+            self._taken[-1] = taken
 
     def _check_step(self, source: State, step: Transition) -> bool:
         """Check a step and its target, and return whether both satisfy the constraints."""

@@ -49,6 +49,7 @@ class LoadedModel(ABC, Generic[S]):
     system: S
     claims: PropertyChecker
     walks_check_all_initial_states = False
+    walks_check_whole_actions = False
     least_native_walk_steps = 500_000
     """From this many steps on, AUTO walks in native code. A seed's walks depend on the engine."""
 

@@ -70,7 +70,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     trust it. **Errors** TlaError, UsageError.
     """
 
-    walks_check_all_initial_states = True
+    walks_check_all_initial_states = walks_check_whole_actions = True
     least_native_walk_steps = 20_000  # nothing is compiled for the model
 
     def __init__(self, settings: TlaModel, plan: Plan) -> None:

@@ -50,7 +50,8 @@ class CompileMode:
     """What is being compiled: initial states, successors, or an ENABLED test.
 
     With ``ordered``, states are generated in TLC's order. With ``duplicates``, a guard yields one
-    step for each of its true disjuncts and witnesses, as in TLC.
+    step for each of its true disjuncts and witnesses, as in TLC. With ``delimited``, the code
+    of each action that TLC's simulator can choose is the body of ``if "action":``.
     """
 
     initial: bool = False
@@ -60,3 +61,4 @@ class CompileMode:
     partial: bool = False
     ordered: bool = False
     duplicates: bool = False
+    delimited: bool = False

@@ -99,14 +99,20 @@ class ActionCompiler:
         return made
 
     def compile_successors(
-        self, e: s.Expr, scope: Scope, *, detailed: bool = False, partial: bool = False
+        self,
+        e: s.Expr,
+        scope: Scope,
+        *,
+        detailed: bool = False,
+        partial: bool = False,
+        delimited: bool = False,
     ) -> tuple[str, list[ActionLabel]]:
         """Compile a function that lists a state's steps. Return its name and the action labels.
 
         A step consists of its action's number, its arguments if ``detailed``, and the next state.
         If ``partial``, it is only the next state, with None for unassigned variables.
         """
-        self.mode = CompileMode(detailed=detailed, partial=partial)
+        self.mode = CompileMode(detailed=detailed, partial=partial, delimited=delimited)
         now = self.code.fresh_state_name("now")
         frame = Frame(WholeState(now), PartialState(len(self.variables)))
         body = self.compile_action(
@@ -293,6 +299,11 @@ class ActionCompiler:
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         """Generate code for the steps that an action allows, each followed by ``then``."""
+        if self.mode.delimited and not self.chooses_between_actions(e, scope):
+            self.mode.delimited = False
+            body = self.compile_action(e, scope, frame, place, then)
+            self.mode.delimited = True
+            return [self.code.if_statement(self.code.constant("action"), body)]
         before = self.code.move_to(e.at)
         try:
             if self.mode.duplicates:
@@ -304,6 +315,19 @@ class ActionCompiler:
             return self.compile_guard(e, scope, frame, place, then)
         finally:
             self.code.where = before
+
+    def chooses_between_actions(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether TLC splits a formula further, when it divides Next into actions."""
+        match e:
+            case s.Apply("\\/") | s.Let():
+                return True
+            case s.Apply() if self.x.levels.resolve_name(e, scope)[0] is not None:
+                given = list(e.args)
+            case s.Quantified("\\E"):
+                given = [bound.domain for bound in e.bounds if bound.domain is not None]
+            case _:
+                return False
+        return not any(self.x.levels.level_of(x, scope) & (NOW | NEXT) for x in given)
 
     @property
     def assigning_level(self) -> int:

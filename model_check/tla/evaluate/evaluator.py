@@ -83,6 +83,12 @@ class Evaluator:
         name, labels = self._successors
         return self.x.globals[name], labels
 
+    def compile_delimited_successors(self) -> Callable[[State], list[tuple[int, State]]]:
+        """Like the function of :meth:`successors`; its code shows where each action begins."""
+        assert self.model.next is not None
+        name, _ = self.steps_of.compile_successors(*self.model.next, delimited=True)
+        return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
+
     def steps_with_arguments(self, state: State) -> list[Step]:
         """Return the steps out of a state with their arguments, which costs more."""
         detailed = self._detailed

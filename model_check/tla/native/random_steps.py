@@ -13,7 +13,8 @@ __all__ = ["compile_random_step"]
 
 
 def compile_random_step(program: NodeProgram, action: Term) -> int:
-    """Return the node that draws a step. **Errors** NotCompilable."""
+    """Return the node that draws a step. Of a part that is marked as an ``action``, it also lists
+    the other steps. **Errors** NotCompilable."""
     nodes: dict[Term, int] = {}
     emit, t = program.emit_node, program.t
     false, bad = program.constant_slot(at.FALSE), program.constant_slot(at.BAD)
@@ -29,6 +30,10 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
         match term.op:
             case _ if not term.acts:  # it is false, or an error
                 return emit("if", [program.boolean_operand(term), bad, false])
+            case "action" if _has_choice(args[0]):
+                return emit("draw_action", [compile_once(args[0]), program.compile_action(args[0])])
+            case "action":
+                return compile_once(args[0])
             case "step":
                 number, changed = program.action_numbers[data[0]], program.store_words(data[1:])
                 return emit("draw_step", [*map(program.operand, args)], number, changed)
@@ -51,6 +56,11 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
                 return emit("draw_branch", branches, 0, _next_prime(len(args)), len(nodes))
 
     return compile_once(action)
+
+
+def _has_choice(action: Term) -> bool:
+    """Whether an action may have several steps out of a state."""
+    return action.acts and (action.op in ("or", "any") or any(map(_has_choice, action.args)))
 
 
 def _next_prime(least: int) -> int:

@@ -132,6 +132,9 @@ class Specialiser:
                     return
                 case ast.FunctionDef(name):
                     names = {**names, name: Closure(statement, names, t.depth)}
+                case ast.If(ast.Constant("action"), then):
+                    action = self.translate_block(then, names)
+                    yield t("action", action) if action.acts else action
                 case ast.If(test, then, orelse):
                     guard = self.translate_expression(test, names)
                     yes = t.false if guard is t.false else self.translate_block(then, names)

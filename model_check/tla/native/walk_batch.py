@@ -39,7 +39,9 @@ class WalkBatch:
 
     def __init__(self, fallback: Fallback) -> None:
         self.fallback, self.kernel = fallback, fallback.kernel
-        self._draw = compile_random_step(self.kernel.program, self.kernel.next_term)
+        delimited = self.kernel.machine.compile_delimited_successors()
+        next_term = self.kernel.term_of_formula(delimited, labelled=True)
+        self._draw = compile_random_step(self.kernel.program, next_term)
         self._halves = 2 * self.kernel.row_words
         self._words = self.kernel.program.reserve_words(at.WALKS)
         self._seeds = array("q")
@@ -139,18 +141,20 @@ class WalkBatch:
                 return
 
     def _take_step(self, walk: int, outcome: int) -> None:
-        kernel = self.kernel
+        """Take one step, and check all: the kernel does not say which one it suspects."""
+        kernel, fallback, has_moved = self.kernel, self.fallback, False
         state = TlaState(kernel.decode(self.row(walk, self.steps - 1)), self.steps)
         trail: Trail = partial(self._states_up_to, walk, self.steps - 1)
         if outcome <= at.SUSPECT:
             target = TlaState(kernel.decode(self.row(walk, self.steps)), self.steps + 1)
-            if self._try_step(walk, at.SUSPECT - outcome, state, target, trail):
-                return
-        steps = self.fallback.list_steps(state, trail, stuck=outcome == at.DEADLOCKED)
+            has_moved = self._try_step(walk, at.SUSPECT - outcome, state, target, trail)
+        steps = fallback.list_steps(state, trail, stuck=outcome == at.DEADLOCKED)
         Random(f"{self._seeds[walk]}/{self.steps}").shuffle(steps)
         for name, target in steps:
-            if self._try_step(walk, kernel.actions.index(name), state, target, trail):
-                return
+            if not has_moved:
+                has_moved = self._try_step(walk, kernel.actions.index(name), state, target, trail)
+            elif fallback.check_step(state, target, trail):
+                fallback.check_state(target, extend_trail(trail, target))
 
     def _try_step(
         self, walk: int, action: int, state: TlaState, target: TlaState, trail: Trail

@@ -1,8 +1,8 @@
 """Random walks through a TLA+ model in native code; compare :mod:`...explore.random_walk`.
 
 All initial states are checked first. As in TLC's simulator, a walk chooses among the enabled
-branches of each disjunction and each ``\\E``, and only the step that it draws is computed and
-checked. A state outside the constraints is checked, and the walk draws another step instead. VIEW
+branches of each disjunction and each ``\\E``, and checks all steps of the action that it has
+chosen. A state outside the constraints is checked, and the walk draws another step instead. VIEW
 and SYMMETRY are ignored. Liveness is checked within each walk.
 
 Walk ``k`` of a seed depends only on these two numbers, but is not the evaluator's walk ``k``.

@@ -146,7 +146,8 @@ def test_a_step_that_is_drawn_wrongly_is_noticed(tmp_path):
     compile_step = walk_batch.compile_random_step
 
     def without_guard(program, action):
-        tick = next(x for x in action.args if x.op == "and" and x.args[0].op == "less")
+        actions = (x.args[0] for x in action.args if x.op == "action")
+        tick = next(x for x in actions if x.op == "and" and x.args[0].op == "less")
         return compile_step(program, program.t.conjunction(*tick.args[1:]))
 
     with (
@@ -205,3 +206,42 @@ def test_the_liveness_check_of_walks_is_validated(tmp_path):
         pytest.raises(InternalError, match="a part of a temporal formula"),
     ):
         natively(model)
+
+
+CHOICES = r"""EXTENDS Naturals VARIABLE x
+Init == x = 0
+Inv == x # 77
+Steps == [][x' # 77]_x
+Set(i) == x' = i
+"""
+WITHIN_AN_ACTION = [
+    r"x' \in 1..900",
+    r"\E i \in 1..(900 + x) : Set(i)",
+    r"\E i \in {0, 1} : x = 0 /\ \E j \in 1..900 : Set(j)",
+]
+
+
+@pytest.mark.parametrize("engine", [Engine.NATIVE, Engine.INTERPRET])
+@pytest.mark.parametrize("claim", ["INVARIANT Inv", "PROPERTY Steps"])
+@pytest.mark.parametrize("action", WITHIN_AN_ACTION)
+def test_all_steps_of_the_chosen_action_are_checked(action, claim, engine, tmp_path):
+    """As in TLC's simulator, one step of one walk suffices."""
+    model = TlaModel(put(tmp_path, f"{CHOICES}Next == {action}", f"INIT Init NEXT Next {claim}"))
+    found = simulate(model, SimulationSettings(seed=1, number=1, steps=1), engine=engine)
+    assert traces_of(found)[claim.split()[1]].states() == [{"x": 0}, {"x": 77}]
+
+
+def test_an_error_in_a_step_that_is_not_taken_is_found(tmp_path):
+    action = r"IF x = 0 THEN x' \in 1..50 ELSE \E i \in 1..900 : x' = 1 + 0 \div (i + x - 2)"
+    model = TlaModel(put(tmp_path, f"{CHOICES}Next == {action}", "INIT Init NEXT Next"))
+    with pytest.raises(RuntimeErrorReport) as raised:
+        natively(model, SimulationSettings(seed=1, number=500, steps=2))
+    assert raised.value.behaviour.states() == [{"x": 0}, {"x": 1}]
+
+
+def test_other_actions_are_not_computed(tmp_path):
+    """A choice among constants is one among actions, as in TLC."""
+    module = CHOICES + r"Next == \E i \in 1..900 : Set(i)"
+    model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"))
+    found = natively(model, SimulationSettings(seed=1, number=9000, steps=1))
+    assert found.evidence.found_by_walk > 0

@@ -110,8 +110,9 @@ SEEDS, STEP_NUMBER, DRAW, ROWS_BEFORE, OUTCOMES_BEFORE, ROWS_AFTER, OUTCOMES_AFT
 # The outcome of a step is its action, or one of these. SUSPECT less the action is for a step that
 # may violate a property.
 ENDED, NOT_COMPUTED, DEADLOCKED, SUSPECT = range(-1, -5, -1)
-# Where the stack has, for each walk, its random word and the last step that it has rejected.
-SALTS, REJECTED, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN
+# Where the stack has, for each walk, its random word, the last step that it has rejected, and
+# whether a step that it has not taken is suspicious; and the number of such steps in ORDER.
+SALTS, REJECTED, DOUBTED, UNTAKEN, WALK_STACK = 0, 2 * COLUMN, 3 * COLUMN, 4 * COLUMN, 5 * COLUMN
 
 LATEST_BITS = 18  # of the table in which a walk finds the states that it has visited
 

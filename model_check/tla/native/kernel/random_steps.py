@@ -1,4 +1,4 @@
-"""Nodes that draw one random step of an action, without computing the others.
+"""Nodes that draw one random step of an action, without computing those of other actions.
 
 As in TLC's simulator, the branches of a disjunction are tried in a random order until one has a
 step; so are the elements of ``\\E``. The value of such a node is the number of that step in the
@@ -12,7 +12,7 @@ computed before, so elements are ordered by a *digest* of their contents.
 from __future__ import annotations
 
 from . import layout as at
-from .control import evaluate_node, evaluate_operand
+from .control import evaluate_into, evaluate_node, evaluate_operand
 from .layout import BAD, COLUMN, COUNT, FALSE, LANES, OPERANDS, SLOTS, WIDTH, Y, Z
 from .loops import evaluate_bodies
 from .steps import evaluate_step_node, step_at
@@ -85,6 +85,36 @@ def evaluate_draw_step_node(m: int, n: int, lanes: int, count: int, out: int, fr
             for j in range(width * ld(m, at.FAILED)):
                 v = v if ld32(row, j) else BAD
         sto32(out, ld32(lanes, i), v)
+
+
+def list_untaken_steps(m: int, action: int, lanes: int, count: int, free: int) -> int:
+    """Append all steps of an action to the buffer, and their numbers to ORDER. Return whether they
+    could be computed."""
+    first = ld(m, at.STEPS_USED)
+    sto(m, at.FAILED, 0)
+    evaluate_node(m, action, lanes, count, free, free + COLUMN)
+    if ld(m, at.FAILED):
+        sto(m, at.STEPS_USED, first)
+        return 0
+    listed = ld(ld(m, at.STACK) + at.UNTAKEN, 0)
+    for step in range(first, ld(m, at.STEPS_USED)):
+        sto32(ld(m, at.ORDER), listed + step - first, step)
+    sto(ld(m, at.STACK) + at.UNTAKEN, 0, listed + ld(m, at.STEPS_USED) - first)
+    return 1
+
+
+def evaluate_draw_action_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """The step that the first operand draws. Where there is one, the second lists all steps of the
+    same action, to be checked."""
+    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    enabled = 0
+    for i in range(count):
+        sto32(free, enabled, ld32(lanes, i))
+        enabled += ld32(out, ld32(lanes, i)) & 1
+    if not list_untaken_steps(m, ld(n, OPERANDS + 1), free, enabled, free + COLUMN):
+        for i in range(enabled):
+            if not list_untaken_steps(m, ld(n, OPERANDS + 1), free + 4 * i, 1, free + COLUMN):
+                sto32(out, ld32(free, i), BAD)
 
 
 def list_branches_in_band(

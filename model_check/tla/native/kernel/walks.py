@@ -21,6 +21,7 @@ from .words import ld, ld32, mod, sto, sto32
 def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
     """Write the number of a step for each lane that has one. Leave only those in the list, and
     return how many they are. The walks of the others end, or need the evaluator."""
+    sto(ld(m, at.STACK) + at.UNTAKEN, 0, 0)
     set_level(m, 0)
     bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.ALL_LANES), lanes, count)
     evaluate_into(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
@@ -29,8 +30,8 @@ def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
         lane = ld32(lanes, i)
         v = ld32(steps, lane)
         walk = ld32(ld(m, at.POSITIONS), lane)
+        sto32(steps, lane, (v >> 1) * (v & 1))
         if v & 1:
-            sto32(steps, lane, v >> 1)
             sto32(lanes, drawn, lane)
             drawn += 1
         elif v == BAD:
@@ -54,6 +55,43 @@ def check_drawn_steps(m: int, lanes: int, count: int, steps: int, out: int) -> N
     bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
     evaluate_into(m, ld(m, at.HOLDS), lanes, count, out + 2 * COLUMN, free)
     evaluate_into(m, ld(m, at.WITHIN), lanes, count, out + 3 * COLUMN, free)
+
+
+def drop_drawn_steps(m: int, steps: int) -> int:
+    """Leave in ORDER the steps that differ from the one that their walk has drawn, and count them.
+    ``steps`` has the drawn ones."""
+    order = ld(m, at.ORDER)
+    kept = 0
+    for i in range(ld(ld(m, at.STACK) + at.UNTAKEN, 0)):
+        row = step_at(m, ld32(order, i))
+        sto32(order, kept, ld32(order, i))
+        kept += not items_equal(row, step_at(m, ld32(steps, ld32(row, -2))), ld(m, WIDTH))
+    return kept
+
+
+def check_untaken_steps(m: int, total: int, free: int) -> None:
+    """Check the properties of the steps in ORDER and of their targets. Note the walks for which one
+    is not true."""
+    every = ld(m, at.ALL_LANES)
+    sources = free
+    holds = sources + COLUMN
+    for part in range(count_batches(total)):
+        steps = ld(m, at.ORDER) + COLUMN * part
+        count = min(total - LANES * part, LANES)
+        for i in range(count):
+            sto32(sources, i, ld32(step_at(m, ld32(steps, i)), -2))
+        fill(holds, TRUE, count)
+        if ld(m, at.STEP_HOLDS):
+            set_level(m, 0)
+            bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), sources, every, count)
+            bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
+            evaluate_into(m, ld(m, at.STEP_HOLDS), every, count, holds, holds + COLUMN)
+        set_level(m, 1)
+        bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
+        evaluate_into(m, ld(m, at.HOLDS), every, count, holds + COLUMN, holds + 2 * COLUMN)
+        for i in range(count):
+            if ld32(holds, i) != TRUE or ld32(holds + COLUMN, i) != TRUE:
+                sto32(ld(m, at.STACK) + at.DOUBTED, ld32(sources, i), 1)
 
 
 def move_walk(m: int, w: int, walk: int, row: int, outcome: int) -> None:
@@ -94,7 +132,8 @@ def take_drawn_steps(m: int, w: int, lanes: int, count: int, steps: int, checks:
         action = ld32(row, -1)
         allowed = ld32(checks + COLUMN, lane)
         within = ld32(checks + 3 * COLUMN, lane) if allowed == TRUE else allowed
-        if ld32(checks, lane) != TRUE or ld32(checks + 2 * COLUMN, lane) != TRUE or within == BAD:
+        passes = ld32(checks, lane) == TRUE and ld32(checks + 2 * COLUMN, lane) == TRUE
+        if not passes or within == BAD or ld32(ld(m, at.STACK) + at.DOUBTED, lane):
             move_walk(m, w, walk, row, at.SUSPECT - action)
             continue
         count_walk_step(m, walk, action)
@@ -130,11 +169,14 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
             seed = ld(ld(w, at.SEEDS), ld32(ld(m, at.POSITIONS), lane))
             sto(ld(m, at.STACK) + at.SALTS, lane, scramble(seed, ld(w, at.STEP_NUMBER)))
         fill(ld(m, at.STACK) + at.REJECTED, 0, count)
+        fill(ld(m, at.STACK) + at.DOUBTED, 0, count)
         copy(lanes, ld(m, at.ALL_LANES), count)
         sto(m, at.STEPS_USED, 0)
         while count:
             count = draw_steps(m, w, lanes, count, steps)
+            untaken = drop_drawn_steps(m, steps)
             check_drawn_steps(m, lanes, count, steps, steps + COLUMN)
+            check_untaken_steps(m, untaken, steps + 5 * COLUMN)
             count = take_drawn_steps(m, w, lanes, count, steps, steps + COLUMN)
     least = at.ENDED
     for walk in range(first, end):
