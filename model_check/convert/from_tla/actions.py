@@ -35,6 +35,7 @@ from .statements import (
     ParameterChoice,
     Statement,
     StatementScheduler,
+    evaluated_text,
     reachability_condition,
 )
 from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, locate_errors
@@ -86,6 +87,7 @@ class ActionTranslator:
     def translate_conjunct(self, e: s.Expr, scope: Scope, m: PartialMethod) -> list[PartialMethod]:
         """Extend a method with one more conjunct. Return one method for each resulting case."""
         self.enter_method(m)
+        earlier = len(self.t.risky)
         with locate_errors(e):
             try:
                 found = self.translate_effect(e, scope, m) if self.may_assign(e, scope) else None
@@ -94,11 +96,15 @@ class ActionTranslator:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
                 self.t.narrowing.assume(f"no step gets past {format_location(e.at)}")
                 self.t.narrowing.assumes_values = True
+                del self.t.risky[earlier:]
                 return []
             finally:
                 self.t.is_ill_typed = self.t.declare_ill_typed(e)
             if len(found) > MOST_METHODS:
                 raise cannot_import("an action with too many cases")
+            if self.t.risky[earlier:] and e.at is not s.NOWHERE:
+                added = [x for way in found for x in way.body[len(m.body) :]]
+                self.t.require_operands(e, earlier, evaluated_text(added))
             return found
 
     def translate_conjuncts(
@@ -114,16 +120,18 @@ class ActionTranslator:
         Until all variables have a value, TLC evaluates every disjunct of a guard, where Python's
         ``or`` stops at the first true one. So if one may be undefined, each becomes a case.
         """
-        t, risks = self.t, self.t.risks
+        t, risks, earlier = self.t, self.t.risks, len(self.t.risky)
         test = t.translate_set_or_condition(e, scope)
         if test is FALSE and m.body:  # the case is dropped, with all that TLC evaluates before
             before = "\n".join(StatementScheduler(t.helpers).schedule(m.body))
-            if any(text in before for text in t.risky_texts):
+            if any(x.text in before for x in t.risky):
                 t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
         may_fail = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
         if may_fail and not self.may_assign(e, scope) and self.has_choice(e, scope):
             self.enter_method(m)
+            later = len(t.risky)
             if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
+                del t.risky[earlier:later]
                 return [
                     replace(x, name=m.name, comment=m.comment, unnamed=m.unnamed) for x in cases
                 ]
@@ -256,8 +264,9 @@ class ActionTranslator:
             case "=", (left, right) if name := self.assigned_variable(left, scope, m):
                 return [self.add_assignment(name, t.translate(right, scope), m)]
             case "\\in", (left, right) if name := self.assigned_variable(left, scope, m):
-                loops = Comprehension(t)
+                loops, earlier = Comprehension(t), len(t.risky)
                 value = loops.iterate_over(name, right, scope)
+                loops.require_domains(right, earlier, 0)
                 return [self.add_assignment(name, value, x) for x in self.add_parameters(loops, m)]
             case "\\subseteq", (left, right) if self.assigned_variable(left, scope, m):
                 return self.translate_conjunct(
@@ -313,7 +322,7 @@ class ActionTranslator:
         test = t.as_condition(t.translate_set_or_condition(e, scope))
         if test is TRUE or test is FALSE:
             return self.translate_conjunct(then if test is TRUE else orelse, scope, m)
-        inner = replace(m, body=(), unnamed=False, nested=True)
+        inner, earlier = replace(m, body=(), unnamed=False, nested=True), len(t.risky)
         yes = self.translate_conjunct(then, scope, replace(inner, facts={**m.facts, **test.yes}))
         no = self.translate_conjunct(orelse, scope, replace(inner, facts={**m.facts, **test.no}))
         if len(yes) == len(no) == 1 and not self.first:
@@ -323,6 +332,7 @@ class ActionTranslator:
                     n: partial(t.make_conditional, test, a.nexts[n], b.nexts[n]) for n in a.nexts
                 }
                 return [replace(m, nexts={**nexts, **m.nexts}).append(Branch(test, a.body, b.body))]
+        del t.risky[earlier:]
         found = self.translate_conjuncts([then], scope, self.add_guard(test, m))
         return found + self.translate_conjuncts([orelse], scope, self.add_guard(make_not(test), m))
 

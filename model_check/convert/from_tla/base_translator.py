@@ -22,13 +22,15 @@ from ...tla.names import (
     Scope,
     Substitution,
 )
-from .code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
+from .code import FALSE, TIMES, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
 from .library import library_definition
+from .lost_errors import RiskyOperand, count_guards, is_strict, may_fail, skipped_operands
 from .restrictions import Restrictions, format_location
 from .types import (
     BOOL,
     NEVER,
+    Sort,
     Type,
     TypeInference,
     UnreachableCode,
@@ -124,7 +126,12 @@ class BaseTranslator(ValueBuilder, ABC):
         ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
-        self.risky_texts: list[str] = []  # the innermost expressions that may be undefined
+        self.risky: list[RiskyOperand] = []
+        self.operand_risks = 0  # the part of ``risks`` that the current rule's operands have added
+        self.evaluated: set[str] = set()  # the ``pending`` marks of functions that were built whole
+        self.clock = 0
+        self.translated: dict[int, int] = {}  # the clock when each node was last translated, by id
+        self.first_elements: dict[Sort, Thing] = {}
         self.work = 0
         self.notes: set[str] = set()
         self.narrowing = Restrictions(machine)
@@ -155,11 +162,17 @@ class BaseTranslator(ValueBuilder, ABC):
     @contextmanager
     def evaluated_elsewhere(self) -> Iterator[None]:
         """Translate code that need not be part of the current text, such as a helper's body."""
-        earlier = len(self.risky_texts)
+        earlier = len(self.risky)
         try:
             yield
         finally:
-            del self.risky_texts[earlier:]
+            del self.risky[earlier:]
+
+    def translate_lazy_operand(self, e: s.Expr, scope: Scope) -> Thing:
+        """Translate a part of a strict expression that TLC too evaluates only if it is needed."""
+        earlier, made = len(self.risky), self.translate(e, scope)
+        self.risky[earlier:] = [RiskyOperand(x.text, LONGEST) for x in self.risky[earlier:]]
+        return made
 
     def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
         names = {name: LocalBinding(name) for name in things}
@@ -207,21 +220,33 @@ class BaseTranslator(ValueBuilder, ABC):
             with locate_errors(self.spelled):
                 raise cannot_import("a string as a sequence of letters")
 
-    def record_fixed_value(self, e: s.Expr, scope: Scope, value: Value) -> None:
-        """Record that an expression was replaced by its value. Nothing is lost for a CHOOSE that
-        becomes an arbitrary element of a sort, or a value outside all sets."""
+    def record_fixed_value(self, e: s.Expr, scope: Scope, value: Value) -> Sort | None:
+        """Record that an expression was replaced by its value. Nothing is lost for a CHOOSE of a
+        value outside all sets, or of the first element of a sort. Return that sort."""
         inner, around = e, scope
         if self.narrowing.aliased_constant(e, scope) is None:
             inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Choose) and isinstance(value, ModelValue):
             over, sort = inner.bound.domain, self.types.sort_of(value)
             if over is None:
-                return
+                return None
             # Elements with one name become one constant, which is right only for equal expressions.
             is_first = inner.body == s.Apply("TRUE") and not around.find(value.name)
             if is_first and sort and self.narrowing.aliased_constant(over, around) == sort.name:
-                return
+                return sort
         self.narrowing.fix_constants(e, scope)
+        return None
+
+    def first_element(self, sort: Sort, make_constant: Callable[[], Thing]) -> Thing:
+        r"""Translate ``CHOOSE x \in S : TRUE`` of a sort. It is one constant wherever it occurs,
+        or the least element if another CHOOSE has ordered the sort."""
+        if sort.ordered:
+            with self.nested_scope():
+                x, loop = self.iterate_product([self.type_as_set(make_type("sort", sort))], "x")
+            return TypedCode(f"min({x.text} {loop})", x.type)
+        if sort not in self.first_elements:
+            self.first_elements[sort] = make_constant()
+        return self.first_elements[sort]
 
     def evaluate_as_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
         """Translate a constant expression to its value in this model, if possible."""
@@ -232,7 +257,8 @@ class BaseTranslator(ValueBuilder, ABC):
             made = self.literal(value)
         except TlaError:
             return None
-        self.record_fixed_value(e, scope, value)
+        if sort := self.record_fixed_value(e, scope, value):
+            made = self.first_element(sort, lambda: self.literal(value))
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
@@ -242,7 +268,9 @@ class BaseTranslator(ValueBuilder, ABC):
             self.work += 1
             if self.work > MOST_PARTS:
                 raise cannot_import("an expression that is very long when it is written out")
-            risks, earlier = self.risks, len(self.risky_texts)
+            self.translated[id(e)] = start = self.clock = self.clock + 1
+            risks, earlier = self.risks, len(self.risky)
+            sibling_risks, self.operand_risks = self.operand_risks, 0
             is_outer_ill_typed, self.is_ill_typed = self.is_ill_typed, False
             try:
                 made = self.translate_node(e, scope)
@@ -258,12 +286,15 @@ class BaseTranslator(ValueBuilder, ABC):
                 raise
             finally:
                 self.is_ill_typed = self.declare_ill_typed(e) or is_outer_ill_typed
+                is_partial = self.risks - risks > self.operand_risks
+                self.operand_risks = sibling_risks + self.risks - risks
+            self.record_skipped_operands(e, scope, start)
             if isinstance(made, SymbolicFunction):
                 return made
             if self.risks > risks and e.at is not s.NOWHERE:
-                self.record_dropped_operands(e, made, earlier)
+                self.record_dropped_operands(e, scope, made, earlier, is_partial=is_partial)
                 if made is TRUE or made is FALSE:
-                    self.risks = risks
+                    self.risks, self.operand_risks = risks, sibling_risks
             if len(made.text) > LONGEST:
                 raise cannot_import("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
@@ -282,15 +313,75 @@ class BaseTranslator(ValueBuilder, ABC):
         self.narrowing.assumes_values = True
         return False
 
-    def record_dropped_operands(self, e: s.Expr, made: TypedCode, earlier: int) -> None:
-        """Declare it if the text of ``e`` has lost an operand that may be undefined, as when
-        ``<<0, f[x]>>[1]`` becomes ``0``. Its operands are the risky texts from ``earlier`` on."""
-        operands = self.risky_texts[earlier:]
-        if made is TRUE or made is FALSE or any(x not in made.text for x in operands):
-            self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
-            del self.risky_texts[earlier:]
-        elif not operands and isinstance(e, MAY_BE_UNDEFINED):
-            self.risky_texts.append(made.text)
+    def declare_lost_operands(self, e: s.Expr, earlier: int) -> None:
+        """Declare that the risky operands from ``earlier`` on are assumed to have a value."""
+        self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
+        del self.risky[earlier:]
+
+    def risky_operands(self, earlier: int = 0) -> list[RiskyOperand]:
+        return [x for x in self.risky[earlier:] if x.text not in self.evaluated]
+
+    def require_operands(self, e: s.Expr, earlier: int, text: str) -> None:
+        """Declare it unless a text has all risky operands from ``earlier`` on."""
+        if any(x.text not in text for x in self.risky_operands(earlier)):
+            self.declare_lost_operands(e, earlier)
+
+    def record_skipped_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
+        """Declare it if an operand that may be undefined was not translated since ``start``."""
+
+        def is_translated(x: s.Expr) -> bool:
+            return self.translated.get(id(x), 0) > start
+
+        if e.at is not s.NOWHERE and any(
+            may_fail(self, x, scope, is_translated) for x in skipped_operands(self, e, scope)
+        ):
+            self.declare_lost_operands(e, len(self.risky))
+
+    def record_dropped_operands(
+        self, e: s.Expr, scope: Scope, made: TypedCode, earlier: int, *, is_partial: bool
+    ) -> None:
+        """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
+        when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
+        a risk of its own."""
+        operands, strict = self.risky_operands(earlier), is_strict(self, e, scope)
+        counts = [count_guards(x.text, made.text) for x in operands]
+        kept = [
+            RiskyOperand(x.text, n)
+            for x, n in zip(operands, counts, strict=True)
+            if n is not None and (n <= x.guards or not strict)
+        ]
+        if made is TRUE or made is FALSE or len(kept) < len(operands):
+            self.declare_lost_operands(e, earlier)
+            return
+        self.risky[earlier:] = kept
+        if isinstance(e, MAY_BE_UNDEFINED) and (not kept or (is_partial and made.level >= TIMES)):
+            self.risky.append(RiskyOperand(made.text))
+
+    def mark_risky_entries(self, f: SymbolicFunction) -> SymbolicFunction:
+        """TLC evaluates all entries of a function. If one may be undefined, add an operand that no
+        text has, so that every use of the function is declared unless it builds all of it."""
+        risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
+        with self.nested_scope(), self.evaluated_elsewhere(), suppress(UnreachableCode):
+            try:
+                f.entry(self.iterate_product(f.domains, "k")[0])
+            except TlaError:
+                self.risks += 1
+        self.work, (self.helpers, self.members) = work, known
+        if self.risks == risks:
+            return f
+        self.clock += 1
+        self.risky.append(RiskyOperand(mark := f"\3{self.clock}"))
+        return replace(f, pending=(mark,))
+
+    def to_code(self, thing: Thing) -> TypedCode:
+        earlier, made = len(self.risky), super().to_code(thing)
+        if isinstance(thing, SymbolicFunction):
+            self.evaluated.update(thing.pending)
+            self.risky[earlier:] = [
+                RiskyOperand(x.text, count_guards(x.text, made.text) or 0)
+                for x in self.risky[earlier:]
+            ]
+        return made
 
     @abstractmethod
     def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
@@ -365,6 +456,7 @@ class BaseTranslator(ValueBuilder, ABC):
             unchecked = f.how[:1] == ("table",) or (
                 f.how[:1] == ("put",) and f.how[2].text == key.text
             )
+            unchecked |= only_alternative(f.type).kind == "bag"
             unchecked |= bool(self.record_classes(f)) and not isinstance(key.value, str)
         else:
             over, *more = f.domains
@@ -378,10 +470,13 @@ class BaseTranslator(ValueBuilder, ABC):
     def map_key_texts(self, key: TypedCode, domains: Sequence[TypedCode]) -> Iterator[str]:
         for part, over in zip(self.split_key(key, len(domains)), domains, strict=True):
             of = self.element_type(over)
+            risks = self.risks
             inner = self.unbox(self.to_code(part), type_family(only_alternative(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
                 raise self.type_error(inner)
-            yield self.convert_to(inner, of).text
+            text = self.convert_to(inner, of).text
+            self.risky += [RiskyOperand(text)] * (self.risks > risks)
+            yield text
 
     # ------------------------------------------------------------------------- definitions
 

@@ -48,12 +48,14 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
                 t.narrowing.partial.add("CHOOSE")
             return t.read_field(made, field) if field else made
         if form.kind == "label":
-            among = (
-                f"{x} for {x} in {t.types.annotation(made.type)} if any({made.text} == {x} {loops})"
-            )
+            members = t.types.members(made.type) or []
+            order = t.types.annotation(made.type)
+            if (ordered := [*in_tlc_order(members)]) != members:
+                order = t.make_tuple([t.enum_member(m) for m in ordered]).text
+            among = f"{x} for {x} in {order} if any({made.text} == {x} {loops})"
             return TypedCode(f"tuple({among})[0]", made.type)
         if form.kind == "sort":
-            form.of.ordered = True
+            t.types.order_sort(form.of)
         if form.kind in ("sort", "int"):
             return TypedCode(f"min({made.text} {loops})", made.type)
         if e.body != s.Apply("TRUE") and not t.types.lessons.ambiguous:
@@ -91,7 +93,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     match form.kind:
         case "int" | "sort":
             if form.kind == "sort":
-                form.of.ordered = True
+                t.types.order_sort(form.of)
             return make_comparison(a, "<", b)
         case "bool":
             return make_junction("and", [make_not(a), b])
@@ -223,6 +225,7 @@ def translate_extremum(
         if default is None:
             raise UnreachableCode
         return int_literal(default)
+    t.is_ill_typed |= "int" not in t.types.kinds_of(of)
     inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.as_operand(OR)}"
     if only_alternative(of).kind not in ("int", "sort"):
         with t.nested_scope():

@@ -27,6 +27,7 @@ __all__ = [
     "Thing",
     "TypedCode",
     "add_constant",
+    "as_index",
     "int_literal",
     "make_comparison",
     "make_junction",
@@ -72,12 +73,14 @@ class SymbolicFunction:
     """A TLA+ function, given by its domains and a way to translate one entry.
 
     The specification language has such values only as whole fields, so elsewhere only entries get
-    text. There is one of the ``domains`` for each component of the argument.
+    text. There is one of the ``domains`` for each component of the argument. ``pending`` marks
+    entries that may be undefined.
     """
 
     domains: tuple[TypedCode, ...]
     entry: Callable[[TypedCode], Thing]
     how: tuple[Any, ...] = ()
+    pending: tuple[str, ...] = ()
 
 
 Thing = TypedCode | SymbolicFunction
@@ -102,6 +105,12 @@ def add_constant(code: TypedCode, more: int) -> TypedCode:
             text = f"{code.as_operand(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
             value = None if code.value is None else code.value + more
             return TypedCode(text, INT, ADD, value, ("plus", code, more)) if more else code
+
+
+def as_index(code: TypedCode) -> str:
+    """Return the text of an index. Python counts a negative literal from the end, whereas a
+    computed one is an error."""
+    return f"0 - {code.text[1:]}" if re.fullmatch(r"-\d+", code.text) else code.text
 
 
 def make_comparison(a: TypedCode, sign: str, b: TypedCode) -> TypedCode:

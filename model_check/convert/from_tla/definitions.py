@@ -276,13 +276,10 @@ def translate_fold_as_sum(
 
 
 def translate_fold(
-    t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
+    t: BaseTranslator, op: s.Expr, base: s.Expr, items: TypedCode, scope: Scope
 ) -> TypedCode:
-    """Translate ``FoldLeft(op, base, over)`` to a helper with a loop."""
-    first, items = (
-        t.to_storable(t.translate(base, scope)),
-        t.expect_sequence(t.translate(over, scope)),
-    )
+    """Translate ``FoldLeft(op, base, items)`` to a helper with a loop."""
+    first = t.to_storable(t.translate(base, scope))
     result = first.type
     for _ in range(MOST_ROUNDS):
         with t.nested_scope():

@@ -181,13 +181,13 @@ class ExpressionTranslator(BaseTranslator):
             if overs[1:]
             else self.translate_domain(*overs[0])
         )
-        return SymbolicFunction(domains, translate_entry)
+        return self.mark_risky_entries(SymbolicFunction(domains, translate_entry))
 
     def translate_except(
         self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope
     ) -> Thing:
         if not path:
-            return self.translate(new, self.bind(scope, {s.AT: f}))
+            return self.translate_lazy_operand(new, self.bind(scope, {s.AT: f}))
         key = self.translate_to_code(path[0], scope)
         if isinstance(f, TypedCode) and f.type == EMPTY:
             return f
@@ -271,9 +271,11 @@ class ExpressionTranslator(BaseTranslator):
         if isinstance(value, int):
             return self.constant_for(e, scope, BOOL if isinstance(value, bool) else INT, value)
         if sort := self.types.sort_of(value):
+            declare = partial(self.constant_for, e, scope, make_type("sort", sort), value)
             if self.narrowing.aliased_constant(e, scope) is None:
-                self.record_fixed_value(e, scope, value)
-            return self.constant_for(e, scope, make_type("sort", sort), value)
+                if self.record_fixed_value(e, scope, value):
+                    return self.first_element(sort, declare)
+            return declare()
         made = self.literal(value)
         kind = ""
         if isinstance(made, TypedCode) and made.how[:1] == ("set",):

@@ -53,12 +53,11 @@ class FieldWriter:
             for ours, theirs in zip(shape, before, strict=False):
                 self.t.assume_equal_constant_sets(ours, theirs)
             self.fields.keys[name] = shape
-        made = self.write_differences(name, (), 0, value)
-        return (
-            [FieldUpdate(name, (), "=", self.whole_value_text(name, value))]
-            if made is None
-            else made
-        )
+        earlier = len(self.t.risky)
+        if (made := self.write_differences(name, (), 0, value)) is not None:
+            return made
+        del self.t.risky[earlier:]
+        return [FieldUpdate(name, (), "=", self.whole_value_text(name, value))]
 
     def retry_without_map(self, name: str, depth: int) -> RetryTranslation:
         self.t.types.lessons.maps[name] = depth
@@ -70,7 +69,7 @@ class FieldWriter:
             return []
         if not all(over.value and t.types.members(t.element_type(over)) for over in value.domains):
             return []
-        with t.nested_scope():
+        with t.nested_scope(), t.evaluated_elsewhere():
             key = t.join_key([t.declare_local("k", t.element_type(over)) for over in value.domains])
             return [value.domains, *self.map_domains(value.entry(key))]
 
@@ -136,6 +135,7 @@ class FieldWriter:
         with t.nested_scope():
             key, loop = t.iterate_product(value.domains, "other")
             text = self.stored_text(name, value.entry(key))
+        t.evaluated.update(value.pending)
         return (
             None
             if mentions_name("self", " ".join([*keys, text]))
@@ -193,6 +193,7 @@ class FieldWriter:
                 inside += map(t.make_membership, parts, domains)
                 names += parts
                 keys.append(t.join_key(parts))
+                t.evaluated.update(value.pending)
                 value = value.entry(keys[-1])
             new, test = t.to_storable(value), make_junction("and", inside)
             if not self.first:

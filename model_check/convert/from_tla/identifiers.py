@@ -29,7 +29,8 @@ def safe_identifier(name: str) -> str:
     plain = re.sub(r"\W", "_", name)
     if plain[:1].isdigit():
         plain = f"x{plain}"
-    return f"{plain}_" if plain in TAKEN else plain
+    is_temporary = re.fullmatch(r"(key|new_\w+)_\d+", plain)  # of a simultaneous update
+    return f"{plain}_" if plain in TAKEN or is_temporary else plain
 
 
 def attribute_name(name: str) -> str:

@@ -144,7 +144,7 @@ def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
             s.Apply("=", (s.Apply(name, ()) as over, s.SetLiteral(()))),
             s.Number(0),
             s.Let((s.Definition(x, (), s.Choose(bound, s.Apply("TRUE"))),), s.Apply("+", (a, b))),
-        ) if bound.domain == over:
+        ) if bound.domain == over and any(p.name == name for p in definition.parameters):
             rest = s.Apply("\\", (over, s.SetLiteral((s.Apply(x),))))
             args = tuple(rest if p.name == name else s.Apply(p.name) for p in definition.parameters)
             calls = (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -112,9 +113,7 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case "\\X" | "SUBSET", _:
             return sets.translate_binder(t, e, scope)
         case "SelectSeq", (a, b):
-            return translate_select_seq(
-                t, t.expect_sequence(t.translate(a, scope)), Substitution(b, scope)
-            )
+            return translate_select_seq(t, translate_sequence(t, a, scope), Substitution(b, scope))
         case "Assert", _:
             t.asserts[e.at] = None
             return TRUE
@@ -123,7 +122,9 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case "ENABLED", (a,):
             return actions.translate_enabled(t, a, scope)
         case "FoldLeft", (op, base, over):
-            return definitions.translate_fold(t, op, base, over, scope)
+            return definitions.translate_fold(
+                t, op, base, translate_sequence(t, over, scope), scope
+            )
         case "FoldSet", (op, base, over) if made := definitions.translate_fold_as_sum(
             t, op, base, over, scope
         ):
@@ -144,6 +145,12 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import(f"the operator {e.name}")
+
+
+def translate_sequence(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
+    operand = t.translate(e, scope)
+    t.is_ill_typed |= not is_accepted(operand, "seq")
+    return t.expect_sequence(operand)
 
 
 def translate_primed(t: BaseTranslator, e: s.Expr, scope: Scope) -> Thing:
@@ -247,6 +254,8 @@ def translate_subsequence(
 ) -> TypedCode:
     q, first = t.expect_sequence(of), add_constant(t.expect_integer(low), -1).text
     last = "" if high is None else t.expect_integer(high).text
+    # Python counts a negative literal from the end. TLC gives <<>>, or else an error.
+    first, last = ("0" if re.fullmatch(r"-\d+", x) else x for x in (first, last))
     if t.types.lessons.careful:
         first, last = (f"max({x}, 0)" if x and not x.isdigit() else x for x in (first, last))
     t.risks += 1

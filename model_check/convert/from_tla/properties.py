@@ -329,7 +329,9 @@ class PropertyTranslator:
     ) -> None:
         with self.t.nested_scope():
             if around.loops or around.fixed or around.premises:
+                earlier = len(self.t.risky)
                 lines = [f"return {self.quantify_over_context(e, scope, around).text}"]
+                self.t.require_operands(e, earlier, lines[0])
             else:
                 lines, _ = self.t.translate_body(*self.t.expand_aliases(e, scope))
         if lines == ["return True"]:

@@ -68,8 +68,9 @@ class ProtocolWriter:
         found = methods.translate_conjunct(*step, PartialMethod("Next"))
         for e, scope in cuts:
             found = methods.translate_conjuncts([e], scope, found)
+        risky_texts = [x.text for x in self.t.risky]
         for m in (first, *found):
-            if has_guard_after(m.body, self.t.risky_texts):  # Python evaluates the guards first
+            if has_guard_after(m.body, risky_texts):  # Python evaluates the guards first
                 self.t.narrowing.partial.add(f"the assignments of {m.name}")
         for m in found:
             if len(m.nexts) < len(self.t.names):  # an error in TLC, and unchanged in Python

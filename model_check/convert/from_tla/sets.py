@@ -79,6 +79,7 @@ class Comprehension:
         element."""
         things: dict[str, Thing] = {}
         last: Thing = TRUE
+        earlier, first = len(self.t.risky), len(self.names)
         for b in bounds:
             if b.domain is None:
                 raise cannot_import("a name that may be anything")
@@ -92,7 +93,16 @@ class Comprehension:
                     )
                 else:
                     things[name] = last
+        self.require_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
         return self.t.bind(scope, things), last
+
+    def require_domains(self, e: s.Expr, earlier: int, first: int) -> None:
+        """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
+        of the ``first`` loop, and the tests if it is the only one. Declare the other risky operands
+        from ``earlier`` on."""
+        sets = [over for _, over in self.names[first:]]
+        evaluated = sets[:1] if sets[1:] else sets + self.tests
+        self.t.require_operands(e, earlier, "\n".join(x.text for x in evaluated))
 
     def iterate_over(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         """Add loops over a set and return its element. A symbolic set is iterated by component."""
@@ -288,7 +298,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         ):
             tests = [
                 lambda: translate_membership(t, over, around, x),
-                lambda: t.translate_set_or_condition(body, t.bind(around, {name: x})),
+                lambda: t.expect_family(t.translate_lazy_operand(body, t.bind(around, {name: x}))),
             ]
             return t.short_circuit("and", tests)
         case s.Apply("Seq", (of,)) if isinstance(
@@ -395,10 +405,7 @@ def make_typed_membership_test(
 
 def record_other_kinds(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
     """Record it if TLC cannot tell whether values of these forms are in a set of another kind."""
-    t.types.lessons.mixes_kinds |= any(
-        t.types.may_be_string(form) or type_family(form) in {"int", "bool", "set", "seq"} - {kind}
-        for form in forms
-    )
+    t.types.lessons.mixes_kinds |= bool(t.types.kinds_of(forms) - {kind})
 
 
 def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope) -> TypedCode:

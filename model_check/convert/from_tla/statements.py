@@ -22,6 +22,7 @@ __all__ = [
     "ParameterChoice",
     "Statement",
     "StatementScheduler",
+    "evaluated_text",
     "has_guard_after",
     "reachability_condition",
     "written_fields",
@@ -127,6 +128,20 @@ def reachability_condition(parts: Sequence[Statement], *, failure: bool = False)
             return TypedCode(f"any({rest.text} for {name} in {over.as_operand(OR)})", BOOL)
         case _:
             return rest
+
+
+def evaluated_text(parts: Sequence[Statement]) -> str:
+    """Join the expressions that statements evaluate. A branch with empty arms is not generated."""
+    texts: list[str] = []
+    for x in parts:
+        if isinstance(x, Branch):
+            arms = evaluated_text(x.then + x.orelse)
+            texts += [x.test.text, arms] if arms else []
+        elif isinstance(x, FieldUpdate):
+            texts += [*x.keys, x.value]
+        else:
+            texts.append(x.text if isinstance(x, ParameterChoice) else x.code.text)
+    return "\n".join(texts)
 
 
 def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:

@@ -67,7 +67,7 @@ NEVER: Type = frozenset()
 INT, BOOL = make_type("int"), make_type("bool")
 EMPTY = make_type("seq", NEVER)
 """The type of ``<<>>``, which is also the empty function and the empty bag."""
-KINDS: dict[type, str] = {int: "int", str: "string", frozenset: "set"}
+KINDS: dict[type, str] = {int: "int", str: "string", frozenset: "set", tuple: "seq"}
 """The kinds of labels and elements of sorts. A model value can be compared with any kind."""
 
 
@@ -260,6 +260,28 @@ class TypeInference:
             return bool(form.of.box) and any(map(self.may_be_string, form.of.fields["value"]))
         values = self.enumeration_of(form.of) if form.kind == "label" else [form.of]
         return any(isinstance(x, str) for x in values)
+
+    def kinds_of(self, forms: Iterable[TypeForm]) -> set[str]:
+        """Return the kinds of values that TLC cannot compare with each other."""
+        found: set[str] = set()
+        for form in forms:
+            if form.kind == "record" and form.of.box is not None:
+                found |= self.kinds_of(form.of.fields["value"])
+            elif form.kind in ("label", "sort", "none"):
+                values = self.members(frozenset({form})) or [form.of]
+                found |= {KINDS[type(x)] for x in values if type(x) in KINDS}
+            else:
+                found.add(form.kind if form.kind in ("int", "bool", "set") else "seq")
+        return found
+
+    def record_comparison(self, a: Type, b: Type) -> None:
+        """Record it if TLC may be unable to compare values of these types."""
+        ours, theirs = self.kinds_of(a), self.kinds_of(b)
+        self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
+
+    def order_sort(self, sort: Sort) -> None:
+        self.changes += not sort.ordered
+        sort.ordered = True
 
     def retry_without_bags(self) -> RetryTranslation:
         self.lessons.no_bags = True

@@ -21,6 +21,7 @@ from .code import (
     Thing,
     TypedCode,
     add_constant,
+    as_index,
     int_literal,
     make_comparison,
     make_junction,
@@ -284,6 +285,7 @@ class ValueBuilder(TranslationContext):
                 a.domains,
                 lambda k: self.make_conditional(test, lambda: f(k), lambda: g(k)),
                 ("if", test, a, b),
+                a.pending + b.pending,
             )
         type_, (a, b) = self.unify(self.to_storable(a), self.to_storable(b))
         if a.text == b.text:
@@ -316,6 +318,7 @@ class ValueBuilder(TranslationContext):
             )
             # The type may yet be widened to such values.
             raise self.type_error(code)
+        self.is_ill_typed |= not self.types.kinds_of(code.type) & {*kinds}
         return code
 
     def expect_integer(self, thing: Thing) -> TypedCode:
@@ -433,9 +436,8 @@ class ValueBuilder(TranslationContext):
         if not (of := self.element_type(f := self.expect_sequence(f))):
             raise UnreachableCode
         self.risks += 1
-        return TypedCode(
-            f"{f.as_operand(ATOM)}[{add_constant(self.expect_integer(key), -form.low).text}]", of
-        )
+        index = add_constant(self.expect_integer(key), -form.low)
+        return TypedCode(f"{f.as_operand(ATOM)}[{as_index(index)}]", of)
 
     def split_key(self, key: TypedCode, count: int) -> list[TypedCode]:
         if count == 1:
@@ -519,6 +521,7 @@ class ValueBuilder(TranslationContext):
                 [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
             )
         a, b = self.to_code(a), self.to_code(b)
+        self.types.record_comparison(a.type, b.type)
         if a.text == b.text != "None":
             return TRUE
         for one, other in ((a, b), (b, a)):
@@ -565,6 +568,7 @@ class ValueBuilder(TranslationContext):
     def make_membership(self, thing: Thing, over: TypedCode) -> TypedCode:
         """Build the test that a value is in a set; TRUE if its type implies that."""
         x, of = self.to_code(thing), self.element_type(over)
+        self.types.record_comparison(x.type, of)
         if not of:
             return FALSE
         if over.how[:1] == ("all",) and self.types.join(x.type) == of and x.how[:1] != ("tag",):

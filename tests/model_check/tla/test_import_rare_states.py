@@ -23,6 +23,7 @@ VARIABLE z
 Spec == z = 0 /\ [][z' = z + 1 /\ z + z # 900]_z
 ====
 """
+UNDEFINED = "<<1>>[IF Far THEN 2 ELSE 1]"
 
 
 def write(folder, claim, first="0", step="y' = y", more=""):
@@ -76,6 +77,8 @@ VIOLATED = {
     "two empty products": (
         r"Far => [i \in {n \in Node : x < 0}, j \in {1} |-> x]"
         r" # [i \in {n \in Node : x < 0}, j \in {1, 2} |-> x]",),
+    "SubSeq up to a negative literal": (
+        r"y = <<1, 2>> /\ (Far => SubSeq(y, 1, -1) # <<>>)", "<<1, 2>>"),
     "a key is None": (
         r'Far => [k \in {"a"} |-> x] \notin [a : Int]', '"a"', "y' = IF x < 0 THEN 1 ELSE y"),
 }  # fmt: skip
@@ -104,12 +107,76 @@ def test_a_violated_property_is_not_proved(name, tmp_path):
     ((r"Far => \A <<i, j>> \in {<<x, 1, 2>>} : j = 1",), "ill-typed part"),
     ((r"Far => y \notin Nat", '"a"'), "no values of different kinds"),
     ((r'y.b = 0 /\ y[IF Far THEN "c" ELSE "b"] = 0', "[b |-> 0]"), "each use of y"),
+    ((rf"DOMAIN [k \in Node |-> {UNDEFINED}] = Node",), "the operands at It.tla:7"),
+    ((rf"y = 0 /\ y \in {{0}} \cup {{{UNDEFINED}}}",), "the operands at It.tla:7"),
+    ((rf"y = 0 /\ y \in {{0, {UNDEFINED}}}",), "the operands at It.tla:7"),
+    ((rf"y = 0 /\ y \notin 1..{UNDEFINED}",), "the operands at It.tla:7"),
+    ((rf"{{}} \subseteq {{{UNDEFINED}}}",), "the operands at It.tla:7"),
+    ((rf"\A i \in 1..(0 - x), j \in {{{UNDEFINED}}} : i = j",), "the operands at It.tla:7"),
+    ((r"y = <<1>> /\ <<y[1], y[1] \div (450 - x)>>[1] = 1", "<<1>>"), "the operands at It.tla:7"),
+    (("y = 0", "0", f"IF {UNDEFINED} = 1 THEN y' = y ELSE y' = y"), "the operands at It.tla:6"),
+    (("TRUE", r"[n \in Node |-> 0]",
+      rf"\E n \in Node : y' = [y EXCEPT ![n] = {UNDEFINED}, ![n] = 0]"), "operands at It.tla:6"),
+    (("Far => y <= y", r"CHOOSE n \in Node : x = 0"), "ill-typed part"),
+    ((r"Far => y \notin Nat", "[a |-> 1]"), "no values of different kinds"),
+    ((r"y = <<1>> /\ (Far => y # {})", "<<1>>"), "no values of different kinds"),
+    (("Far => y.type # 1", '[type |-> "q"]'), "no values of different kinds"),
 ])  # fmt: skip
 def test_a_lost_evaluation_error_is_in_the_headline(module, condition, tmp_path):
     path = write(tmp_path, *module)
     assert check_far(path) == 65
     code, said = prove(path)
     assert (code, condition in said) == (0, True), said
+
+
+def test_index_zero_is_not_the_last_item(tmp_path):
+    path = write(tmp_path, r"y = <<1>> /\ (Far => y[0] = 1)", "<<1>>")
+    assert (check_far(path), prove(path)[0]) == (65, 14)
+
+
+@pytest.mark.parametrize(("module", "condition"), [
+    (('Far => y[1] >= 0', "EmptyBag", "y' = y (+) SetToBag({2})"), "each use of y"),
+    (("Far => SelectSeq(y, LAMBDA v : TRUE) # <<>>", r"[i \in 0..1 |-> x]"), "ill-typed part"),
+])  # fmt: skip
+def test_a_lost_evaluation_error_is_declared(module, condition, tmp_path):
+    path = write(tmp_path, *module)
+    assert check_far(path) == 65
+    assert condition in with_large_stack(lambda: import_as_text(load(path)))
+
+
+@pytest.mark.parametrize("module", [
+    ("TRUE", r"[n \in Node |-> 0]", rf"y' = [n \in Node |-> {UNDEFINED}]"),
+    ("TRUE", "<<0>>", rf"y' = [i \in 1..2 |-> {UNDEFINED}]"),
+    (rf"x \in {{n \in Nat : {UNDEFINED} = 1}}",),
+    (rf"{UNDEFINED} \in {{1, 2}}",),
+])  # fmt: skip
+def test_an_error_that_the_import_keeps_needs_no_condition(module, tmp_path):
+    assert "restrict(" not in with_large_stack(
+        lambda: import_as_text(load(write(tmp_path, *module)))
+    )
+
+
+def test_a_bound_name_differs_from_the_temporaries_of_a_swap(tmp_path):
+    text = r"""VARIABLES x, y
+Init == x = 0 /\ y = 1
+Next == \E new_y_1 \in {0, 1} : x' = y /\ y' = IF new_y_1 = 0 THEN x ELSE 0"""
+    path = put(tmp_path, text, "INIT Init NEXT Next")
+    assert "new_y_1_: int" in with_large_stack(lambda: import_as_text(load(path)))
+
+
+def test_choose_takes_strings_in_the_order_of_tlc(tmp_path):
+    path = write(tmp_path, r'Far => (CHOOSE v \in {"zz", "aa"} : x >= 0) = "aa"')
+    assert check_far(path) == 12
+    assert ".ZZ, Label.AA)" in with_large_stack(lambda: import_as_text(load(path)))
+
+
+@pytest.mark.parametrize("module", [
+    ("y = Boss", r"CHOOSE n \in Node : TRUE", "y' = y", r"Boss == CHOOSE n \in Node : TRUE"),
+    (r"y = Node /\ (CHOOSE n \in y : TRUE) = CHOOSE n \in Node : TRUE", "Node"),
+])  # fmt: skip
+def test_the_first_element_of_a_sort_is_the_same_everywhere(module, tmp_path):
+    code, said = prove(write(tmp_path, *module))
+    assert (code, "proved for every size;" in said) == (0, True), said
 
 
 def test_the_domain_of_a_bag_has_each_element_once(tmp_path):
