@@ -30,6 +30,8 @@ from .types import (
     TypeForm,
     UnreachableCode,
     cannot_import,
+    has_record,
+    has_sequence,
     is_incomplete,
     make_type,
     only_alternative,
@@ -398,6 +400,7 @@ def make_typed_membership_test(
 
     there = t.type_test(code, filter(is_in_family, code.type))
     record_other_kinds(t, (form for form in code.type if not is_in_family(form)), kind)
+    t.types.lessons.mixes_kinds |= has_record(code.type)
     if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
     return t.short_circuit("and", [lambda: there, lambda: test(t.expect_family(code, kind))])
@@ -512,6 +515,7 @@ def record_set_membership(
         return make_junction("and", [domain, *entries])
 
     record_other_kinds(t, x.type, "seq")
+    t.types.lessons.mixes_kinds |= has_sequence(x.type)
     records = [r for r in t.record_classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records

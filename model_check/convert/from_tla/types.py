@@ -33,6 +33,8 @@ __all__ = [
     "TypeInference",
     "UnreachableCode",
     "cannot_import",
+    "has_record",
+    "has_sequence",
     "is_assignable",
     "is_incomplete",
     "locate_errors",
@@ -139,6 +141,18 @@ def is_heterogeneous_tuple(form: TypeForm) -> bool:
     return (
         form.kind == "tuple"
         and len({type_family(f) for part in form.of for f in part} - {"none"}) > 1
+    )
+
+
+def has_record(forms: Iterable[TypeForm]) -> bool:
+    return any(f.kind == "record" and f.of.box is None for f in forms)
+
+
+def has_sequence(forms: Iterable[TypeForm]) -> bool:
+    """Whether a value may be a sequence with items, which TLC cannot compare with a record."""
+    return any(
+        (f.kind in ("seq", "tuple") and f.of) or (f.kind == "record" and f.of.box == "seq")
+        for f in forms
     )
 
 
@@ -278,6 +292,8 @@ class TypeInference:
         """Record it if TLC may be unable to compare values of these types."""
         ours, theirs = self.kinds_of(a), self.kinds_of(b)
         self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
+        for one, other in ((a, b), (b, a)):
+            self.lessons.mixes_kinds |= has_record(one) and has_sequence(other)
 
     def order_sort(self, sort: Sort) -> None:
         self.changes += not sort.ordered

@@ -56,7 +56,9 @@ def put(f: Value, key: Value, value: Value) -> Value:
         made[key] = value
         return made
     if f.__class__ is tuple:
-        if key.__class__ is not int or not 0 < key <= len(f):
+        if key.__class__ is not int:
+            return skip_update(f, key)
+        if not 0 < key <= len(f):
             return f
         return (*f[: key - 1], value, *f[key:])
     if isinstance(f, LazyFunction):
@@ -70,10 +72,9 @@ def put(f: Value, key: Value, value: Value) -> Value:
 
 
 def skip_update(f: Value, key: Value) -> Value:
-    """Return a function for whose domain a key was not found. As in TLC, only a sequence or a
-    record takes a key of another kind. **Errors** KindError."""
-    if f.__class__ is Function and not any(isinstance(k, str) for k in f):
-        is_element(key, domain(f))
+    """Return a function for whose domain a key was not found. **Errors** KindError for a key of
+    another kind, as in TLC."""
+    is_element(key, domain(f))
     return f
 
 

@@ -15,7 +15,7 @@ from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
-from .kinds import require_countable
+from .kinds import is_element, require_countable
 from .registers import (
     get_register,
     get_trace,
@@ -47,7 +47,6 @@ from .values import (
     UndefinedValue,
     Value,
     apply,
-    contains,
     domain,
     function,
     show,
@@ -263,7 +262,7 @@ def is_bag(b: Value) -> bool:
 
 
 def copies_in(b: Value, x: Value) -> int:
-    return apply(b, x) if contains(domain(b), x) else 0
+    return apply(b, x) if is_element(x, domain(b)) else 0
 
 
 def bag_sum(a: Value, b: Value) -> Value:

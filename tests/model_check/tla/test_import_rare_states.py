@@ -120,6 +120,9 @@ def test_a_violated_property_is_not_proved(name, tmp_path):
     (("Far => y <= y", r"CHOOSE n \in Node : x = 0"), "ill-typed part"),
     ((r"Far => y \notin Nat", "[a |-> 1]"), "no values of different kinds"),
     ((r"y = <<1>> /\ (Far => y # {})", "<<1>>"), "no values of different kinds"),
+    ((r"Far => y \notin Seq(Nat)", "[a |-> 1]"), "no values of different kinds"),
+    ((r"Far => y \notin [a : Nat]", "<<1>>"), "no values of different kinds"),
+    (("Far => [a |-> x] # <<1>>",), "no values of different kinds"),
     (("Far => y.type # 1", '[type |-> "q"]'), "no values of different kinds"),
 ])  # fmt: skip
 def test_a_lost_evaluation_error_is_in_the_headline(module, condition, tmp_path):
@@ -127,6 +130,19 @@ def test_a_lost_evaluation_error_is_in_the_headline(module, condition, tmp_path)
     assert check_far(path) == 65
     code, said = prove(path)
     assert (code, condition in said) == (0, True), said
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        'CopiesIn("a", SetToBag({x})) = 0',
+        '~BagIn("a", SetToBag({x}))',
+        "[<<x>> EXCEPT !.a = 0] # <<>>",
+        "[[a |-> x] EXCEPT ![1] = 0].a = x",
+    ],
+)
+def test_a_key_of_another_kind_is_an_error(claim, tmp_path):
+    assert check_far(write(tmp_path, f"Far => {claim}")) == 65
 
 
 def test_index_zero_is_not_the_last_item(tmp_path):
