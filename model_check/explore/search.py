@@ -171,7 +171,7 @@ class Exploration:
     ``not_cross_checked``.
 
     ``last_path`` returns a shortest path to the last state that a breadth-first search of a TLA+
-    model found.
+    model found. ``confirm_symmetry`` tries to show that SYMMETRY has hidden nothing from it.
     """
 
     states: int = 0
@@ -212,6 +212,7 @@ class Exploration:
     cut: bool = False
     admitted_steps: set[tuple[State, State]] = field(default_factory=set)
     last_path: Callable[[], Path] | None = None
+    confirm_symmetry: Callable[[], bool] | None = None
 
     @property
     def complete(self) -> bool:

@@ -61,6 +61,8 @@ MORE_MEMORY = "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY"
 
 WORTH_RELEASING = 200_000
 """The states of a search whose memory is worth a garbage collection."""
+WORTH_IMAGES = 5_000
+"""From this many states on, :mod:`..tla.native.symmetry_closure` may save a search."""
 
 
 class LoadedModule(LoadedModel[TlaSystem]):
@@ -85,7 +87,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.unreduced: tuple[TlaSystem, Exploration] | None = None
         """The search without SYMMETRY that such a line has made necessary."""
         self._ordered: OrderedSearch | None = None  # the latest
-        self._exited = False
+        self._exited = self._checked_images = False
         self._rests_on_view = False
         self._start_s = time.monotonic()
         self._after_assumptions: dict[Value, Value] = {}  # the registers
@@ -216,6 +218,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
         self.asymmetric_line = find_asymmetry(system.formulas)
         if self.asymmetric_line and self.settings.symmetry is not True:
+            if not resumes_second and self._confirm_symmetry_by_images(found):
+                self._checked_images = True
+                return found
             discard_checkpoint(self.plan, found)
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
@@ -250,7 +255,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _release_states(self, found: Exploration) -> None:
         """Free the memory of a large search before the next, unless liveness checking needs it."""
         if found.states >= WORTH_RELEASING and not self.claims.liveness:
-            found.expanded = ()
+            found.expanded, found.confirm_symmetry = (), None
             gc.collect()  # the kernel and its callbacks refer to each other
 
     def _confirm_in_tlc_order(self, found: Exploration) -> Exploration:
@@ -289,6 +294,17 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if self.plan.is_breadth_first and system.needs_tlc_order:
             return self._search_in_tlc_order(system, claims, limits)
         return self.search_interpreted(system, claims, limits)
+
+    def _confirm_symmetry_by_images(self, found: Exploration) -> bool:
+        """Try to do without a second search, unless that is short or liveness needs it anyway."""
+        confirm, start_s = found.confirm_symmetry, time.monotonic()
+        if not confirm or found.states < WORTH_IMAGES or found.findings or self.claims.liveness:
+            return False
+        is_confirmed = False
+        with suppress(DeadlineReached), limit_time(self.limits.seconds):
+            is_confirmed = confirm()
+        found.seconds += time.monotonic() - start_s
+        return is_confirmed
 
     def _confirm_without_symmetry(self, found: Exploration, resources: Resources) -> Exploration:
         """Search again without SYMMETRY, for the verdict. Unless that finds a violation, the counts
@@ -578,6 +594,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _describe_symmetry(self) -> Iterator[str]:
         if self.asymmetric_line:
             yield f"{self.asymmetric_line} may tell the values of SYMMETRY apart"
+        if self._checked_images:
+            yield "so the states that reach it were expanded under every permutation"
         if self.unreduced is not None:
             states = self.unreduced[1].states
             yield f"so {states:,} states were searched without it; --symmetry takes it on trust"

@@ -23,7 +23,7 @@ from .evaluate.operators import HELPERS
 from .evaluate.symmetry import Exchange, Orbits, make_permuter
 from .evaluate.values import Value, values_equal
 
-__all__ = ["find_asymmetry"]
+__all__ = ["BLIND", "find_asymmetry"]
 
 ORDERLY = (
     "Sequences", "FiniteSets", "Bags", "BagsExt", "Bitwise", "Folds", "Functions", "FiniteSetsExt",
@@ -58,17 +58,21 @@ class ReducedSearch(Protocol):
     def arbitrary(self) -> set[int]: ...
 
 
-def find_asymmetry(search: ReducedSearch) -> str:
-    """Return the first line that may distinguish the permuted values; empty if none does."""
+def find_asymmetry(search: ReducedSearch, *, choices: bool = True) -> str:
+    """Return the first line that may distinguish the permuted values; empty if none does. The
+    monitored ``choices`` may be left out."""
     whole = Orbits.from_group(search.group) is not None  # then swaps generate the whole group
     exchanges = [make_permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
-    line = min(find_asymmetric_lines(search, exchanges), default=None)
+    arbitrary = search.arbitrary() if choices else set[int]()
+    line = min(find_asymmetric_lines(search, exchanges, arbitrary), default=None)
     if line is None:
         return ""
     return f"{shown_path(search.machine.x.code.files[line // FILE])}:{line % FILE}"
 
 
-def find_asymmetric_lines(search: ReducedSearch, exchanges: list[Permuter]) -> Iterator[int]:
+def find_asymmetric_lines(
+    search: ReducedSearch, exchanges: list[Permuter], arbitrary: set[int]
+) -> Iterator[int]:
     x = search.machine.x
     roots = (
         search.machine.successors()[0],
@@ -79,7 +83,7 @@ def find_asymmetric_lines(search: ReducedSearch, exchanges: list[Permuter]) -> I
         search.view,
     )
     names = [root.__name__ for root in roots if root is not None]
-    seen, listed, arbitrary = {"unassigned", "unset"}, x.sorted, search.arbitrary()
+    seen, listed = {"unassigned", "unset"}, x.sorted
     for name in names:  # grows while it is read
         for node in ast.walk(x.sources[name]):
             if isinstance(node, ast.Name) and node.id in ("chosen", "watched"):

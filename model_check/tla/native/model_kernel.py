@@ -214,6 +214,16 @@ class ModelKernel:
         m = self.heap.m + thread * at.THREAD
         native_function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
 
+    def verdicts_of(self, rows: int, count: int, within: int, holds: int) -> bytes:
+        """Return the verdicts of some rows, with these nodes as the constraint and invariant."""
+        words, verdicts = self.words, array("B", bytes(count))
+        before = words[at.WITHIN], words[at.HOLDS]
+        words[at.WITHIN], words[at.HOLDS] = within, holds
+        self.check(0, rows, count, verdicts.buffer_info()[0])
+        words[at.WITHIN], words[at.HOLDS] = before
+        self.runner.finish_call()
+        return verdicts.tobytes()
+
     def prepare_hooks(self, level: int, *, adds_edges: bool) -> GeneratorCallbacks:
         """Return the functions by which the store searches the levels from this one on."""
         self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0

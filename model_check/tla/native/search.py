@@ -25,7 +25,7 @@ from ...native.search.batch import Batch, BatchShard
 from ...native.search.level_loop import LevelSearch
 from ...native.search.memory import process_bytes
 from ...native.search.store import Shard
-from ..evaluate.work_budget import DeadlineReached
+from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
 from .cross_check import SearchCrossCheck
 from .fallback import Fallback, Trail, confirmed_path, disagreement
@@ -357,3 +357,19 @@ class TlaSearch(LevelSearch[StoredStates]):
         super().finish()
         if self.marks is None and not self.shard.base:
             self.result.expanded = LazyStates(self.stored)
+            if self.kernel.formulas.group and not self.stored.packed:
+                self.result.confirm_symmetry = self._confirm_symmetry
+
+    def _confirm_symmetry(self) -> bool:
+        """**Errors** DeadlineReached."""
+        from .symmetry_closure import holds_in_all_images  # noqa: PLC0415  # seldom needed
+
+        def has_memory() -> bool:
+            self.result.memory_bytes = max(self.result.memory_bytes, process_bytes())
+            return process_bytes() < self.budget.limit
+
+        self.kernel.runner.look = check_deadline
+        try:
+            return holds_in_all_images(self.kernel, self.shard, has_memory)
+        finally:
+            self.kernel.runner.stop_polling()

@@ -220,6 +220,15 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
             st8(verdicts, first + i, at.IS_UNDECIDED if undecided else verdict)
 
 
+def permute_rows(m: int, rows: int, count: int, permutation: int) -> None:
+    """Replace the state in each row by its image under one of the PERMUTATIONS."""
+    by = item(m, ld(m, at.PERMUTATIONS), permutation)
+    for i in range(count):
+        state = rows + ld(m, at.ROW_BYTES) * i + ld(m, at.STATE_OFFSET)
+        for j in range(ld(m, WIDTH)):
+            sto32(state, j, permute_or_order(m, ld32(state, j), by, ld(m, at.STACK)))
+
+
 def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
     """Whether a permutation of SYMMETRY makes two states agree in the listed variables."""
     permutations = ld(m, at.PERMUTATIONS)

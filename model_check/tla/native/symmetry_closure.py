@@ -1,0 +1,163 @@
+"""Show that a CHOOSE among symmetric values hides no violation, without a search of all states.
+
+A search with SYMMETRY expands one state of each orbit. If its steps are computed without a choice
+that depends on the order of the values, the steps of its images mirror them (:mod:`..symmetry`).
+Every other state is expanded here once more for each permutation, and so is each new orbit that
+this finds. In the end, by induction, every reachable state is in a stored orbit. Some of the new
+orbits may be unreachable, so a violation shows nothing. Properties and constraints must make no
+such choice.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from ctypes import string_at
+from functools import cache
+from itertools import takewhile
+
+from ...native.search.batch import BatchShard
+from ..symmetry import BLIND, find_asymmetry
+from .heap import NotCompilable
+from .kernel import layout as at
+from .model_kernel import ModelKernel
+from .terms import Term, TermFactory
+
+__all__ = ["holds_in_all_images"]
+
+AT_ONCE = at.LANES
+"""How many states are tested, or expanded, in one call of the kernel."""
+MOST_NEW = 2
+"""The new orbits, which may have no end, can be this many times those of the search."""
+
+
+def holds_in_all_images(
+    kernel: ModelKernel, shard: BatchShard, has_memory: Callable[[], bool]
+) -> bool:
+    """Whether the result of a complete search without a violation, whose states are all in memory,
+    is certainly that of a search without SYMMETRY. New orbits stay in the shard as candidates."""
+    formulas = kernel.formulas
+    if formulas.view or kernel.machine.x.asks_level or find_asymmetry(formulas, choices=False):
+        return False
+    lines = formulas.arbitrary()
+    has_choice = _choice_detector(lines)
+    checks = kernel.holds, kernel.steps_hold, formulas.within, formulas.allowed
+    with suppress(NotCompilable, MemoryError, _Undecided):
+        if not any(has_choice(kernel.term_of_formula(check)) for check in checks):
+            test = _may_reach_choice(kernel.specialiser.t, kernel.next_term, has_choice)
+            _Closure(kernel, shard, kernel.program.boolean_operand(test), has_memory).complete()
+            kernel.note_order_dependence()
+            return formulas.arbitrary() == lines  # a new state may have made another choice
+    return False
+
+
+class _Undecided(Exception):
+    """A state may violate a property, or needs the evaluator, or is one too many."""
+
+
+class _Closure:
+    """Adds the successors of images to a shard. The node ``test`` is FALSE in the states whose
+    images need not be expanded. **Errors** _Undecided."""
+
+    def __init__(
+        self, kernel: ModelKernel, shard: BatchShard, test: int, has_memory: Callable[[], bool]
+    ) -> None:
+        self._kernel, self._shard, self._test, self._has_memory = kernel, shard, test, has_memory
+        self._row_bytes = 8 * kernel.row_words
+        self._waiting: list[bytes] = []  # rows whose images are still to be expanded
+
+    def complete(self) -> None:
+        shard, first = self._shard, 0
+        while first < shard.resident_count or self._waiting:
+            if first == shard.resident_count or len(self._waiting) >= AT_ONCE:
+                for permutation in range(len(self._kernel.formulas.group)):
+                    self._expand(self._waiting, permutation + 1)
+                self._waiting = []
+            else:
+                end = shard.count if first < shard.count else shard.resident_count
+                first += self._visit(first, min(end, first + AT_ONCE))
+
+    def _visit(self, first: int, end: int) -> int:
+        """Test some stored states, check and expand them if they are new, and return how many."""
+        kernel, size = self._kernel, self._row_bytes
+        keys, parents, start, stop = next(self._shard.read_chunks(first, end))
+        rows, count = keys.address + size * start, stop - start
+
+        def copy_rows(positions: Iterable[int]) -> list[bytes]:
+            return [string_at(rows + size * i, size) for i in positions]
+
+        tested = kernel.verdicts_of(rows, count, self._test, at.ALWAYS)
+        chosen = [i for i, verdict in enumerate(tested) if verdict != at.IS_OUTSIDE]
+        if first < self._shard.count:
+            self._waiting += copy_rows(i for i in chosen if parents[start + i] >= 0)
+            return count
+        checked = kernel.verdicts_of(rows, count, kernel.words[at.WITHIN], kernel.words[at.HOLDS])
+        if at.IS_UNDECIDED in checked:
+            raise _Undecided
+        self._waiting += copy_rows(i for i in chosen if checked[i] == at.IS_INSIDE)
+        self._expand(copy_rows(i for i in range(count) if checked[i] == at.IS_INSIDE), 0)
+        return count
+
+    def _expand(self, rows: list[bytes], permutation: int) -> None:
+        """Store the successors of the images of some rows. Permutation 0 is the identity."""
+        kernel, shard = self._kernel, self._shard
+        images, parents = array("q", b"".join(rows) + bytes(at.SLACK)), array("i", [0]) * len(rows)
+        address = images.buffer_info()[0]
+        kernel.runner.call("permute_rows", address, len(rows) if permutation else 0, permutation)
+        batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
+        kernel.runner.finish_call()
+        is_too_large = shard.candidates > MOST_NEW * shard.count or shard.is_overfull
+        if batch.end < len(rows) or is_too_large or not self._has_memory():
+            raise _Undecided
+        shard.reserve(shard.resident_count + batch.size)
+        shard.insert(batch)
+
+
+def _choice_detector(lines: set[int]) -> Callable[[Term], bool]:
+    """Return a test of whether a term may contain a choice in one of these lines."""
+
+    def is_choice(term: Term) -> bool:
+        if term.op == "python":
+            return term.data[0] not in BLIND
+        return term.op == "order_dependent" and term.data[0] in lines
+
+    @cache
+    def has_choice(term: Term) -> bool:
+        if term.op == "call":
+            return any(map(is_choice, _subterms(term)))
+        return is_choice(term) or any(map(has_choice, term.args))
+
+    return has_choice
+
+
+def _subterms(root: Term) -> set[Term]:
+    """Return all parts of a term, and of the recursive operators that it calls."""
+    found, waiting = set[Term](), [root]
+    while waiting:
+        if (term := waiting.pop()) not in found:
+            found.add(term)
+            waiting += [*term.args, term.data[0].body] if term.op == "call" else term.args
+    return found
+
+
+def _may_reach_choice(t: TermFactory, action: Term, has_choice: Callable[[Term], bool]) -> Term:
+    """Return a predicate that is FALSE only where guards keep an action from all its choices."""
+
+    @cache
+    def reaches(term: Term) -> Term:
+        if not has_choice(term):
+            return t.false
+        match term.op if term.acts else "":
+            case "or" | "action":
+                return t.junction("or", map(reaches, term.args))
+            case "and":
+                guards = [*takewhile(lambda x: not (x.acts or has_choice(x)), term.args)]
+                first, *others = term.args[len(guards) :]
+                return t.conjunction(*guards, t.true if others else reaches(first))
+            case "if" | "let" | "any" if not has_choice(term.args[0]):
+                return t(term.op, term.args[0], *map(reaches, term.args[1:]), data=term.data)
+            case _:
+                return t.true
+
+    return reaches(action)
