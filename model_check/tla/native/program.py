@@ -23,7 +23,6 @@ from .terms import LOOPS, Procedure, Term, TermFactory, slots_of
 __all__ = ["NodeProgram"]
 
 CHUNK = 1 << 20
-MOST_OWNED = 1 << 26
 MOST_PATHS = 3
 """If more parts of a variable are read, the whole variable is the memoisation key."""
 MOST_GUARDS = 30
@@ -85,8 +84,8 @@ class NodeProgram:
         words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS, sparse=False)
         words[at.POSITION_KINDS] = heap.allocate(1 << at.POSITION_BITS - 1)
         words[at.MISSED_KEYS] = heap.allocate(1 << at.MISSED_KEY_BITS - 1)
-        words[at.THREAD_LOCAL] = heap.allocate(MOST_OWNED // 8 + arena + at.SLACK)
-        words[at.ARENA] = words[at.THREAD_LOCAL] + MOST_OWNED
+        words[at.THREAD_LOCAL] = heap.allocate(at.MOST_OWNED // 8 + arena + at.SLACK)
+        words[at.ARENA] = words[at.THREAD_LOCAL] + at.MOST_OWNED
         words[at.ARENA_END] = words[at.ARENA] + 8 * arena
         words[at.LANE_BY_KEY] = self.reserve_words(2 * at.LANES)
         words[at.POLL_AT] = at.BETWEEN_POLLS
@@ -98,7 +97,7 @@ class NodeProgram:
     def reserve_thread_local(self, size: int) -> int:
         """Reserve ``size`` bytes in the memory of each thread, and return their offset."""
         self.owned += size
-        if self.owned > MOST_OWNED:
+        if self.owned > at.MOST_OWNED:
             raise NotCompilable("definitions that are too large when they are written out")
         return self.owned - size
 

@@ -188,13 +188,20 @@ def adapt_table_size(m: int, n: int, header: int) -> None:
         sto(header, at.SUSPENSION_FACTOR, min(2 * ld(header, at.SUSPENSION_FACTOR) + 2, 64))
         sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
     elif ld(header, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
-        if is_too_small and ld(header, at.SPENT) > ld(header, at.LOOKUP):
+        is_useful = is_too_small and ld(header, at.SPENT) > ld(header, at.LOOKUP)
+        if is_useful and is_affordable(m, 16 * ld(n, COUNT) * ld(header, at.MASK)):
             enlarge_table(m, n, header)
     sto(header, at.ASKED, 0)
     sto(header, at.MISSED, 0)
     sto(header, at.REPEATED, 0)
     sto(header, at.SPENT, 0)
     sto(header, at.LOOKUP, 0)
+
+
+def is_affordable(m: int, size: int) -> int:
+    """Whether the work so far justifies this many more bytes of tables."""
+    used = ld(m, at.ARENA) - ld(m, at.THREAD_LOCAL) - at.MOST_OWNED
+    return used + size <= at.FIRST_ARENA + div(ld(m, at.WORK), at.WORK_PER_BYTE)
 
 
 def enlarge_table(m: int, n: int, header: int) -> None:
