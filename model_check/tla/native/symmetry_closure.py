@@ -30,6 +30,8 @@ AT_ONCE = at.LANES
 """How many states are tested, or expanded, in one call of the kernel."""
 MOST_NEW = 2
 """The new orbits, which may have no end, can be this many times those of the search."""
+MOST_CHOOSING = 0.3
+"""If more of the states may make a choice, a search that computes no keys is faster."""
 
 
 def holds_in_all_images(
@@ -69,6 +71,8 @@ class _Closure:
 
     def complete(self) -> None:
         shard, first = self._shard, 0
+        if self._count_choosing() > MOST_CHOOSING * shard.count:
+            raise _Undecided
         while first < shard.resident_count or self._waiting:
             if first == shard.resident_count or len(self._waiting) >= AT_ONCE:
                 for permutation in range(len(self._kernel.formulas.group)):
@@ -77,6 +81,15 @@ class _Closure:
             else:
                 end = shard.count if first < shard.count else shard.resident_count
                 first += self._visit(first, min(end, first + AT_ONCE))
+
+    def _count_choosing(self) -> int:
+        """Return how many states of the search may make a choice."""
+        total = self._shard.count
+        for keys, _, start, stop in self._shard.read_chunks(0, self._shard.count):
+            rows = keys.address + self._row_bytes * start
+            tested = self._kernel.verdicts_of(rows, stop - start, self._test, at.ALWAYS)
+            total -= tested.count(at.IS_OUTSIDE)
+        return total
 
     def _visit(self, first: int, end: int) -> int:
         """Test some stored states, check and expand them if they are new, and return how many."""

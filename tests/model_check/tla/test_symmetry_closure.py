@@ -51,13 +51,18 @@ CHOICES = [
 ]
 
 
+@pytest.fixture(autouse=True)
+def _try_every_model(monkeypatch):
+    monkeypatch.setattr(tla, "WORTH_IMAGES", 0)
+    monkeypatch.setattr(symmetry_closure, "MOST_CHOOSING", 1)
+
+
 def verdicts(folder, choice=PLAIN, guard="TRUE", more=""):
     """Yield the verdicts with SYMMETRY and without it, for a fault behind each answer."""
     for faulty in ("TRUE", "FALSE"):
         module = MODULE.replace("CHOICE", choice).replace("GUARD", guard)
         given = f"CONSTANTS P = {{a, b, c}} Faulty = {faulty} INIT Init NEXT Next {more}"
-        with patch.object(tla, "WORTH_IMAGES", 0):
-            reduced = natively(TlaModel(put(folder, module, f"{given} SYMMETRY All")))
+        reduced = natively(TlaModel(put(folder, module, f"{given} SYMMETRY All")))
         yield reduced, check(TlaModel(put(folder, module, given)), engine=Engine.INTERPRET)
 
 
@@ -97,13 +102,21 @@ def test_a_choice_in_a_property_needs_the_second_search(tmp_path):
     assert "searched without it" in report_of(found[0][0])
 
 
+@pytest.mark.parametrize(("share", "said"), [(0.2, "every permutation"), (0.1, "without it")])
+def test_guards_limit_the_states_that_may_choose(share, said, tmp_path):
+    """One of the seven stored states is in phase 1."""
+    with patch.object(symmetry_closure, "MOST_CHOOSING", share):
+        reduced, _ = next(verdicts(tmp_path, more="CONSTRAINT Within"))
+    assert said in report_of(reduced)
+
+
 def test_many_states_in_a_compressed_store(tmp_path):
     step = r"last # <<>> /\ last' = <<[from |-> CHOOSE p \in knows[last[1].from] : TRUE]>>"
     step += r" /\ count = 4 /\ b' = 3 /\ UNCHANGED <<knows, count, a>>"
     module = GOSSIP.replace(r"Tell \/ Tick", rf"Tell \/ Tick \/ ({step})")
     given = "CONSTANT P = {p1, p2, p3} SPECIFICATION Spec SYMMETRY All INVARIANT Safe"
     model = TlaModel(put(tmp_path, module, given))
-    with compressing() as counts, patch.object(tla, "WORTH_IMAGES", 0):
+    with compressing() as counts:
         with patch.object(symmetry_closure, "AT_ONCE", 5):
             once = natively(model, threads=3)
         with patch.object(symmetry_closure, "MOST_NEW", -1):
