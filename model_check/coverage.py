@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import linecache
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import field, replace
 from itertools import combinations_with_replacement
 from typing import cast
@@ -16,12 +17,14 @@ from typing import cast
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import BallotproofError, Span, shown_path
 from ..spec.lang.execute import Snapshot
+from ..spec.lang.mistakes import none_used
 from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import can_restart
 from ..spec.lang.source import class_ast, text_of
 from ..spec.lang.values import SubsetOf
 from .backends.instrumented import CoveragePoint, InstrumentedInterpreter
 from .backends.interpret import Interpreter
+from .backends.prelude import NonePassed
 from .engine import Engine, system_of
 from .explore.reachable import ReachableStates
 from .explore.system import State, System, UnusedCodeWarning
@@ -75,6 +78,16 @@ class Coverage:
         return sorted(found, key=lambda p: (p.span.file, p.span.line, p.span.column))
 
 
+@contextmanager
+def _reporting_passed_none() -> Generator[None, None, None]:
+    """Report a None that a search in plain Python has overlooked, as the other engines do."""
+    try:
+        yield
+    except NonePassed as error:
+        raise none_used(Span(*error.args)) from None
+
+
+@_reporting_passed_none()
 def measure_coverage(
     model: Model,
     system: System | None = None,
@@ -103,6 +116,7 @@ def measure_coverage(
     return Coverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
+@_reporting_passed_none()
 def measure_full_coverage(model: Model) -> Coverage:
     """Count how often each location is reached when every step of every state is taken once."""
     system = system_of(model, Engine.INTERPRET)

@@ -26,7 +26,12 @@ from .check import check
 from .explore.search import Limits, StopReason
 from .induction.conditions import conditions_of
 from .induction.inference.bounds import first_bounds, larger_bounds, smaller_bounds, with_sizes
-from .induction.inference.concrete import replay_counterexample, replay_violation, witness_models
+from .induction.inference.concrete import (
+    explain_failed_replay,
+    replay_counterexample,
+    replay_violation,
+    witness_models,
+)
 from .induction.inference.instance import DEFINED, Bounds
 from .induction.inference.lemma import Claim
 from .induction.inference.lemma_source import LemmaWriter
@@ -173,12 +178,7 @@ class _Run:
             if (
                 violation := replay_violation(self.shrink(found)) or replay_violation(found)
             ) is None:
-                sorts = " or ".join(sort.name for sort in found.instance.subsets)
-                return self.give_up(
-                    f"{found.claim} fails if two elements of {sorts} have the same members"
-                    if sorts
-                    else f"a random walk violates {found.claim}, but could not be replayed"
-                )
+                return self.give_up(explain_failed_replay(found))
             if self.has_fixed_quorums and found.instance.subsets:
                 return self.retry_with_own_quorums(violation)
             return self.refuted(violation)

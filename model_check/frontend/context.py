@@ -140,6 +140,7 @@ class ProtocolContext:
     total_dicts: dict[str, DictSort] = field(default_factory=dict)  # stored as maps
     effectful: set[Callee] = field(default_factory=set)  # helpers with a value and an effect
     lookups: dict[tuple[Span, ir.Sort], str] = field(default_factory=dict)  # see `dict_encoding`
+    float_operands: list[Span] = field(default_factory=list)  # see `constructs.division`
     # These mark nodes by the identity of their spans, which survives rewriting.
     views: dict[int, Span] = field(default_factory=dict)
     changes: dict[int, InPlaceChange] = field(default_factory=dict)

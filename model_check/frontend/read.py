@@ -191,6 +191,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         properties,
         refinements,
         doc="" if (doc := inspect.getdoc(protocol)) == inspect.getdoc(Protocol) else doc or "",
+        float_operands=tuple(d.float_operands),
         span=at,
     )
 

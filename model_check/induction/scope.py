@@ -120,6 +120,9 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
     for x in find_lasting_aliases(model_of(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
+    specs = (spec, *(r.abstract for r in conditions.refinements))
+    for line in sorted({at.line for x in specs for at in x.float_operands}):
+        restrictions += (f"the operands of `/` in line {line} stay within ±2**24",)
     return ProofScope(
         fixed=fixed,
         restrictions=restrictions,

@@ -795,6 +795,8 @@ class Spec(Node):
     properties: tuple[Property, ...]
     refinements: tuple[Refinement, ...]
     doc: str = ""
+    float_operands: tuple[Span, ...] = field(default=(), compare=False, repr=False)
+    """The operands of ``/`` that may be so large that Python rounds the result. The IR does not."""
 
     @property
     def declared_fields(self) -> tuple[FieldDecl, ...]:

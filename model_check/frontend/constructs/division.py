@@ -1,16 +1,20 @@
 """Translate true division by a number where no float remains: in a comparison, or rounded.
 
-The rounding of a float cannot change these results for integers below 2**53.
+The translation divides exactly, and Python rounds to a float. They agree while all operands are
+below 2**24 in magnitude: a quotient that is not an integer is then at least 2**-24 away from one,
+and the two roundings of ``a / d + b`` move it by less than 2**-27. A proof states this as a
+condition, unless the operands are small numbers and sizes of collections.
 """
 
 from __future__ import annotations
 
 import ast
 import math
+from collections.abc import Callable
 
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import number
+from ..builders import bind, number
 from ..context import MethodContext
 from ..dispatch import translate_expression
 from ..scope import Scope
@@ -19,6 +23,8 @@ __all__ = ["clear_denominator", "translate_rounding"]
 
 Fraction = tuple[n.Expr, int]
 """A numerator, and a positive denominator."""
+
+SMALL = 1024
 
 
 def _has_quotient(node: ast.expr) -> bool:
@@ -29,42 +35,80 @@ def _has_quotient(node: ast.expr) -> bool:
             return isinstance(node, ast.BinOp) and isinstance(node.op, ast.Div)
 
 
-def _translate_scaled(m: MethodContext, node: ast.expr, factor: int, scope: Scope) -> n.Expr:
-    at = m.span(node)
-    return n.Mul(number(factor, at), translate_expression(m, node, scope, ir.INT), span=at)
+def _is_small(e: n.Expr) -> bool:
+    """Return whether an int is a small number, the size of a collection, or a sum of these."""
+    match e:
+        case n.Literal():
+            return abs(e.value or 0) < SMALL
+        case n.Add() | n.Sub() | n.Mul(n.Literal(), n.Size()) | n.Mul(n.Size(), n.Literal()):
+            return _is_small(e.left) and _is_small(e.right)
+        case _:
+            return isinstance(e, n.Size) and not isinstance(e.of, n.Range)
+
+
+def _translate_operand(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
+    """Translate an int that Python converts to a float, and record it if it may be rounded."""
+    e = translate_expression(m, node, scope, ir.INT)
+    if not _is_small(e):
+        m.declared.float_operands.append(m.span(node))
+    return e
+
+
+def _scale(e: n.Expr, factor: int, scope: Scope) -> n.Expr:
+    """Multiply an int. An optional one stays None if it is."""
+    at, sort = e.span, e.sort
+    if not isinstance(sort, ir.OptionSort):
+        return n.Mul(number(factor, at), e, span=at)
+
+    def scale_unless_none(x: n.Expr) -> n.Expr:
+        scaled = n.Some(_scale(n.Unwrap(x, ir.INT, span=at), factor, scope), sort, span=at)
+        return n.If(n.IsNone(x, span=at), x, scaled, sort, span=at)
+
+    return bind(scope, e, scale_unless_none)
 
 
 def _translate_fraction(m: MethodContext, node: ast.expr, scope: Scope) -> Fraction:
     """Translate one quotient, to which integers may be added."""
     assert isinstance(node, ast.BinOp)
     if isinstance(node.op, ast.Div):
-        divisor = translate_expression(m, node.right, scope, ir.INT)
+        divisor = _translate_operand(m, node.right, scope)
         if not isinstance(divisor, n.Literal) or int(divisor.value or 0) <= 0:
             advice = "divide by a positive number, or multiply the other side instead"
             raise m.unsupported_error(node.right, "this divisor of `/`", advice)
-        return translate_expression(m, node.left, scope, ir.INT), int(divisor.value or 0)
-    a, b, denominator = _translate_pair(m, node.left, node.right, scope)
+        return _translate_operand(m, node.left, scope), int(divisor.value or 0)
+    a, b, denominator = _translate_pair(m, node.left, node.right, scope, _translate_operand)
     return (n.Add if isinstance(node.op, ast.Add) else n.Sub)(a, b, span=m.span(node)), denominator
 
 
 def _translate_pair(
-    m: MethodContext, left: ast.expr, right: ast.expr, scope: Scope
+    m: MethodContext,
+    left: ast.expr,
+    right: ast.expr,
+    scope: Scope,
+    translate_integer: Callable[[MethodContext, ast.expr, Scope], n.Expr],
 ) -> tuple[n.Expr, n.Expr, int]:
     """Return the numerators of a fraction and an integer, in either order, and the denominator."""
     if _has_quotient(left):
         a, denominator = _translate_fraction(m, left, scope)
-        return a, _translate_scaled(m, right, denominator, scope), denominator
+        return a, _scale(translate_integer(m, right, scope), denominator, scope), denominator
     b, denominator = _translate_fraction(m, right, scope)
-    return _translate_scaled(m, left, denominator, scope), b, denominator
+    return _scale(translate_integer(m, left, scope), denominator, scope), b, denominator
 
 
 def clear_denominator(
-    m: MethodContext, left: ast.expr, right: ast.expr, scope: Scope
+    m: MethodContext, op: ast.cmpop, left: ast.expr, right: ast.expr, scope: Scope
 ) -> tuple[ast.expr, ast.expr]:
     """Return two operands that compare as these do, and have no ``/`` if just one had."""
     if _has_quotient(left) == _has_quotient(right):
         return left, right
-    a, b, _ = _translate_pair(m, left, right, scope)
+
+    def translate_other_side(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
+        """Python compares an int with a float without rounding, and None is unequal to it."""
+        e = translate_expression(m, node, scope)
+        may_be_none = isinstance(op, ast.Eq | ast.NotEq) and e.sort == ir.OptionSort(ir.INT)
+        return e if may_be_none else m.coerce(e, ir.INT, node)
+
+    a, b, _ = _translate_pair(m, left, right, scope, translate_other_side)
     return m.stand_in(a, left), m.stand_in(b, right)
 
 

@@ -170,7 +170,7 @@ def _translate_comparison(
 ) -> n.Expr:
     span = m.span(node)
     if not isinstance(op, ast.In | ast.NotIn | ast.Is | ast.IsNot):
-        left, right = clear_denominator(m, left, right, scope)
+        left, right = clear_denominator(m, op, left, right, scope)
     a = translate_expression(m, left, scope)
     match op:
         case ast.In() | ast.NotIn():

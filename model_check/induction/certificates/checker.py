@@ -517,7 +517,8 @@ TRUSTED = """Still trusted:
 def explained(error: Exception) -> str:
     if isinstance(error, OSError):
         return f"{error.filename} cannot be read: {error.strerror}"
-    return str(error) if isinstance(error, Rejected) else f"a file is malformed ({error!r})"
+    detail = f"the entry {error} is missing" if isinstance(error, KeyError) else error
+    return str(error) if isinstance(error, Rejected) else f"a file is malformed: {detail}"
 
 
 def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

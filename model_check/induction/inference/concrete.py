@@ -19,13 +19,20 @@ from ...explore.shorten import shorten
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import sorts as s
+from ...ir.walk import may_fail, subexpressions
 from ..finite_instance import proof_instance
 from ..witnesses import InvariantViolation
 from .instance import DEFINED, Counterexample, Instance, Step, members_field
 from .search import SampledViolationError
 from .simulation import Walks, set_bits
 
-__all__ = ["model_of", "replay_counterexample", "replay_violation", "witness_models"]
+__all__ = [
+    "explain_failed_replay",
+    "model_of",
+    "replay_counterexample",
+    "replay_violation",
+    "witness_models",
+]
 
 MAX_REPLAYS = 8
 
@@ -123,6 +130,29 @@ def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
                 assert path is not None
                 return InvariantViolation((found.claim,), model, behaviour_of(system, path))
     return None
+
+
+def explain_failed_replay(found: SampledViolationError) -> str:
+    """Say why a walk violates a claim in the circuit, but not in a model.
+
+    The circuit is as general as a proof: two quorums may have the same members, and the condition
+    of a quantifier is evaluated for every element, where Python stops at the one that decides it.
+    """
+    instance, claim = found.instance, found.claim
+    subject = "an action" if claim == DEFINED else claim
+    state = found.walks.samples.state_at(next(set_bits(found.states)))
+    if not instance.has_distinct_subsets(state):
+        sorts = " or ".join(sort.name for sort in instance.subsets)
+        return f"{subject} fails if two elements of {sorts} have the same members"
+    spec = instance.spec
+    methods = spec.actions if claim == DEFINED else [p for p in spec.properties if p.name == claim]
+    folds = (e for x in methods for e in subexpressions(x.body) if isinstance(e, n.Fold))
+    if any(e.op in (n.Op.ALL, n.Op.ANY) and may_fail(e) for e in folds):
+        return (
+            f"in {subject}, the condition of `all` or `any` raises an error for an element after "
+            "the one that decides it; a proof covers every order, so guard the condition"
+        )
+    return f"a random walk violates {claim}, but could not be replayed"
 
 
 def _replay_steps(

@@ -266,12 +266,12 @@ def test_a_formula_of_the_system_has_no_free_variable() -> None:
         ([], ["instance", 4, 6], "ill-sorted instantiation"),
         ([], ["instance", 4], "ill-sorted instantiation"),
         ([], ["instance", 4, 12, 12], "ill-sorted instantiation"),
-        ([], ["instance", -4, 12], "KeyError"),
+        ([], ["instance", -4, 12], "is missing"),
         ([], ["instance", 9], "only a quantifier"),
-        ([], ["witness", 4, 12], "ValueError"),
+        ([], ["witness", 4, 12], "too many values"),
         ([["=", None, 6, 12]], ["meaning", 1, 0], "ill-sorted arguments of ="),
         ([["apply", "p", 6]], ["meaning", 1, 0], "ill-sorted arguments of apply"),
-        ([["and", None, 13]], ["meaning", 1, 0], "KeyError"),
+        ([["and", None, 13]], ["meaning", 1, 0], "is missing"),
         ([["number", 0.5]], ["meaning", 1, 0], "not an integer"),
         ([["witness", [3, 6]]], ["meaning", 1, 0], "a witness for no variable"),
         (
@@ -279,7 +279,7 @@ def test_a_formula_of_the_system_has_no_free_variable() -> None:
             ["meaning", 1, 0],
             "ill-sorted quantifier",
         ),
-        ([], ["meaning", 11, 0], "IndexError"),
+        ([], ["meaning", 11, 0], "out of range"),
         ([], ["linear", [-1, 9], [1, 9]], "not a linear constraint"),
         ([], ["linear", [1, 10], [-1, -10]], "not a linear constraint"),
         ([], ["linear", [0.5, 9], [0.5, -9]], "not an integer"),
@@ -288,7 +288,7 @@ def test_a_formula_of_the_system_has_no_free_variable() -> None:
         ([], ["equality", 10], "does not follow"),
         ([], ["equality"], "does not follow"),
         ([], ["resolve", [], []], "does not follow"),
-        ([], ["resolve", [], [0]], "KeyError"),
+        ([], ["resolve", [], [0]], "is missing"),
         ([], ["trust", 1], "does not follow"),
         ([], ["meaning", 1, 0], "the last step is not a contradiction"),
     ],
@@ -349,3 +349,10 @@ def test_converted_line_ends_are_no_damage_and_a_missing_file_is_named(mutex: Pa
     (mutex / "manifest.json").unlink()
     assert checker.main([str(mutex)]) == 1
     assert "manifest.json cannot be read" in capsys.readouterr().out
+
+
+def test_a_missing_entry_is_named_in_words(mutex: Path) -> None:
+    (mutex / "manifest.json").write_text("{}", encoding="utf-8")
+    code, text = check(mutex)
+    assert code == 1
+    assert text.strip() == "NOT VERIFIED: a file is malformed: the entry 'format' is missing"

@@ -1,0 +1,105 @@
+"""Differences between Python and its translation that show only in rare states."""
+
+from __future__ import annotations
+
+import pytest
+
+from .test_left_out import Run, listed, proof, run
+
+__all__ = ["run"]
+
+SPIKE = """
+import math
+class Spike(Spec):
+    k: int
+    n: int
+    maybe: int | None
+    def init(self) -> None:
+        super().init()
+        self.k = 0
+        self.n = 0
+        self.maybe = None
+    @action
+    def tick(self) -> None:
+        require(0 <= self.k < {last})
+        self.k += 1
+        self.n = {spike} if self.k == {last} else 0
+        self.maybe = None if self.k % 3 == 0 else 1
+    @invariant
+    def exact(self) -> bool:
+        return {claim}
+"""
+
+
+def spike(claim: str, value: int = 0, last: int = 2345) -> str:
+    """A protocol whose field ``n`` is 0, and ``value`` after the ``last`` step."""
+    proofs = proof("Spike").replace("of=Spec", "of=Spike")
+    text = SPIKE.format(claim=claim, spike=value, last=last)
+    return f"{text}{listed('Spike', nodes=1)}PROOFS = {proofs}"
+
+
+@pytest.mark.parametrize(("claim", "value"), [
+    ("(2 * self.n + 1) / 2 > self.n", 2**53),
+    ("1 / 1000 + self.n > self.n", 2**45),
+    ("math.ceil(1 / 1000 + self.n) > self.n", 2**45),
+])  # fmt: skip
+def test_a_proof_states_that_floats_are_not_rounded(run: Run, claim: str, value: int) -> None:
+    assert run(spike(claim, value, last=2), "check", "--engine", "python")[0] == 12
+    code, said = run(spike(claim, value), "prove", "--jobs", "1")
+    assert code == 0
+    assert "every size if the operands of `/` in line 36 stay within ±2**24;" in said
+
+
+def test_a_proof_that_divides_only_a_size_has_no_such_condition(run: Run) -> None:
+    code, said = run(spike("len(self.on) > len(Node) / 2 or self.n < 1 / 2"), "prove")
+    assert code == 0
+    assert "proved for every size;" in said
+
+
+@pytest.mark.parametrize("engine", ["python", "interpret"])
+def test_a_quotient_is_unequal_to_none(run: Run, engine: str) -> None:
+    claim = "(self.k / 2 == self.maybe) == (self.k == 2) != (self.maybe != self.k / 2)"
+    assert run(spike(claim, last=6), "check", "--engine", engine)[0] == 0
+
+
+PASSES_NONE = """
+class Passes(Spec):
+    def ignore(self, n: Node) -> bool:
+        return True
+    @action
+    def forward(self, n: Node | None) -> None:
+        self.on = Set()
+        if self.ignore(n) and len(self.on) > 5:
+            self.on = Set(Node)
+""" + listed("Passes")
+
+
+def test_coverage_reports_a_none_that_plain_python_overlooks(run: Run) -> None:
+    code, said = run(PASSES_NONE, "check", "--engine", "python")
+    assert code == 65
+    assert "error[BP505]: `n` is None here" in said
+
+
+STOPS_EARLY = """
+class Term(TotalOrder):
+    pass
+class Logs(Spec):
+    log: Map[Term, tuple[bool, ...]]
+    def init(self) -> None:
+        super().init()
+        self.log = Map({t: (True,) if t == Term.first() else () for t in Term})
+    @action
+    def write(self) -> None:
+        self.log[Term.first()] = (True,)
+    @invariant
+    def begun(self) -> bool:
+        return any(self.log[t][0] for t in Term)
+MODELS = [Model(name="m", protocol=Logs, sizes={Node: 1, Term: 2})]
+"""
+
+
+def test_inference_explains_an_error_that_python_does_not_reach(run: Run) -> None:
+    assert run(STOPS_EARLY, "check")[0] == 0
+    code, said = run(STOPS_EARLY, "prove", "--auto", "--jobs", "1")
+    assert code == 14
+    assert "in begun, the condition of `all` or `any` raises an error for an element after" in said
