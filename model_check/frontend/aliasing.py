@@ -1,7 +1,10 @@
 """Alias analysis for Python's mutable ``set``, which a set display or comprehension creates.
 
-The IR has values only, and reads ``x |= y`` as ``x = x | y``. That is what Python does unless ``x``
-is a ``set`` that another local, or a running loop, also refers to.
+Unless it is declared, such a set has the sort of a frozenset, so :mod:`.sharing` does not see it.
+The invariant is that it is only ever an operand or the value of a local. Each expression is checked
+with :func:`may_hide_set`, and each assignment of a local with :func:`is_tracked_binding`; both
+accept listed forms only. Then ``x |= y`` means ``x = x | y`` unless :func:`find_live_alias` finds
+another local, or a running loop, that refers to the same set.
 """
 
 from __future__ import annotations
@@ -10,11 +13,79 @@ import ast
 from collections.abc import Iterator
 from itertools import pairwise
 
-from .dispatch import is_mutable_set
 from .error_recovery import nested_blocks
+from .python_sorts import MutableSetSort
 from .scope import Scope
 
-__all__ = ["find_live_alias", "record_set_locals"]
+__all__ = [
+    "find_live_alias",
+    "is_certainly_set",
+    "is_mutable_set",
+    "is_tracked_binding",
+    "may_hide_set",
+    "record_set_locals",
+]
+
+
+def _sources_of_type(node: ast.expr) -> list[ast.expr]:
+    """Return the operands that make an expression a ``set`` if they are one."""
+    match node:
+        case (
+            ast.BinOp(left=source)
+            | ast.NamedExpr(value=source)
+            | ast.Call(ast.Attribute(source, "union" | "intersection" | "difference"))
+        ):
+            return [source]
+        case ast.IfExp(_, body, orelse):
+            return [body, orelse]
+        case _:
+            return []
+
+
+def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
+    """Return whether an expression may evaluate to a ``set`` whose type is not declared."""
+    if isinstance(node, ast.Name):
+        local = scope.locals.get(node.id)
+        is_declared = local is not None and type(local.expr.sort) is MutableSetSort
+        return node.id in scope.names.sets and not is_declared
+    is_display = isinstance(node, ast.Set | ast.SetComp)
+    return is_display or any(is_mutable_set(x, scope) for x in _sources_of_type(node))
+
+
+def is_certainly_set(function: ast.AST, node: ast.expr) -> bool:
+    """Return whether an expression of a function is a ``set``, not a frozenset, on every path."""
+    pending, seen = [node], set[str]()
+    for x in pending:  # the list grows during iteration
+        if isinstance(x, ast.Set | ast.SetComp) or (isinstance(x, ast.Name) and x.id in seen):
+            continue
+        sources = _sources_of_type(x)
+        if isinstance(x, ast.Name):
+            seen.add(x.id)
+            sources = [value for name, value in _find_bindings(function) if name == x.id]
+        if not sources:
+            return False
+        pending += sources
+    return True
+
+
+def may_hide_set(node: ast.expr, scope: Scope) -> bool:
+    """Return whether an expression with the sort of a frozenset has a ``set`` as an operand, and no
+    rule says whether its value is one too."""
+    match node:
+        case _ if _sources_of_type(node) or isinstance(node, ast.Set | ast.SetComp):
+            return False
+        case ast.Call(ast.Attribute(receiver)):
+            operands = [receiver]
+        case ast.Call():  # a function that may return an argument requires an immutable one
+            return False
+        case _:
+            operands = [x for x in ast.iter_child_nodes(node) if isinstance(x, ast.expr)]
+    return any(is_mutable_set(x, scope) for x in operands)
+
+
+def is_tracked_binding(function: ast.AST, name: str, value: ast.expr) -> bool:
+    """Return whether :func:`find_live_alias` knows each second name that this binding creates."""
+    return not _names_of_object(value) or (name, value) in _find_bindings(function)
 
 
 def record_set_locals(block: ast.stmt, scope: Scope) -> None:
@@ -78,23 +149,32 @@ def _leaves_after(loop: ast.stmt, update: ast.stmt, *, is_innermost: bool) -> bo
 
 
 def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
-    """Yield each local that an assignment or capture pattern binds to a whole expression."""
+    """Yield each local that an assignment or capture pattern binds, and the expression that has
+    its value, as a whole or as a part."""
     for node in ast.walk(root):
         match node:
-            case (
-                ast.Assign(targets=[ast.Name(id=name)], value=value)
-                | ast.NamedExpr(target=ast.Name(id=name), value=value)
-                | ast.AnnAssign(target=ast.Name(id=name), value=ast.expr() as value)
-            ):
-                yield name, value
-            case ast.Match(subject=value, cases=cases):
-                for pattern in (case.pattern for case in cases):
-                    inner: ast.pattern | None = pattern
-                    while isinstance(inner, ast.MatchAs) and inner.name is not None:
-                        yield inner.name, value
-                        inner = inner.pattern
+            case ast.Assign(targets, value):
+                for target in targets:
+                    yield from _pair_with_values(target, value)
+            case ast.NamedExpr(target, value) | ast.AnnAssign(target, _, ast.expr() as value):
+                yield from _pair_with_values(target, value)
+            case ast.Match(value, cases):
+                patterns = (x for case in cases for x in ast.walk(case.pattern))
+                yield from (
+                    (x.name, value) for x in patterns if isinstance(x, ast.MatchAs) and x.name
+                )
             case _:
                 pass
+
+
+def _pair_with_values(target: ast.expr, value: ast.expr) -> Iterator[tuple[str, ast.expr]]:
+    match target, value:
+        case ast.Tuple(targets), ast.Tuple(values) if len(targets) == len(values):
+            for x, item in zip(targets, values, strict=True):
+                yield from _pair_with_values(x, item)
+        case _:
+            names = (x for x in ast.walk(target) if isinstance(x, ast.Name))
+            yield from ((x.id, value) for x in names if isinstance(x.ctx, ast.Store))
 
 
 def _start_position(node: ast.expr | ast.stmt) -> tuple[int, int]:

@@ -24,6 +24,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from .aliasing import is_certainly_set, is_mutable_set, may_hide_set
 from .builders import boolean, number
 from .coercion import COLLECTIONS, NOTHING, narrow, nonempty_test, strip_optional, unwrap_optional
 from .context import MethodContext
@@ -43,6 +44,7 @@ from .python_sorts import (
     MutableSetSort,
     NamedTupleSort,
     UnorderedListSort,
+    is_mutable,
     retag,
 )
 from .scope import Scope, dotted_path
@@ -184,6 +186,9 @@ def _translate_new_set(
     if isinstance(node, ast.Name):
         advice = f"write `set({node.id})`, or annotate it where it is assigned: `{node.id}: {sort}`"
         raise m.unsupported_error(node, "storing a set whose type is not declared", advice)
+    if not is_certainly_set(m.node, node):
+        advice = f"write `set({ast.unparse(node)})`"
+        raise m.unsupported_error(node, "storing a set that may be a frozenset", advice)
     frozen = ir.SetSort(sort.of)
     return retag(m.coerce(translate_without_narrowing(m, node, scope, frozen), frozen, node), sort)
 
@@ -197,7 +202,12 @@ def translate_without_narrowing(
     read = EXPRESSIONS.get(type(node))
     if read is None:
         raise m.unsupported_error(node, f"this {describe_node(node)}")
-    return read(m, node, scope, expect)
+    e = read(m, node, scope, expect)
+    if is_mutable(strip_optional(e.sort)):
+        m.declared.annotations.use(e.sort)  # so that :mod:`.sharing` checks this protocol
+    elif type(strip_optional(e.sort)) is ir.SetSort and may_hide_set(node, scope):
+        raise m.unsupported_error(node, "a set in this expression", "write `frozenset(...)`")
+    return e
 
 
 def translate_condition(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
@@ -265,28 +275,6 @@ def refuse_mutable_set(m: MethodContext, node: ast.expr, scope: Scope) -> None:
     """Raise BP336 if an expression is a mutable Python ``set`` where a frozenset is needed."""
     if is_mutable_set(node, scope):
         raise m.make_error(Diagnostic.SET_DISPLAY, node, text=ast.unparse(node))
-
-
-def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
-    """Return whether an expression evaluates to a mutable ``set``, allowed only as an operand."""
-    match node:
-        case ast.Set() | ast.SetComp():
-            return True
-        case (
-            ast.BinOp(left=source)
-            | ast.NamedExpr(value=source)
-            | ast.Call(ast.Attribute(source, "union" | "intersection" | "difference"))
-        ):
-            return is_mutable_set(source, scope)
-        case ast.IfExp(body=body, orelse=orelse):
-            return is_mutable_set(body, scope) or is_mutable_set(orelse, scope)
-        case ast.Name(id=name):
-            local = scope.locals.get(name)
-            return name in scope.names.sets and not (
-                local and type(local.expr.sort) is MutableSetSort
-            )
-        case _:
-            return False
 
 
 # -------------------------------------------------------------------------------- statements

@@ -78,7 +78,7 @@ def read_helper(
     if annotations.new_strings:
         advice = "compare with a string that an action or property has too"
         d.errors.add(Diagnostic.STRING.error(function.span).advised(advice))
-    if annotations.has_python_sorts and not d.errors:
+    if not d.errors:
         check_sharing(d, [function.body])
     d.errors.raise_if_any()
     return erase_sorts((function, *(f for f in d.functions.values() if f is not function)))
@@ -163,7 +163,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     )
     if not actions and not d.errors:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
-    if d.errors and d.annotations.has_python_sorts:  # report its errors in the same run
+    if d.errors:  # report its errors in the same run
         check_sharing(d, [*(x.body for x in actions), *(x.body for x in properties)])
     d.errors.raise_if_any()
     assert init is not None
@@ -173,7 +173,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         init, crash = make_restart_action(d, init, actions)
         actions.append(crash)
         steps.append(tuple(s for s in crash.body if isinstance(s, n.Perform)))  # on_restart
-    if d.annotations.has_python_sorts and not d.errors:
+    if not d.errors:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]

@@ -1,10 +1,23 @@
 """Check that no change in place could be seen under a second name during a step.
 
-The IR has values only, so a change reaches just the field or local through which it is made. This
-flow-sensitive points-to analysis tracks the mutable objects that each of them may hold, by origin
-and sort, through all helpers. It refuses the change of an object that another field holds, the use
-of a local after an object of it was changed by another name, and the use of a reference
-(:mod:`.places`) after its place was given another object.
+The IR has values only, so a change reaches just the field or local through which it is made.
+
+**Invariant** Within a step, each field, and each local or reference (:mod:`.places`) that is read,
+has in the IR the value that its object has in Python. Only a change in place, or a new object at
+the place of a reference, can break that. So this flow-sensitive points-to analysis tracks the
+mutable objects that each field and local may hold, by origin and sort, through all helpers.
+
+- Every change is an ``InPlaceChange`` and passes through ``_Analysis.change``. It is refused if
+  another field or a constant may hold the object, or its own holder twice. Every other local
+  that may hold it becomes stale.
+- Every statement passes through ``_Analysis.check_reads``, which refuses a stale local and a
+  reference whose place may have another object.
+- A value may hold every object of its operands, and an unknown name any object. The only
+  exceptions are the cases of ``_Analysis.objects_in``, such as ``COPYING``.
+
+The sort says what is mutable, with two exceptions: an undeclared ``set`` (:mod:`.aliasing`), and a
+``Set``, ``Bag`` or ``Network`` field, which has no second name where it can change. Sharing that
+outlives a step is left to :mod:`.lasting_aliases`.
 
 **Source** D. R. Chase, M. Wegman and F. K. Zadeck, "Analysis of Pointers and Structures" (PLDI
 1990): one abstract object for each allocation site.
@@ -14,6 +27,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import field
+from typing import assert_never
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -32,7 +46,7 @@ __all__ = ["DEEP_COPY", "check_sharing", "suggest_copy"]
 Frame = tuple[int, ...]
 """The calls that lead to a statement, by identity."""
 Holder = tuple[Frame | None, str]
-"""A local of a frame, or with None a field."""
+"""A local of a frame, or with None a field or constant."""
 Objects = frozenset[tuple[Hashable, ir.Sort]]
 """Abstract objects: where each comes from, and its sort."""
 
@@ -58,6 +72,10 @@ class _Heap:
     def copy(self) -> _Heap:
         return _Heap(dict(self.held), dict(self.stale), self.moved, dict(self.stores))
 
+    def objects_of(self, holder: Holder) -> Objects:
+        """Return the objects of a holder. One that was never assigned may have any."""
+        return self.held[holder] if holder in self.held else _combine(self.held.values())
+
     def record_store(self, holder: Holder, objects: Objects, at: Span) -> None:
         for sort in sorted({sort for _, sort in objects}, key=str) if holder[0] is None else ():
             self.stores.pop((holder[1], sort), None)
@@ -73,11 +91,24 @@ class _Heap:
 
 def check_sharing(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...]]) -> None:
     """Record BP227 and BP228 for these actions and properties, and fill in ``d.sharing``."""
+    if _shares_nothing(d):
+        return
+    members = {**d.constants, **d.fields}
     for body in bodies:
-        held: dict[Holder, Objects] = {(None, x): _new(x, sort) for x, sort in d.fields.items()}
+        held: dict[Holder, Objects] = {(None, x): _new(x, sort) for x, sort in members.items()}
         analysis = _Analysis(d, (), None)
         for heap in (analysis.run_block(body, _Heap(held)), *analysis.exits):
             _record_final_heap(d, heap)
+
+
+def _shares_nothing(d: ProtocolContext) -> bool:
+    """Return whether the only mutable objects are whole fields, each changed by its own name. A
+    method that may change one cannot give it a second name (``_refuse_field_alias``)."""
+    return (
+        not d.annotations.has_python_sorts
+        and not any(map(mutable_parts, d.constants.values()))
+        and all(isinstance(x.root, n.Field) for x in d.changes.values())
+    )
 
 
 def _record_final_heap(d: ProtocolContext, heap: _Heap) -> None:
@@ -155,8 +186,10 @@ class _Analysis:
                     self.result = self.result.union(*values)
                     self.exits.append(heap)
                     return _Heap({})
-                case _:
+                case n.Require():
                     pass
+                case _:
+                    assert_never(s)
         return heap
 
     def run_loop(self, s: n.Loop, objects: Objects, heap: _Heap) -> _Heap:
@@ -216,7 +249,8 @@ class _Analysis:
         for other, objects in heap.held.items():
             if other != holder and changed & objects:
                 error, frame, limit = _shared_error(change, _show(other)), other[0], self.boundary
-                error.advised(_advise_on_alias(holder, next(iter(fields), other), change))
+                if not any(name in self.d.constants for _, name in fields):
+                    error.advised(_advise_on_alias(holder, next(iter(fields), other), change))
                 if frame is None or (limit is not None and frame[: len(limit)] != limit):
                     self.d.errors.add(error)
                 heap.stale.setdefault(other, error)
@@ -237,7 +271,7 @@ class _Analysis:
         }
 
     # ------------------------------------------------------------------------- expressions
-    def holder_of(self, e: n.Var | n.Field | n.After) -> Holder:
+    def holder_of(self, e: n.Var | n.Field | n.After | n.Constant) -> Holder:
         return (self.frame if isinstance(e, n.Var) else None), e.name
 
     def check_reads(self, s: n.Stmt, heap: _Heap) -> None:
@@ -257,10 +291,12 @@ class _Analysis:
     def objects_in(self, e: n.Expr, heap: _Heap, bound: Mapping[str, Objects]) -> Objects:
         """Return the objects in the value of an expression that may have existed before."""
         match e:
+            case n.Var() if not mutable_parts(e.sort):
+                found: Objects = frozenset()
             case n.Var() if e.name in bound:
                 found = bound[e.name]
-            case n.Var() | n.Field() | n.After():
-                found = heap.held.get(self.holder_of(e), frozenset())
+            case n.Var() | n.Field() | n.After() | n.Constant():
+                found = heap.objects_of(self.holder_of(e))
             case n.Bind() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
                 found = frozenset(x for x in self.objects_in(e.value, heap, bound) if x[0] == TWICE)
             case n.Bind():
@@ -296,9 +332,11 @@ class _Analysis:
             bound = {**bound, g.name: _within(elements, g.sort)}
             if g.where is not None:
                 self.objects_in(g.where, heap, bound)  # for the helpers that it calls
-        if e.default is not None:
-            self.objects_in(e.default, heap, bound)
         found = self.objects_in(e.body, heap, bound)
+        if e.default is not None:
+            found |= self.objects_in(e.default, heap, bound)
+        if e.op is n.Op.LOOP:  # without a round, its value is the initial one
+            found |= bound[e.generators[0].name]
         is_filter = isinstance(e.body, n.Var) and [e.body.name] == [g.name for g in e.generators]
         return found if is_filter else found | _twice(found)
 

@@ -7,11 +7,12 @@ import pytest
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
 
+from ..agree.aliasing_programs import KINDS, check_program, write_module
 from ..agree.two_engines import compare, loaded
 from .idioms import NODE_OBJECT, Idiom
 
 OBJECTS = Idiom(
-    top=f"{NODE_OBJECT}\n@dataclass\nclass One:\n    x: int",
+    top=f"from collections import deque\n{NODE_OBJECT}\n@dataclass\nclass One:\n    x: int",
     fields="s: S\nxs: list[S]\none: One",
     init="self.s = S()\nself.xs = [S(), S()]\nself.one = One(0)",
     methods="def grow(self, s: S) -> None:\n    s.term += 1",
@@ -37,6 +38,11 @@ REFUSED = {
         "x = {1}\nfor k in x:\n    for j in range(1):\n        x |= {3}\n        break",
     ),
     "set in a set": ("BP336", "self.n = len({{1}.union({2})})"),
+    "unpacked set": ("BP226", "x = {1}\ny, z = x, 0\nx |= {3}\nself.n = len(y)"),
+    "set or frozenset": (
+        "BP301",
+        "x = frozenset({1})\nif self.n:\n    x = {1}\ny: set[int] = x | {2}\ny.add(3)",
+    ),
     "dict for a Map": ("BP307", "self.acked = dict.fromkeys(Node, 2)"),
 }
 
@@ -45,6 +51,9 @@ ACCEPTED = {
     "clear in time": "xs = self.xs\nxs.clear()\nxs.append(S())",
     "loop that ends": "x = {1}\nfor k in x:\n    if k == self.n:\n        x |= {3}\n        break",
     "loop over a copy": "x = {1}\nfor k in frozenset(x):\n    x |= {3}\nrequire(len(x) == 2)",
+    "unpacked sets": "x, y = {1}, {2}\nx |= y\nrequire(len(y) == 1)",
+    "stored union": "x = {1}\nx |= {2}\ny: set[int] = x | {3}\ny.add(4)\nrequire(len(x) == 2)",
+    "sum of deques": "x = deque([1])\ny = x + x\ny.append(2)\nrequire(len(y) == len(x) + 2)",
     "new set": "x = {1}\ny = x.union({2})\ny |= {3}\nrequire(len(x) == 1)",
 }
 
@@ -62,3 +71,18 @@ def test_a_harmless_variant_agrees_with_plain_python(name: str) -> None:
     with loaded(OBJECTS._replace(step=ACCEPTED[name]).text) as (model,):
         found = compare(model)
     assert (found.states, found.broken, found.codes) == (3, set(), set())
+
+
+@pytest.mark.parametrize(
+    ("body", "is_helper", "outcome"),
+    [
+        ("x = self.a\nx[Key.A] = 7", True, "refused"),
+        ("x = self.a\nself.out += x[Key.A]", True, "agrees"),
+        ("x = SHARED\nx[Key.A] = 7", False, "refused"),
+        ("self.a = SHARED\nself.a[Key.A] = 7", False, "refused"),
+        ("self.a[Key.A] = 7\nself.a = SHARED", False, "agrees"),
+    ],
+)
+def test_a_map_is_not_changed_under_a_second_name(body: str, is_helper: bool, outcome: str) -> None:
+    (kind,) = (x for x in KINDS if x.annotation.startswith("Map"))
+    assert check_program(write_module(kind, body, "x", "pass", is_helper=is_helper)) == outcome

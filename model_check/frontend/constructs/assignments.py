@@ -11,13 +11,12 @@ from ....spec.lang.values import Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
-from ..aliasing import find_live_alias
+from ..aliasing import find_live_alias, is_mutable_set, is_tracked_binding
 from ..builders import assertion, fresh_variable, number, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
 from ..context import InPlaceChange, MethodContext, Missing, getattr_static
 from ..dispatch import (
     conditional_branches,
-    is_mutable_set,
     statement,
     translate_expression,
     translate_operand,
@@ -312,6 +311,9 @@ def assign_local(
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
     if is_mutable_set(value, scope) and not is_mutable(strip_optional(e.sort)):
+        if not is_tracked_binding(m.node, name, value):
+            advice = f"write `{name} = ...` as a statement of its own"
+            raise m.unsupported_error(value, "this second name for a set", advice)
         scope.names.sets.add(name)
     result = try_coerce(e, expect) if expect is not None else e
     if result is None and annotation is not None:

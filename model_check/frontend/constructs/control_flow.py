@@ -16,14 +16,13 @@ from ...ir import sorts as ir
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..advice import advise_on_unordered_loop
-from ..aliasing import record_set_locals
+from ..aliasing import is_mutable_set, record_set_locals
 from ..builders import assertion, boolean, fresh_variable, number
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
 from ..dict_encoding import with_map_operations
 from ..dispatch import (
     Iteration,
-    is_mutable_set,
     keyword_node,
     statement,
     translate_block,

@@ -21,6 +21,8 @@ from ..python_sorts import (
     ListSort,
     MutableRecordSort,
     MutableSetSort,
+    UnorderedListSort,
+    is_mutable,
     mutable_parts,
 )
 from ..scope import Scope
@@ -248,8 +250,13 @@ def translate_in_place_operator(
     """Translate ``+=`` of a list, and ``|=``, ``&=`` and ``-=`` of a set, which keep the object.
     Return None for an immutable target."""
     of = unwrap_optional(translate_expression(m, node.target, scope), passed_on=True)
-    if not isinstance(of.sort, ListSort | MutableSetSort):
+    if not is_mutable(of.sort) and not isinstance(of.sort, UnorderedListSort):
         return None
+    advice = "use += on a list, and |=, &= or -= with a set on a set"
+    if not isinstance(of.sort, ListSort | MutableSetSort):
+        value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
+        translate_expression(m, value, scope)  # its error has the better advice
+        raise m.unsupported_error(node, f"this operator on {of.sort}", advice)
     if not isinstance(node.target, ast.Name) and not m.is_self(
         getattr(node.target, "value", node.target), scope
     ):
@@ -279,7 +286,6 @@ def translate_in_place_operator(
     is_set = type(other.sort) in (ir.SetSort, MutableSetSort) and not m.mutable_field_kind(other)
     if isinstance(of.sort, MutableSetSort) and name is not None and is_set:
         return _change_set(change, of.sort, name, node.value)
-    advice = "use += on a list, and |=, &= or -= with a set on a set"
     raise m.unsupported_error(node, f"this operator on {of.sort} and {m.show_type(other)}", advice)
 
 

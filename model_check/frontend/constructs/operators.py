@@ -14,6 +14,7 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered, is_subsort
+from ..aliasing import is_mutable_set
 from ..builders import bind, bool_to_int, fresh_variable, number, over
 from ..coercion import (
     element_sort_of,
@@ -30,7 +31,6 @@ from ..coercion import (
 from ..context import MethodContext
 from ..dispatch import (
     expression,
-    is_mutable_set,
     refuse_mutable_set,
     to_bool,
     translate_condition,
@@ -38,7 +38,14 @@ from ..dispatch import (
     translate_operand,
 )
 from ..narrowing import narrow_by_test
-from ..python_sorts import CounterSort, ListSort, MutableSetSort, UnorderedListSort, retag
+from ..python_sorts import (
+    CounterSort,
+    DequeSort,
+    ListSort,
+    MutableSetSort,
+    UnorderedListSort,
+    retag,
+)
 from ..scope import Scope
 from ..strictness import force_evaluation, make_test_strict, may_fail
 from .collections import (
@@ -68,6 +75,7 @@ BINARY_OPERATORS: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n
     (ast.Mod, ir.IntSort): n.Mod,
     (ast.Add, ir.SeqSort): n.Concat,
     (ast.Add, ListSort): n.Concat,
+    (ast.Add, DequeSort): n.Concat,
     (ast.BitOr, ir.SetSort): n.UnionOf,
     (ast.BitAnd, ir.SetSort): n.Intersect,
     (ast.Sub, ir.SetSort): n.Minus,

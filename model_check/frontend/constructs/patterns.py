@@ -10,11 +10,10 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..aliasing import record_set_locals
+from ..aliasing import is_mutable_set, record_set_locals
 from ..coercion import join_sorts, narrow, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import (
-    is_mutable_set,
     statement,
     translate_block,
     translate_condition,

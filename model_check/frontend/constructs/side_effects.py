@@ -16,10 +16,11 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.source import span_of
 from ...ir import nodes as n
 from ...ir.wellformed import always_returns
+from ..aliasing import is_mutable_set
 from ..builders import fresh_variable, widen
 from ..coercion import has_unknown_element_sort, unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
-from ..dispatch import PRELUDES, expression, is_mutable_set, translate_block, translate_expression
+from ..dispatch import PRELUDES, expression, translate_block, translate_expression
 from ..functions import (
     has_effects,
     match_arguments,

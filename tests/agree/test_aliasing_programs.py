@@ -1,0 +1,23 @@
+"""A program that gives a mutable value two names is refused, or agrees with plain Python."""
+
+from __future__ import annotations
+
+import math
+
+import pytest
+
+from .aliasing_programs import FAMILIES, STRIDE, check_family, family_size
+
+SAMPLE = 100
+REFUSED = {"names": 86, "places": 77, "helpers": 61, "all": 85}
+
+
+@pytest.mark.parametrize("family", FAMILIES)
+def test_a_sample_is_refused_or_agrees(family: str) -> None:
+    refused = REFUSED[family]
+    assert check_family(family, SAMPLE) == {"refused": refused, "agrees": SAMPLE - refused}
+
+
+@pytest.mark.parametrize("family", FAMILIES)
+def test_the_order_visits_every_program(family: str) -> None:
+    assert math.gcd(STRIDE, family_size(family)) == 1
