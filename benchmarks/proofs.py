@@ -44,7 +44,7 @@ PAXOS_FAMILY = (
     "commit.paxos_commit", "paxos.cas", "paxos.disk", "paxos.egalitarian", "paxos.vertical",
     "primary.viewstamped", "primary.zab", "raft.logless", "sharding.sharded_store",
     "paxos.live", "raft.live", "raft.abstract", "raft.membership_single",
-    "raft.membership_joint", "raft.pipelined_sessions", "raft.deployed",
+    "raft.membership_joint", "raft.pipelined_sessions", "raft.layers", "raft.deployed",
 )  # fmt: skip
 """The proofs beside that of single-decree Paxos."""
 

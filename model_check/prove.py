@@ -23,6 +23,7 @@ from .backends.fol.terms import Term
 from .induction.cache import CachedProof, ProofCache
 from .induction.conditions import ProofObligation, VerificationConditions, conditions_of
 from .induction.cores import OnDemand
+from .induction.inheritance import with_inherited_invariants
 from .induction.minimise import MinimalProof, minimise
 from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .induction.queries import is_trivially_preserved
@@ -141,18 +142,31 @@ def prove(
     least: bool = False,
     report: Report | None = None,
     related: Proof | None = None,
+    earlier: Collection[ProofResult] = (),
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
     With ``least``, a successful proof is also reduced to a minimal set of lemmas. The cache of a
-    ``related`` proof serves too, for the queries that are the same in both.
+    ``related`` proof serves too, for the queries that are the same in both. A proof that this
+    one inherits from is proved first, unless its result is among the ``earlier`` ones.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python.
     """
     start_s, before_s = time.monotonic(), cpu_time_s()
-    conditions = with_rankings(with_refinements(conditions_of(proof)))
+    conditions = with_inherited_invariants(with_rankings(with_refinements(conditions_of(proof))))
     cells = conditions.select_obligations(selection)
+    inherited: dict[str, ObligationResult] = {}
+    if proof.inherits is not None and not selection:
+        parent = next((x for x in earlier if x.conditions.proof is proof.inherits), None)
+        parent = parent or prove(
+            proof.inherits,
+            replace(settings, smtlib=None),
+            cache=cache,
+            report=report,
+            earlier=earlier,
+        )
+        inherited = _inherited_results(conditions, parent)
     found = find_witnesses(conditions)
     store = ProofCache(proof, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
@@ -182,10 +196,10 @@ def prove(
                     unwritten.clear()
                     written_s = time.monotonic()
 
-        results = prover.prove(cells, record_result)
+        results = inherited | prover.prove(cells, record_result)
         store.write(unwritten)
     minimal = None
-    if least and results and all(r.status.holds for r in results.values()):
+    if least and not inherited and results and all(r.status.holds for r in results.values()):
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
@@ -205,6 +219,18 @@ def prove(
         cpu_s=cpu_time_s() - before_s,
         validated=validated,
     )
+
+
+def _inherited_results(
+    conditions: VerificationConditions, parent: ProofResult
+) -> dict[str, ObligationResult]:
+    """Return a result for each inherited invariant: it is open unless all of its proof holds."""
+    status, reason = ProofStatus.INHERITED, ""
+    if parent.code is not ExitCode.HOLDS:
+        status = ProofStatus.UNKNOWN
+        reason = f"it is inherited from `{parent.conditions.proof.name}`, which is not proved"
+    cells = (conditions.implication(conditions.invariants_by_name[x]) for x in conditions.inherited)
+    return {cell.name: ObligationResult(cell.name, status, reason=reason) for cell in cells}
 
 
 def validate_encodings(

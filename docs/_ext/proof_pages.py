@@ -169,18 +169,21 @@ class ProofPage:
 
     def support(self) -> Iterator[str]:
         """Which lemma supports which, as a picture and as text."""
-        for found in self.module.proofs:
-            s = supports().get(found.identity)
-            if s is None or not s.edges:
-                continue
-            yield "## Which lemma supports which"
-            yield (
-                "An arrow leads from a lemma to a property whose proof uses it. Point at one to "
-                "see for which actions. A dashed arrow closes a cycle, which is sound: the lemma "
-                "is assumed before a step, and the property is shown after it. The protocol's own "
-                "properties have thick borders. The graph comes from "
-                f"`ballotproof prove {self.module.name} --graph FILE`."
-            )
+        recorded = ((found, supports().get(found.identity)) for found in self.module.proofs)
+        graphs = [(found, s) for found, s in recorded if s is not None and s.edges]
+        if not graphs:
+            return
+        yield "## Which lemma supports which"
+        yield (
+            "An arrow leads from a lemma to a property whose proof uses it. Point at one to "
+            "see for which actions. A dashed arrow closes a cycle, which is sound: the lemma "
+            "is assumed before a step, and the property is shown after it. The protocol's own "
+            "properties have thick borders. The graph comes from "
+            f"`ballotproof prove {self.module.name} --graph FILE`."
+        )
+        for found, s in graphs:
+            if len(graphs) > 1:
+                yield f"### Proof of {found.proof.of.__name__}"
             yield (
                 "```{raw} html\n"
                 + in_a_frame("\n".join(render_svg(s)), slug_of(found.proof.name))

@@ -28,9 +28,11 @@ def make_execution(
     model: Model,
     universe: Universe,
     make: Callable[[Model], Execution] = Execution,
+    *,
+    restarts: bool = False,
 ) -> Execution:
     """Build a plain Python execution in a given universe, for the model's protocol or for one that
-    it refines, which has fewer constants and no restarts."""
+    it refines, which has fewer constants, and restarts only if ``restarts`` is set."""
     if protocol is model.protocol:
         execution = make(model)
     else:
@@ -41,7 +43,7 @@ def make_execution(
                 model,
                 protocol=protocol,
                 constants=constants,
-                restarts=0,
+                restarts=model.restarts if restarts else 0,
                 properties=None,
                 fairness=(),
                 expect=None,
@@ -103,7 +105,10 @@ class PlainPythonSystem:
     def _abstract_execution(self, name: str) -> Execution:
         method = methods_of(self.model.protocol, "refines")[name]
         abstract = method.__abstract__  # type: ignore[attr-defined]  # set by @refines
-        return make_execution(abstract, self.model, self.universe, self._make_execution)
+        restarts = getattr(method, "__restarts__", False)
+        return make_execution(
+            abstract, self.model, self.universe, self._make_execution, restarts=restarts
+        )
 
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[State]:
@@ -186,8 +191,11 @@ class PlainPythonSystem:
     def _abstract_successors(self, name: str, state: Snapshot) -> frozenset[Snapshot]:
         key = (name, state)
         if key not in self._abstract_steps:
-            steps = self._abstract[name].successors(state)
-            self._abstract_steps[key] = frozenset(s.state for s in steps)
+            abstract = self._abstract[name]
+            targets = (s.state for s in abstract.successors(state))
+            if abstract.counts_restarts:  # an image has no count, so there is no limit
+                targets = ((*x[:-1], 0) for x in targets)
+            self._abstract_steps[key] = frozenset(targets)
         return self._abstract_steps[key]
 
     def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:

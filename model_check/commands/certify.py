@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import msgspec
 
-from ...spec.lang.errors import Unsupported
+from ...spec.lang.errors import Unsupported, UsageError
 from ..answers.paint import Colouriser
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
@@ -18,7 +19,7 @@ from ..induction.prover import ProverSettings
 from ..prove import ProofResult, Report
 from ..validation.proofs.instances import validate_proof
 
-__all__ = ["CertificateAnswer", "Certifier"]
+__all__ = ["CertificateAnswer", "Certifier", "with_inherited_proofs"]
 
 LONGEST_STEM = 120
 """The name of a user's proof begins with its path; file systems limit the length of a name."""
@@ -33,6 +34,24 @@ class CertificateAnswer(msgspec.Struct, frozen=True, kw_only=True):
     obligations: int = 0
     missing: tuple[str, ...] = ()
     reason: str = ""
+
+
+def with_inherited_proofs(found: Sequence[FoundProof]) -> list[FoundProof]:
+    """Put each proof behind the one that it inherits from, whose certificate it needs.
+
+    **Errors** UsageError if that gives two proofs the same name.
+    """
+    made: dict[str, FoundProof] = {}
+
+    def add(f: FoundProof) -> None:
+        if (parent := f.proof.inherits) is not None:
+            add(next((x for x in found if x.proof is parent), replace(f, proof=parent)))
+        if made.setdefault(f.identity, f).proof is not f.proof:
+            raise UsageError(f"{f.identity} inherits from a proof of the same name; rename one")
+
+    for f in found:
+        add(f)
+    return list(made.values())
 
 
 class Certifier:
@@ -50,6 +69,7 @@ class Certifier:
         )
         self.directory = CertificateDirectory(path, stems)
         self.answers: dict[str, CertificateAnswer] = {}
+        self._names = {id(f.proof): f.identity for f in found}
 
     def certify(self, name: str, p: ProofResult, settings: ProverSettings, report: Report) -> None:
         """**Errors** InternalError when the statement disagrees with plain Python, or the checker
@@ -61,8 +81,16 @@ class Certifier:
                 name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})"
             )
             return
+        parent = self._names.get(id(p.conditions.proof.inherits))
+        if p.conditions.inherited and not (
+            parent in self.answers and self.answers[parent].verified
+        ):
+            self.record_refusal(name, "the proof that it inherits from is not certified")
+            return
         try:
-            made = produce_certificate(name, p.conditions, p.results, p.scope, settings, report)
+            made = produce_certificate(
+                name, p.conditions, p.results, p.scope, settings, report, parent=parent
+            )
         except Unsupported as error:
             self.record_refusal(name, str(error))
             return

@@ -121,6 +121,11 @@ def _classify_mutants(
     found: FoundProof, options: MutateOptions, progress: Progress
 ) -> MutationResult | ProofResult:
     """Classify the mutants of one proof. If the proof itself fails, return its result instead."""
+    if found.proof.inherits is not None:
+        raise UsageError(
+            f"{found.identity} inherits invariants, which a mutant need not keep; "
+            "mutate the proof that it inherits from"
+        )
     start_s = cpu_time_s()
     jobs = options.jobs or count_processors()
     proved = prove(

@@ -30,7 +30,7 @@ from ..induction.minimise import MinimalProof
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
 from ..infer import Inference
 from ..prove import ProofResult, prove
-from .certify import CertificateAnswer, Certifier
+from .certify import CertificateAnswer, Certifier, with_inherited_proofs
 from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
 from .inferred import InferenceAnswer, Inferrer, StartingProofs, format_inference
 from .options import ProveOptions
@@ -52,6 +52,8 @@ def run_prove(options: ProveOptions) -> int:
         lookup_with_import(options), auto=options.auto, selected=bool(options.cells)
     )
     found, slow = selected_proofs(options.targets, slow=options.every_model, lookup=starts)
+    if options.certify is not None:
+        found = with_inherited_proofs(found)
     inferrer = Inferrer(starts, options, found)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
@@ -127,12 +129,15 @@ def run_proofs(
     def report_progress(done: int, of: int, name: str) -> None:
         progress.report_text(lambda: f"{done} of {of}: {name}")
 
+    earlier: list[ProofResult] = []
+
     def prove_one(one: FoundProof) -> ProofResult:
         own = settings_for_proof(settings, one, found)
         made = (inferrer and inferrer.prove(one, own, progress)) or prove(
             one.proof, own, selection=options.cells, cache=options.cache, least=options.minimise,
-            report=report_progress,
+            report=report_progress, earlier=earlier,
         )  # fmt: skip
+        earlier.append(made)
         print_warnings(warn_of_unchecked_methods(one.proof.protocol))
         if one.proof.span is not None:
             print_warnings(warn_of_overwritten_list(one.proof.span.file, "PROOFS"))
@@ -332,6 +337,7 @@ MARKS = {
     ProofStatus.PROVED: ("✓", "+", "good"),
     ProofStatus.KNOWN: ("✓", "+", "good"),
     ProofStatus.IMPLIED: ("⇐", "<", "good"),
+    ProofStatus.INHERITED: ("↑", "^", "good"),
     ProofStatus.UNKNOWN: ("?", "?", "open"),
     ProofStatus.UNSUPPORTED: ("!", "!", "open"),
 }
@@ -339,6 +345,7 @@ LEGEND = (
     (ProofStatus.PROVED, "proved"),
     (ProofStatus.UNCHANGED, "the action writes nothing it reads"),
     (ProofStatus.IMPLIED, "follows from others"),
+    (ProofStatus.INHERITED, "inherited through the refinement"),
     (ProofStatus.UNKNOWN, "open"),
     (ProofStatus.UNSUPPORTED, "no first-order form"),
 )

@@ -17,9 +17,11 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import subexpressions
 from ..ir.wellformed import always_returns
+from .constructs.networks import resolve_network_field
 from .context import MethodContext, ProtocolContext
 from .dispatch import conditional_branches, translate_block, translate_expression
 from .error_recovery import depends_on_earlier_error
+from .faults import remove_restart_limit
 from .functions import check_function, is_enumerable, translate_parameters
 from .scope import NameAllocator, Scope
 from .special_methods import check_protocol_class
@@ -96,8 +98,9 @@ def translate_refinement(
         raise Diagnostic.INVARIANT_PARAMETERS.error(
             span_of(method), kind="refines", name=name, result=abstract.__name__
         )
-    other = ProtocolContext(abstract, replace(d.model, restarts=0), d.annotations)
-    spec = read(other)
+    restarts = d.model.restarts if getattr(method, "__restarts__", False) else 0
+    other = ProtocolContext(abstract, replace(d.model, restarts=restarts), d.annotations)
+    spec = remove_restart_limit(read(other)) if restarts else read(other)
     check_protocol_class(abstract, constructed=True)
     *before, last = m.node.body
     for statement in before:
@@ -136,6 +139,8 @@ def _translate_abstract_field(
 ) -> n.Expr:
     """Translate the value that a refinement mapping gives to one abstract field."""
     sort, m.whole_values = other.fields[field], conditional_branches(node)
+    if (network := resolve_network_field(m, node, scope)) and field in other.network_of:
+        return m.coerce(m.read_field(network[0], node), sort, node)  # it may be copied whole
     e = translate_expression(m, node, scope, None if m.is_mutable_field(node, scope) else sort)
     if m.mutable_field_kind(e) not in (None, other.mutable_fields.get(field)):
         raise m.make_error(Diagnostic.EXPECTED, node, expected=sort, found=m.show_type(e))

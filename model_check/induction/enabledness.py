@@ -7,7 +7,7 @@ is a conjunct or a premise, an assignment is a local definition, and a parameter
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...spec.lang.errors import Unsupported
@@ -15,7 +15,7 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, SetSort, Sort
 
-__all__ = ["TRUE", "FormulaBuilder", "Variables", "in_next_state", "quantify"]
+__all__ = ["TRUE", "FormulaBuilder", "Variables", "bind", "in_next_state", "quantify"]
 
 TRUE = n.Literal(True, BOOL)
 
@@ -37,6 +37,26 @@ def in_next_state(e: n.Expr) -> n.Expr:
     if isinstance(e, n.Field):
         return n.After(e.name, e.sort, span=e.span)
     return walk.map_children(in_next_state, e)
+
+
+def bind(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
+    """Put local definitions in front of a formula."""
+    for x, value in reversed(bound):
+        body = n.Bind(x.name, value, body, BOOL)
+    return body
+
+
+def _only_assigns(block: Sequence[n.Stmt]) -> bool:
+    return all(isinstance(s, n.Let | n.Assign | n.Branch) for s in walk.statements_in(block))
+
+
+def _always_assigned(block: Sequence[n.Stmt]) -> set[str]:
+    """Return the locals that a block assigns on every path."""
+    found = {s.name for s in block if isinstance(s, n.Let)}
+    for s in block:
+        if isinstance(s, n.Branch):
+            found |= _always_assigned(s.then) & _always_assigned(s.orelse)
+    return found
 
 
 class FormulaBuilder:
@@ -102,7 +122,7 @@ class FormulaBuilder:
         return self._execute(op, replace(action, body=guards), given, lambda xs, _: body(xs))
 
     def is_initial(self, spec: n.Spec) -> n.Expr:
-        """Build the formula that the state is initial. **Errors** Unsupported for a loop."""
+        """Build the formula that the state is initial. **Errors** Unsupported for most loops."""
 
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(n.Field(f.name, f.sort), fields[f.name]) for f in spec.fields))
@@ -113,7 +133,7 @@ class FormulaBuilder:
         self, action: n.Action, given: Variables, old: Variables, new: Variables
     ) -> n.Expr:
         """Build the formula that some step of an action leads from the fields ``old`` to ``new``.
-        ``given`` fixes some of the arguments. **Errors** Unsupported for a loop."""
+        ``given`` fixes some of the arguments. **Errors** Unsupported for most loops."""
 
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(new[name], fields[name]) for name in new))
@@ -158,9 +178,14 @@ class FormulaBuilder:
                     x = self.variable(s.field, s.value.sort)
                     value = self.instantiate(s.value, names, fields)
                     return n.Bind(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
+                case n.Branch() if start and _only_assigns([s]):
+                    bound, names, fields = self._join_branches(s, names, fields)
+                    return bind(bound, run(rest, names, fields))
                 case n.Branch():
                     then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
                     return n.If(self.instantiate(s.test, names, fields), then, orelse, BOOL)
+                case n.Loop() if (assignments := self._as_whole_maps(s)) is not None:
+                    return run((*assignments, *rest), names, fields)
                 case _ if start or action.name == "init":
                     raise Unsupported(
                         f"{s.span}: the proof needs {action.name} as one formula, which is not "
@@ -174,3 +199,68 @@ class FormulaBuilder:
 
         enumerated = [arguments[p.name] for p in chosen if not p.drawn]
         return quantify(op, enumerated, run(action.body, arguments, start))
+
+    def _join_branches(
+        self, s: n.Branch, names: Variables, fields: Variables
+    ) -> tuple[list[tuple[n.Var, n.Expr]], Variables, Variables]:
+        """Define a variable for each local and field that a branch without guards assigns. Return
+        the definitions, and the locals and fields after the branch.
+
+        Repeating the rest of the action on both sides would double the formula at every branch.
+        """
+
+        def value_after(
+            block: Sequence[n.Stmt], of: n.Var | n.Field, names: Variables, fields: Variables
+        ) -> n.Expr:
+            if not block:
+                return self.instantiate(of, names, fields)
+            x, rest = block[0], block[1:]
+            if isinstance(x, n.Branch):
+                sides = [value_after((*b, *rest), of, names, fields) for b in (x.then, x.orelse)]
+                return n.If(self.instantiate(x.test, names, fields), sides[0], sides[1], of.sort)
+            assert isinstance(x, n.Let | n.Assign)
+            value, made = self.instantiate(x.value, names, fields), self.variable("v", x.value.sort)
+            if isinstance(x, n.Let):
+                names = {**names, x.name: made}
+            else:
+                fields = {**fields, x.field: made}
+            return n.Bind(made.name, value, value_after(rest, of, names, fields), of.sort)
+
+        inside = list(walk.statements_in([s]))
+        defined = {*names, *_always_assigned([s])}
+        results: list[n.Var | n.Field] = [
+            *(
+                n.Var(x.name, x.value.sort)
+                for x in inside
+                if isinstance(x, n.Let) and x.name in defined
+            ),
+            *(n.Field(x.field, x.value.sort) for x in inside if isinstance(x, n.Assign)),
+        ]
+        joined = {of: self.variable(of.name, of.sort) for of in results}
+        return (
+            [(x, value_after([s], of, names, fields)) for of, x in joined.items()],
+            {**names, **{of.name: x for of, x in joined.items() if isinstance(of, n.Var)}},
+            {**fields, **{of.name: x for of, x in joined.items() if isinstance(of, n.Field)}},
+        )
+
+    def _as_whole_maps(self, loop: n.Loop) -> list[n.Assign] | None:
+        """Rewrite ``for x in Sort: self.f[..., x] = e`` as one assignment to each map. Return None
+        for any other loop, and for one that reads a field that it writes."""
+        written = walk.fields_written(loop.body)
+        if not isinstance(loop.domain, n.All) or len(written) != len(loop.body):
+            return None
+        made, x = [], n.Var(loop.name, loop.sort)
+        for s in loop.body:
+            if not (isinstance(s, n.Assign) and isinstance(put := s.value, n.Put)):
+                return None
+            parts = put.key.items if isinstance(put.key, n.Tuple) else (put.key,)
+            reads = walk.fields_read(put.key) | walk.fields_read(put.value)
+            if put.of != n.Field(s.field, put.sort) or x not in parts or reads & written:
+                return None
+            place = parts.index(x)
+            keys = [x if i == place else self.variable("key", e.sort) for i, e in enumerate(parts)]
+            is_written = n.And(tuple(map(n.Eq, keys, parts)))
+            key = n.Tuple(tuple(keys), put.key.sort) if isinstance(put.key, n.Tuple) else x
+            value = n.If(is_written, put.value, n.Get(put.of, key, put.value.sort), put.value.sort)
+            made.append(replace(s, value=n.MapOf(tuple(k.name for k in keys), value, put.sort)))
+        return made

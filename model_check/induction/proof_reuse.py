@@ -51,6 +51,7 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
     among the shipped proofs."""
     own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
     proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped_proofs())]
+    proofs = [p for p in proofs if p.inherits is None]  # others are not inductive by themselves
     if exact := [proof for proof in proofs if proof.of is protocol]:
         return exact[0]
     for proof in proofs:

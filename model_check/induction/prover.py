@@ -70,6 +70,7 @@ class ProofStatus(Enum):
     PROVED = "proved"
     KNOWN = "known"  # the same query was proved in an earlier run
     IMPLIED = "implied"  # the invariant follows from others, which are proved
+    INHERITED = "inherited"  # the invariant is proved of a protocol that this one refines
     UNKNOWN = "unknown"
     UNSUPPORTED = "unsupported"
 
@@ -80,6 +81,7 @@ class ProofStatus(Enum):
             ProofStatus.PROVED,
             ProofStatus.KNOWN,
             ProofStatus.IMPLIED,
+            ProofStatus.INHERITED,
         )
 
 
@@ -263,6 +265,8 @@ class Prover:
     def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
         """Return the primed invariants that may be assumed in the post-state: those whose
         preservation does not depend on this obligation."""
+        if self.conditions.inherited:  # they hold after a step only once it is shown to refine
+            return []
         if cell.part is ObligationKind.STEP and cell.action is not ANY_STATE:
             return [f"{x}'" for x in self.conditions.invariants_by_name]
         if cell.part is not ObligationKind.CONSECUTION:

@@ -131,7 +131,7 @@ class QueryEncoder:
         """
         hypotheses: dict[str, Term] = {}
         primed: list[str] = []
-        if not self.conditions.is_initial(cell):
+        if self.conditions.assumes_invariants(cell):
             names = list(self.conditions.invariants_by_name if lemmas is None else lemmas)
             hypotheses = {x: self.invariant_before(x) for x in names if not x.endswith("'")}
             primed = [x for x in names if x.endswith("'")]

@@ -25,9 +25,10 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.protocol import methods_of
+from ..frontend.faults import RESTARTS
 from ..ir import nodes as n
 from ..ir import walk
-from ..ir.sorts import BOOL, TupleSort
+from ..ir.sorts import Sort, TupleSort
 from .conditions import (
     ANY_STATE,
     RefinementPremise,
@@ -35,7 +36,7 @@ from .conditions import (
     read_specification,
     refinement_premise_names,
 )
-from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
+from .enabledness import TRUE, FormulaBuilder, Variables, bind, in_next_state, quantify
 from .ranking_arguments import read_method
 from .ranking_ir import Method
 
@@ -130,6 +131,8 @@ class _Simulation:
         read = walk.fields_read((*r.bindings, *(n.Let(*pair) for pair in r.mapping)))
         hints = self.conditions.proof.abstract_steps
         likely = {a.__name__: {x.__name__ for x in steps} for a, steps in hints.items()}
+        restart = {a.name for a in r.abstract.actions if a.added == RESTARTS}
+        likely |= dict.fromkeys(restart, restart)
         by_action = {
             a.name: as_property(step_name, TRUE)
             if read.isdisjoint(walk.fields_written(a.body))
@@ -151,7 +154,7 @@ class _Simulation:
             bound.append((names[let.name], value))
         image = {x: builder.variable(x, e.sort) for x, e in self.refinement.mapping}
         bound += [(image[x], builder.instantiate(e, names)) for x, e in self.refinement.mapping]
-        return _bind([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
+        return bind([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
 
     def simulates(self, concrete: Sequence[n.Parameter], likely: Collection[str]) -> n.Expr:
         """The image of a step with these parameters stutters, or is a step of an abstract action:
@@ -179,38 +182,43 @@ class _Simulation:
         if witness is None or action is self.refinement.abstract.init:
             return self.builder.leads_to(action, given, old, new)
         supplied = self.supplied_parameters(action, witness)
+        earlier = _names(action.parameters[: -len(supplied)])
+        if not _names(witness.parameters) <= earlier | _names(concrete):
+            return self.builder.leads_to(action, given, old, new)  # it is for another action
+        own = {p.name: n.Var(p.name, p.sort) for p in witness.parameters}
         free = {
-            p.name: self.builder.variable(p.name, p.sort)
-            for p in witness.parameters
-            if p.name not in given
+            x: self.builder.variable(x, v.sort)
+            for x, v in own.items()
+            if (x, v.sort) not in _names(concrete)
         }
         given |= free
         whole = self.builder.variable(witness.name, witness.result)
-        bound = [(whole, in_next_state(self.builder.instantiate(witness.value, given)))]
+        bound = [(whole, in_next_state(self.builder.instantiate(witness.value, own | free)))]
         for i, p in enumerate(supplied):
             given[p.name] = self.builder.variable(p.name, p.sort)
             bound.append((given[p.name], n.Item(whole, i, p.sort) if len(supplied) > 1 else whole))
         step = self.builder.leads_to(action, given, old, new)
-        return quantify(n.Op.ANY, free.values(), _bind(bound, step))
+        return quantify(n.Op.ANY, free.values(), bind(bound, step))
 
     def supplied_parameters(self, action: n.Action, witness: Method) -> Sequence[n.Parameter]:
         """Return the last parameters of an abstract action, whose values a witness returns."""
+        concrete = [p for a in self.conditions.spec.actions for p in a.parameters]
         for i in range(len(action.parameters)):
             first, last = action.parameters[:i], action.parameters[i:]
             sorts = tuple(p.sort for p in last)
             result = sorts[0] if len(sorts) == 1 else TupleSort(sorts)
-            if witness.result == result and set(witness.parameters) <= set(first):
+            if witness.result == result and _names(witness.parameters) <= _names(
+                (*first, *concrete)
+            ):
                 return last
         signature = ", ".join(f"{p.name}: {p.sort}" for p in action.parameters)
         raise _witness_error(
             self.conditions,
             f"has the witness {witness.name}, which does not fit {action.name}({signature})",
-            "return the values of the last parameters; take earlier ones, if they range over a "
-            "whole sort, by the same names",
+            "return the values of the last parameters; take those of the concrete action, or "
+            "earlier ones that range over a whole sort, by the same names",
         )
 
 
-def _bind(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
-    for x, value in reversed(bound):
-        body = n.Bind(x.name, value, body, BOOL)
-    return body
+def _names(parameters: Sequence[n.Parameter]) -> set[tuple[str, Sort]]:
+    return {(p.name, p.sort) for p in parameters}

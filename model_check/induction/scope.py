@@ -133,15 +133,25 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,
         liveness=_describe_liveness(conditions, keeps_messages=sends and keeps),
-        refines=tuple(r.abstract.name for r in conditions.refinements),
+        refines=tuple(
+            r.abstract.name + " (both on the set network)" * (keeps and bool(_copied_networks(r)))
+            for r in conditions.refinements
+        ),
     )
+
+
+def _copied_networks(r: n.Refinement) -> set[str]:
+    """Return the abstract networks that are the concrete ones of the same names."""
+    networks = (f for f in r.abstract.fields if f.network is not None)
+    return {f.name for f in networks if (f.name, n.Field(f.name, f.sort)) in r.mapping}
 
 
 def _networks_in_mappings(conditions: VerificationConditions) -> Iterator[n.Field]:
     """Yield the places where a proved refinement mapping reads a network. The loss of a message
-    would change the abstract state."""
+    would change the abstract state, unless it is lost from an abstract network too."""
     for r in conditions.refinements:
-        for e in subexpressions((*r.bindings, *(n.Let(*pair) for pair in r.mapping))):
+        values = (n.Let(x, e) for x, e in r.mapping if x not in _copied_networks(r))
+        for e in subexpressions((*r.bindings, *values)):
             if isinstance(e, n.Field) and conditions.spec.field(e.name).network is not None:
                 yield e
 

@@ -4,7 +4,8 @@
 configuration changes, with restarts, and with messages that are lost, repeated or reordered: the
 five properties of Figure 3 of the Raft paper, `fresh_read` and `lease_exclusive`. Reads under a
 lease rest on the assumption `clocks_suffice`, and on clocks that differ by at most ``skew``. It
-also refines :mod:`ballotproof.spec.raft.abstract` (:mod:`ballotproof.proofs.raft.refinement`).
+also refines :mod:`ballotproof.spec.raft.abstract` (:mod:`ballotproof.proofs.raft.refinement`), and
+the last of :mod:`ballotproof.spec.raft.layers`: a read under a lease is ``take_at_once`` there.
 
 **The argument** has three parts. Each is a class, and adds ghosts and lemmas to the one before: the
 logs (:mod:`ballotproof.proofs.raft.deployed_logs`), the reads
@@ -23,16 +24,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...spec.lang import Map, Model, Proof, Set, action, any_set, fill, invariant, record
+from ...spec.lang import Map, Model, Proof, Set, action, any_set, fill, invariant, record, refines
 from ...spec.lang.proof import properties_except
-from ...spec.raft.abstract import AbstractRaft
 from ...spec.raft.deployed import NOTHING, DeployedWithHistory
 from ...spec.raft.election import Quorum, Role, Server, Term
+from ...spec.raft.layers import ReadIndexLayer
 from ...spec.raft.replication import Value
 from ...spec.raft.shared_reads import Round
 from ...spec.raft.transfer import TimeoutNow
-from . import deployed_reads, refinement
+from . import deployed_logs, deployed_reads, refinement
 from .deployed_reads import ReadsProof
+from .layers import IN_RANGE, IndicesInRange, namesakes
 from .membership_single import APPENDED, ELECTED, Prefix
 
 
@@ -45,8 +47,8 @@ class Lease:
     ends: int
 
 
-class DeployedProof(ReadsProof):
-    """The third layer: reads under a lease."""
+class DeployedProof(ReadsProof, IndicesInRange):
+    """The third part: reads under a lease."""
 
     promised_to: Map[tuple[Server, Term], int]  # the latest promise to the leader of the term
     handed_over_in: Map[Term, bool]  # whether the leader of the term has told somebody to stand
@@ -352,6 +354,58 @@ class DeployedProof(ReadsProof):
         """
         return all(not self.succeeded[self.term[s]] for s in Server if self.has_lease(s))
 
+    # ---------------------------------------------------------------------------- refinement
+    @invariant
+    def lease_excludes_entries(self) -> bool:
+        """While a leader has a lease, no log ends with an entry of a later term.
+
+        Holds because it follows in any state: a successor would have made it (`log_backed`,
+        `only_leaders_append`, `later_leaders_succeed`, `lease_undisputed`).
+        """
+        return all(
+            self.term_at(self.log[r], len(self.log[r])) <= self.term[s]
+            for s in Server
+            if self.has_lease(s)
+            for r in Server
+        )
+
+    @refines(ReadIndexLayer, restarts=True)
+    def read_index_layer(self) -> ReadIndexLayer:
+        """Forget the clocks, the promises and the leases."""
+        return ReadIndexLayer(
+            term=self.term,
+            voted_for=self.voted_for,
+            log=self.log,
+            role=self.role,
+            commit=self.commit,
+            votes=self.votes,
+            next_index=self.next_index,
+            match_index=self.match_index,
+            network=self.network,
+            snapshot=self.snapshot,
+            snapshots=self.snapshots,
+            assent=self.assent,
+            polls=self.polls,
+            hears=self.hears,
+            active=self.active,
+            transferee=self.transferee,
+            ordered=self.ordered,
+            transfers=self.transfers,
+            executed_to=self.executed_to,
+            questions=self.questions,
+            round=self.round,
+            echoed=self.echoed,
+            confirmed=self.confirmed,
+            rounds=Set(self.without_time(m) for m in self.rounds),
+            echoes=self.echoes,
+            pending=self.pending,
+            granted=self.granted,
+            answers=self.answers,
+        )
+
+    def without_time(self, m: Round) -> Round:
+        return Round(m.term, m.number, 0)
+
 
 LEMMAS = {
     **deployed_reads.LEMMAS,
@@ -366,10 +420,18 @@ LEMMAS = {
     "client_request/leases_promised": (*APPENDED, "leases_in_logs"),
     "advance_commit/leases_promised": ("leaders_configuration", "match_stored", "stored_promised"),
     "confirm/leases_promised": ("leaders_configuration", "echoed_promised"),
+    "read_index_layer_step": (*IN_RANGE, "executed_not_negative"),
+    "take_by_lease/read_index_layer_step": (*IN_RANGE, "lease_excludes_entries"),
     "take_by_lease/defined": ("commit_in_log",),
     "take_by_lease/pending_fresh": ("lease_undisputed", "read_index_suffices", "owed_acknowledged"),
 }
 """What the solver is told beyond the reasons in the text of each lemma."""
+
+STEPS = namesakes(DeployedWithHistory, ReadIndexLayer)
+STEPS[DeployedWithHistory.handle_request_vote].append(ReadIndexLayer.refuse_vote)
+STEPS[DeployedWithHistory.take_by_lease] = [ReadIndexLayer.take_at_once]
+for concrete, abstract in deployed_logs.STEPS.items():
+    STEPS[getattr(DeployedWithHistory, concrete.__name__)] += abstract
 
 EVERY_FEATURE = Model(
     name="2 servers, 2 terms with leaders, log 2, 1 change, 1 read",
@@ -402,13 +464,13 @@ PROOFS = [
         goals=properties_except(DeployedWithHistory, "committed_at_quorum", "asked_first"),
         candidates=["committed_at_quorum"],
         lemmas=LEMMAS,
-        refinements=["abstract_raft"],
-        abstract_steps={
-            **refinement.STEPS,
-            DeployedProof.handle_install_snapshot: [AbstractRaft.join, AbstractRaft.store],
-            DeployedProof.lose_tail: [AbstractRaft.store],
+        refinements=["abstract_raft", "read_index_layer"],
+        abstract_steps=STEPS,
+        witnesses={
+            **refinement.WITNESSES,
+            ReadIndexLayer.echo: DeployedProof.without_time,
+            ReadIndexLayer.confirm: DeployedProof.without_time,
         },
-        witnesses=refinement.WITNESSES,
         last=["commit_agrees", "snapshot_agrees", "applied_is_decided"],
         instances=[EVERY_FEATURE, ELECTIONS],
         slow=True,

@@ -15,24 +15,27 @@ nothing but entries of the leader's log. A snapshot is a committed part of that 
 from __future__ import annotations
 
 from ...spec.lang import action, invariant
-from ...spec.raft.deployed import DeployedWithHistory
+from ...spec.lang.proof import Method
+from ...spec.raft.abstract import AbstractRaft
+from ...spec.raft.deployed import DeployedWithHistory, Streaming
 from ...spec.raft.election import Role, Server, Term
+from ...spec.raft.membership import ReconfigurableWithHistory
 from ...spec.raft.replication import AppendEntries, AppendReply
-from ...spec.raft.snapshots import InstallSnapshot
+from ...spec.raft.shared_reads import SharedReads
+from ...spec.raft.snapshots import InstallSnapshot, SnapshotsWithHistory
 from ...spec.raft.transfer import TimeoutNow
-from . import membership_single
+from . import membership_single, refinement
 from .membership_single import APPENDED, ELECTED, SENT, MembershipProof
 
 
-class LogsProof(MembershipProof, DeployedWithHistory):
-    """The first layer: elections by order, snapshots, and a leader that sends before it stores."""
+class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHistory, Streaming):
+    """Snapshots, and a leader that sends before it stores."""
 
-    @action
-    def handle_timeout_now(self, m: TimeoutNow, t: Term) -> None:
-        super().handle_timeout_now(m, t)
-        self.vote_in[m.dest, t] = m.dest
-        self.candidate_log[m.dest, t] = self.log[m.dest]
-        self.record_candidacy(m.dest, t)
+    def record_standing(self, s: Server, t: Term) -> None:
+        """Server s has stood for election without a time-out."""
+        self.vote_in[s, t] = s
+        self.candidate_log[s, t] = self.log[s]
+        self.record_candidacy(s, t)
 
     @action
     def handle_install_snapshot(self, m: InstallSnapshot) -> None:
@@ -197,6 +200,10 @@ class LogsProof(MembershipProof, DeployedWithHistory):
         """
         return all(s in self.votes[s] for s in Server if self.role[s] != Role.FOLLOWER)
 
+
+class ExecutedInRange(SharedReads):
+    """What the state machine needs so that it reads nothing outside the log."""
+
     @invariant
     def executed_not_negative(self) -> bool:
         """lastApplied is an index, or 0.
@@ -206,26 +213,26 @@ class LogsProof(MembershipProof, DeployedWithHistory):
         return all(self.executed_to[s] >= 0 for s in Server)
 
 
+class LogsProof(StreamingProof, DeployedWithHistory, ExecutedInRange):
+    """The first part: the same in the deployed Raft, with its elections by order."""
+
+    @action
+    def handle_timeout_now(self, m: TimeoutNow, t: Term) -> None:
+        super().handle_timeout_now(m, t)
+        self.record_standing(m.dest, t)
+
+
 INSTALLED = ("snapshots_consistent", "snapshots_truthful")
 APPLIED = ("commit_decided'", "commit_agrees'", "last_applied_not_negative")
 
-LEMMAS = {
+STREAMING_LEMMAS = {
     **membership_single.LEMMAS,
-    "leaders_go_for_a_reason": (
-        "own_vote_counted",
-        "leaders_elected",
-        "appends_to_others",
-        "snapshots_consistent",
-        "commit_not_negative",
-    ),
     "snapshot_keeps": ("snapshot_of_log",),
-    "handle_timeout_now/candidates_not_elected": ("leaders_reached",),
     "become_leader/snapshot_agrees": ELECTED,
     "client_request/snapshot_agrees": APPENDED,
     "advance_commit/snapshot_agrees": ("decisions_agree'", "snapshot_decided"),
     "handle_append_entries/commit_in_log": (*SENT, "commit_led", "snapshot_of_log"),
     "handle_append_entries/snapshot_keeps": ("snapshot_of_log", "appends_consistent"),
-    "handle_append_entries/only_leaders_hand_over": ("appends_to_others", "leaders_elected"),
     "handle_append_entries/stored_length": (
         *SENT,
         "stored_log",
@@ -248,7 +255,6 @@ LEMMAS = {
     "load_snapshot/applied_is_decided": APPLIED,
     "install_snapshot/defined": ("snapshot_of_log", "snapshot_decided"),
     "send_snapshot/defined": ("snapshot_of_log",),
-    "handle_part/only_leaders_hand_over": ("snapshots_consistent", "leaders_elected"),
     **{
         f"handle_install_snapshot/{name}": (*INSTALLED, *more)
         for name, more in {
@@ -257,7 +263,6 @@ LEMMAS = {
             "commit_in_log": (),
             "snapshot_of_log": (),
             "snapshot_keeps": ("snapshot_of_log", "snapshot_led"),
-            "only_leaders_hand_over": ("leaders_elected",),
             "log_backed": ("snapshots_match", "leader_log_backed"),
             "stored_in_leader_log": ("known_in_leader_log",),
             "stored_length": (
@@ -300,3 +305,26 @@ LEMMAS = {
     ),
 }
 """What the solver is told beyond the reasons in the text of each lemma."""
+
+LEMMAS = {
+    **STREAMING_LEMMAS,
+    "leaders_go_for_a_reason": (
+        "own_vote_counted",
+        "leaders_elected",
+        "appends_to_others",
+        "snapshots_consistent",
+        "commit_not_negative",
+    ),
+    "handle_timeout_now/candidates_not_elected": ("leaders_reached",),
+    "handle_append_entries/only_leaders_hand_over": ("appends_to_others", "leaders_elected"),
+    "handle_part/only_leaders_hand_over": ("snapshots_consistent", "leaders_elected"),
+    "handle_install_snapshot/only_leaders_hand_over": (*INSTALLED, "leaders_elected"),
+}
+"""The same, for the actions and properties that the deployed Raft adds."""
+
+STEPS: dict[Method, list[Method]] = {
+    **refinement.STEPS,
+    Streaming.handle_install_snapshot: [AbstractRaft.join, AbstractRaft.store],
+    Streaming.lose_tail: [AbstractRaft.store],
+}
+"""The steps of :mod:`ballotproof.spec.raft.abstract` that each action can be."""

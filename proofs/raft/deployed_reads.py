@@ -32,7 +32,7 @@ class Succession:
 
 
 class ReadsProof(LogsProof):
-    """The second layer: reads that wait for a round of heartbeats."""
+    """The second part: reads that wait for a round of heartbeats."""
 
     successions: Set[Succession]
     succeeded: Map[Term, bool]  # whether some later term has had a leader

@@ -61,8 +61,11 @@ class Proof:
     fields. ``abstract_steps`` limits the abstract actions that the solver tries for an action. A
     parameter of an abstract action takes the value of the concrete action's parameter of the same
     name and type, if there is one. ``witnesses`` maps an abstract action to a method of
-    ``protocol`` that computes its last parameters from earlier ones and the state after the step.
-    The solver needs that for an int.
+    ``protocol`` that computes its last parameters from earlier ones, those of the concrete action,
+    and the state after the step. The solver needs that for an int.
+
+    ``inherits`` is a proof of a protocol that this one refines; it is proved first. Its invariants
+    need no induction here, if ``protocol`` has them too and the mapping copies their fields.
 
     ``rankings`` prove liveness properties of ``of``, for the behaviours that satisfy ``fairness``.
     ``timing`` says in words what the guards of ``of`` assume about time; it is only quoted.
@@ -87,6 +90,7 @@ class Proof:
     refinements: Sequence[str] = field(default=(), kw_only=True)
     abstract_steps: Mapping[Method, Sequence[Method]] = field(default_factory=dict)
     witnesses: Mapping[Method, Method] = field(default_factory=dict)
+    inherits: Proof | None = field(default=None, repr=False)
     span: Span | None = field(default=None, compare=False, repr=False)  # where it is written
 
     def __post_init__(self) -> None:
@@ -139,6 +143,8 @@ class Proof:
         yield "abstract_steps", _is_step_mapping, "a dict of lists of actions", example
         example = "witnesses={Abstract.action: Proof.method}"
         yield "witnesses", _is_method_mapping, "a dict of methods", example
+        example = "inherits=PROOF_OF_THE_ABSTRACT_PROTOCOL"
+        yield "inherits", lambda x: x is None or isinstance(x, Proof), "a proof", example
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'

@@ -89,16 +89,20 @@ def terminal(f: F) -> F:
     return with_role("terminal", f)
 
 
-def refines(abstract: type[A]) -> Callable[[Callable[[P], A]], Callable[[P], A]]:
+def refines(
+    abstract: type[A], *, restarts: bool = False
+) -> Callable[[Callable[[P], A]], Callable[[P], A]]:
     """Declare a refinement mapping: the method maps each state to a state of ``abstract``.
 
     Initial states must be mapped to initial states, and every step to a step of ``abstract`` or to
-    no change at all (stuttering).
+    no change at all (stuttering). With ``restarts``, the nodes of ``abstract`` may restart too, any
+    number of times, in models that have restarts.
     """
 
     def mark(f: Callable[[P], A]) -> Callable[[P], A]:
         result = with_role("refines", f)
         result.__abstract__ = abstract  # type: ignore[attr-defined]  # read by the front end
+        vars(result)["__restarts__"] = restarts
         return result
 
     return mark

@@ -16,7 +16,8 @@ sections 5.1, 10.2.1 and 10.2.2.
 
 **Modelled** What :mod:`.production` models, with the reads and leases of :mod:`.shared_reads`. A
 learner is a server outside the configuration. **Left out** Joint consensus; and sessions, which
-look at the committed log only (:mod:`.pipelined_sessions`).
+look at the committed log only (:mod:`.pipelined_sessions`). The classes below add one feature
+each; :mod:`.layers` makes a chain of refinements of them.
 """
 
 from __future__ import annotations
@@ -32,17 +33,20 @@ from ..lang import (
     require,
     step_invariant,
 )
-from .check_quorum import CheckQuorum
+from .check_quorum import CheckQuorum, PoliteRaft
 from .election import Quorum, Role, Server, Term
 from .membership import ReconfigurableWithHistory
+from .membership_single import SingleServerChange
+from .pre_vote import PreVote
 from .production import SAFETY, WithoutReads
 from .replication import AppendEntries, AppendReply, Value
-from .shared_reads import SharedLeases, SharedReadsWithHistory
-from .snapshots import InstallSnapshot, SnapshotsWithHistory
+from .shared_reads import SharedLeases, SharedReads, SharedReadsWithHistory
+from .snapshots import InstallSnapshot, Snapshots, SnapshotsWithHistory
+from .transfer import Transfer
 
 
-class Deployed(WithoutReads, SharedLeases):
-    """Raft with all its features, pipelined, and with a leader that stores while it sends."""
+class Streaming(SingleServerChange, Snapshots):
+    """Raft with changes and snapshots, pipelined, and with a leader that stores while it sends."""
 
     @action
     def replicate(self, s: Server, r: Server, n: int, empty: bool) -> None:
@@ -99,15 +103,10 @@ class Deployed(WithoutReads, SharedLeases):
         """Hear from the leader, if it is that of the term."""
         if m.term == self.term[m.dest]:
             self.role[m.dest] = Role.FOLLOWER
-            self.hears[m.dest] = True
-            self.assent[m.dest] = frozenset()
-            self.promise(m.dest)
+            self.hear_snapshot(m.dest)
 
-    @action
-    def restore(self, s: Server, n: int) -> None:
-        """5.1. The state machine becomes that of a snapshot."""
-        require(n in range(self.executed_to[s] + 1, self.snapshot[s] + 1))
-        self.executed_to[s] = n
+    def hear_snapshot(self, s: Server) -> None:
+        """What else follows for server s from hearing its leader; the features below add to it."""
 
     @action
     def lose_tail(self, s: Server, n: int) -> None:
@@ -117,6 +116,30 @@ class Deployed(WithoutReads, SharedLeases):
         require(self.log[s][n].term == self.term[s])
         self.log[s] = self.log[s][:n]
         self.role[s] = Role.FOLLOWER
+
+
+class WithPreVote(PreVote, Streaming):
+    """The same, with pre-votes."""
+
+    def hear_snapshot(self, s: Server) -> None:
+        self.assent[s] = frozenset()
+
+
+class WithCheckQuorum(PoliteRaft, WithPreVote):
+    """The same, with CheckQuorum."""
+
+    def hear_snapshot(self, s: Server) -> None:
+        self.hears[s] = True
+        super().hear_snapshot(s)
+
+
+class WithTransfer(WithoutReads, WithCheckQuorum):
+    """The same, with leadership transfer."""
+
+    @action
+    def lose_tail(self, s: Server, n: int) -> None:
+        """10.2.1, 3.10. Who has crashed has nothing to hand over."""
+        super().lose_tail(s, n)
         self.transferee[s] = None
 
     @step_invariant
@@ -129,6 +152,24 @@ class Deployed(WithoutReads, SharedLeases):
             if self.role[s] == Role.LEADER and after.role[s] != Role.LEADER
             if after.term[s] == self.term[s] and after.votes[s] == self.votes[s]
         )
+
+
+class WithReadIndex(WithTransfer, SharedReads, Transfer):
+    """The same, with reads by ReadIndex."""
+
+    @action
+    def restore(self, s: Server, n: int) -> None:
+        """5.1. The state machine becomes that of a snapshot."""
+        require(n in range(self.executed_to[s] + 1, self.snapshot[s] + 1))
+        self.executed_to[s] = n
+
+
+class Deployed(WithReadIndex, SharedLeases):
+    """Raft with all its features, pipelined, and with a leader that stores while it sends."""
+
+    def hear_snapshot(self, s: Server) -> None:
+        super().hear_snapshot(s)
+        self.promise(s)
 
 
 class DeployedWithHistory(

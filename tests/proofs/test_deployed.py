@@ -64,7 +64,11 @@ def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -
     [
         (abstract.PROOFS[0], ""),
         (membership_single.PROOFS[0], "; refines AbstractRaft"),
-        (deployed.PROOFS[0], " and clocks_suffice; refines AbstractRaft"),
+        (
+            deployed.PROOFS[0],
+            " and clocks_suffice; refines AbstractRaft "
+            "and ReadIndexLayer (both on the set network)",
+        ),
     ],
     ids=["abstract", "membership", "deployed"],
 )

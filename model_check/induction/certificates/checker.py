@@ -33,6 +33,9 @@ that. ``proof``, ``goals`` and ``scope`` say what is claimed of the specificatio
 ``liveness`` lists the premises of the ranking rule for each liveness property. They are step
 invariants, or are under ``ranking``: in an action if about its steps, else about the state.
 ``refinement`` lists in the same way the premises of each refinement mapping.
+``inherits`` names the ``proof`` of a protocol that is refined, which must be verified before, and
+``invariants`` that are the same formulas in both. They have no obligations here, and no obligation
+may then assume an invariant after its step, nor for the initial premise of a refinement.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
@@ -403,6 +406,8 @@ class System:
         rules = [*self.liveness.values(), *self.refinement.values()]
         goals = {*data["goals"], *(x for premises in rules for x in premises)}
         require(goals and goals <= set(properties), "a goal is not stated")
+        self.inherited: list[str] = data["inherits"]["invariants"] if "inherits" in data else []
+        require(self.refinement or not self.inherited, "invariants are inherited by no refinement")
 
     def formula(self, number: int) -> int:
         term = self.known[number]
@@ -425,7 +430,8 @@ class System:
             made = []
             for case in action["cases"]:
                 after = self.named("after", {x: case["after"][x] for x in self.invariants})
-                premises = {**start, **after, "guard": self.formula(case["guard"])}
+                usable = {} if self.inherited else after
+                premises = {**start, **usable, "guard": self.formula(case["guard"])}
                 made.append((premises, case["after"]))
             return made
 
@@ -434,21 +440,23 @@ class System:
             ("definedness of initial states", "", ""),
             [denied(axioms, data["initial"]["defined"])],
         )
-        for name, invariant in data["invariants"].items():
+        own = {x: f for x, f in data["invariants"].items() if x not in self.inherited}
+        for name, invariant in own.items():
             yield ("implication", "", name), [denied(before, invariant["holds"])]
             yield ("initiation", "", name), [denied(p, after[name]) for p, after in initial]
             yield ("definedness", "", name), [denied(before, invariant["defined"])]
         for action, description in data["actions"].items():
             steps = cases(description, before)
             yield ("definedness", action, ""), [denied(before, description["defined"])]
-            for name in [*self.invariants, *data["step_invariants"]]:
+            for name in [*own, *data["step_invariants"]]:
                 kind = "consecution" if name in self.invariants else "step"
                 yield (kind, action, name), [denied(p, after[name]) for p, after in steps]
             for name in description.get("ranking", ()):
                 yield ("ranking", action, name), [denied(p, after[name]) for p, after in steps]
         for kind in ("stuttering", "ranking"):
             for name, goal in data.get(kind, {}).items():
-                yield (kind, "", name), [denied(before, goal)]
+                is_basis = self.inherited and any(name in x for x in self.refinement.values())
+                yield (kind, "", name), [denied(axioms if is_basis else before, goal)]
 
 
 def title(obligation: Obligation) -> str:
@@ -552,10 +560,28 @@ def load_system(directory: Path, entry: dict[str, str]) -> System:
     return system
 
 
-def check_entry(directory: Path, entry: dict[str, str]) -> list[str]:
+def check_inheritance(system: System, verified: dict[str, System]) -> str:
+    """Verify that the inherited invariants are those of a proof that is verified already."""
+    name = system.data["inherits"]["proof"]
+    require(name in verified, f"it inherits from {name}, which is not verified before it")
+    for x in system.inherited:
+        both = [s for s in (system, verified[name]) if x in s.invariants]
+        texts = [show(s.terms, s.formula(s.invariants[x])) for s in both]
+        require(len(both) == 2 and texts[0] == texts[1], f"{x} is not that invariant of {name}")
+    return f"inherited from {name}, trusted to be what is refined: {', '.join(system.inherited)}"
+
+
+def check_entry(
+    directory: Path, entry: dict[str, str], verified: dict[str, System] | None = None
+) -> list[str]:
+    """Verify one proof, and add it to those ``verified`` so far."""
+    verified = {} if verified is None else verified
     certificate_file = directory / f"{entry.get('files')}.certificate.json"
     system = load_system(directory, entry)
     report = check_proof(system, load(certificate_file, entry["certificate"]))
+    if system.inherited:
+        report.append(check_inheritance(system, verified))
+    verified[entry["proof"]] = system
     return [*report, f"SHA-256 of the system: {entry['system']}"]
 
 
@@ -596,13 +622,14 @@ def main(arguments: Sequence[str]) -> int:
         print(f"NOT VERIFIED: {explained(error)}")
         return 1
     failures = 0
+    verified: dict[str, System] = {}
     for entry in proofs:
         try:
             if "--show" in arguments:
                 system = load_system(directory, entry)
                 verdict, lines = "states (unchecked)", list(statement(system, system.data, ""))
             else:
-                verdict, lines = "verified", check_entry(directory, entry)
+                verdict, lines = "verified", check_entry(directory, entry, verified)
         except DAMAGE as error:
             failures += 1
             verdict, lines = "NOT VERIFIED", [explained(error)]

@@ -30,6 +30,7 @@ class CertificateDirectory:
 
     def __init__(self, path: Path, stems: Mapping[str, str]) -> None:
         self.path, self._stems = path, stems
+        self._verified: dict[str, checker.System] = {}
         self._entries = {
             name: {"proof": name, "failure": "the run did not finish"} for name in stems
         }
@@ -66,7 +67,7 @@ class CertificateDirectory:
             self._write_manifest()
         if not certificate.missing:
             try:
-                checker.check_entry(self.path, entry)
+                checker.check_entry(self.path, entry, self._verified)
             except checker.DAMAGE as error:
                 why = checker.explained(error)
                 raise InternalError(

@@ -53,13 +53,18 @@ def produce_certificate(
     scope: ProofScope,
     settings: ProverSettings,
     report: Callable[[int, int, str], None] | None = None,
+    *,
+    parent: str | None = None,
 ) -> Certificate:
-    """Produce the certificate of a proof from the results of all its obligations."""
+    """Produce the certificate of a proof from the results of all its obligations. ``parent`` names
+    the proof that it inherits invariants from."""
     style = first_attempt_style(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.safety_goals if relies_on_stuttering(conditions, scope) else ()
     statement = CertifiedSystem(name, str(scope), conditions, style, stuttering)
+    if conditions.inherited:
+        statement.data["inherits"] = {"proof": parent, "invariants": list(conditions.inherited)}
     producer = _RefutationProducer(statement, style, settings.resources)
     wanted: list[tuple[Obligation, ProofObligation]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []

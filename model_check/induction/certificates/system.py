@@ -69,9 +69,15 @@ class CertifiedSystem:
             "invariants": {
                 x: {
                     "holds": self._term_number(lowering.invariant_before(x)),
-                    "defined": self._definedness_term(self.cells["definedness", "", x]),
+                    "defined": self._definedness_term(
+                        ProofObligation(
+                            ObligationKind.DEFINED, None, p, conditions.definedness_label
+                        )
+                        if x in conditions.inherited
+                        else self.cells["definedness", "", x]
+                    ),
                 }
-                for x in conditions.invariants_by_name
+                for x, p in conditions.invariants_by_name.items()
             },
             "step_invariants": [
                 p.name for p in conditions.steps if not _is_restricted(conditions, p.name)
@@ -90,7 +96,7 @@ class CertifiedSystem:
         if conditions.premises:
             stated |= self._encode_premises()
         axioms = self._encode_axioms()
-        self.data = {
+        self.data: dict[str, Any] = {
             "proof": name,
             "goals": list(conditions.safety_goals),
             "scope": scope,
