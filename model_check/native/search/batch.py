@@ -279,12 +279,14 @@ class BatchShard(BatchStore):
         return end if self.compresses_next_level else min(end, self.first + self.size)
 
     def _next_batch(self) -> tuple[Any, Any]:
-        at, (start, end) = self.expanded_count, self._window
+        """Compressed states are expanded from a window that has a whole batch. Where a batch ends
+        decides the order of states, so it must not depend on when they were compressed."""
+        at, level_end, (start, end) = self.expanded_count, self.first + self.size, self._window
         if at >= self.freezer.count:
             return super()._next_batch()
         buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
-        if not start <= at < end:
-            count = self.freezer.decompress_into(buffers, self.parents, at, self.first + self.size)
+        if at < start or end < min(at + self.batch_states, level_end):
+            count = self.freezer.read_into(buffers, self.keys, self.parents, at, level_end)
             start, end = self._window = at, at + count
         self.meta[Meta.FROM], self.meta[Meta.END] = self.first - start, end - self.first
         return buffers
@@ -431,6 +433,8 @@ class _Round:
         shard = self.shard
         if self.stopped or self.assigned == self.end or time.monotonic() > self.deadline_s:
             return False
+        if self.end < min(shard.size, self.assigned + shard.batch_states):
+            return False  # the next batch goes beyond the window
         return bool(
             shard.resident_count <= min(self.most_held, shard.meta[Meta.ROOM] - shard.most_new)
         )

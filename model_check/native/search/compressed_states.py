@@ -59,15 +59,27 @@ class CompressedStates:
         """Return the keys, the parents and the number of some states from ``first`` on. The buffers
         are valid until the next call."""
         self._thawed = self._thawed or self.allocate_buffers()
-        return *self._thawed, self.decompress_into(self._thawed, parents, first, end)
+        end = min(end, self.count, first + AT_ONCE)
+        self._code.function("decompress_states")(parents, self.memory, first, end, *self._thawed)
+        return *self._thawed, end - first
 
     def allocate_buffers(self) -> tuple[Any, Any]:
         """Return memory for the keys and the parents that are decompressed at once."""
         memory = self._code.allocate
         return memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
 
-    def decompress_into(self, buffers: tuple[Any, Any], parents: Any, first: int, end: int) -> int:
-        """Fill such buffers with some states from ``first`` on, and return their number."""
-        end = min(end, self.count, first + AT_ONCE)
-        self._code.function("decompress_states")(parents, self.memory, first, end, *buffers)
+    def read_into(
+        self, buffers: tuple[Any, Any], keys: Any, parents: Any, first: int, end: int
+    ) -> int:
+        """Fill such buffers with states from the compressed state ``first`` on, and return their
+        number. The later ones need not be compressed."""
+        code, end = self._code, min(end, first + AT_ONCE)
+        plain = min(end, self.count)
+        code.function("decompress_states")(parents, self.memory, first, plain, *buffers)
+        for source, target, size in zip((keys, parents), buffers, (self._size, 4), strict=True):
+            with (
+                code.view(source, size * plain, size * (end - plain)) as given,
+                code.view(target, size * (plain - first), len(given)) as view,
+            ):
+                view[:] = given
         return end - first

@@ -254,7 +254,7 @@ def run(*arguments: str, file_bytes: int | None = None) -> tuple[int, str, int]:
 
 @pytest.mark.skipif(sys.platform != "linux", reason="memory is measured as Linux counts it")
 def test_the_limit_of_memory_is_kept(tmp_path: Path) -> None:
-    """Within ten percent, as the system sees it. The limit is a little more than loading LLVM
+    """Within ten percent, as the system sees it. The limit is a little more than the start
     takes, and less than the search needs without the disk."""
     nine = *EIGHT, "--size", "ResourceManager=9", "--no-symmetry", "--threads", "1"
     run(*nine, "--memory", "4GiB", "--depth", "2")  # the compiler needs memory too: not measured

@@ -82,6 +82,21 @@ def test_levels_are_compressed_before_they_are_expanded(more, threads, tmp_path)
         assert max(counts) > compressed.evidence.states - 130
 
 
+def test_compression_does_not_change_where_batches_end(tmp_path):
+    """That would change the numbers of values, and with them the state that a VIEW keeps."""
+    path, commit, ends = wide(tmp_path, "CONSTRAINT Within"), batch.BatchShard.commit, []
+    for recent in (0, 100, 1 << 20):
+        with (
+            compressing(),
+            patch.multiple(batch, RECENT=recent, ROUND_CANDIDATES=100, THIN=0),
+            patch.object(batch.BatchShard, "commit", autospec=True, side_effect=commit) as commits,
+        ):
+            checked(path, "native", threads=1)
+        ends.append([call.args[1].end for call in commits.call_args_list])
+    assert ends[0] == ends[1] == ends[2]
+    assert len(ends[0]) > 100
+
+
 def test_rivals_are_found_in_a_compressed_store(tmp_path):
     for hidden, rivals in (("0", []), ("1", [2])):
         with compressing() as counts:
