@@ -155,7 +155,7 @@ def _find_clash(a: Value, b: Value) -> Clash:
         return None
     if not (getattr(a, "finite", True) and getattr(b, "finite", True)):
         return None
-    a, b = (x.force() if isinstance(x, LazyFunction) else x for x in (a, b))
+    a, b = (x.force() if hasattr(x, "force") else x for x in (a, b))
     if len(a) != len(b):
         return None
     if kind is frozenset:

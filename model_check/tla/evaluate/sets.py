@@ -17,12 +17,14 @@ from .tlc_order import in_tlc_order
 from .values import (
     Function,
     LazyFunction,
+    UndefinedValue,
     Value,
     apply,
     contains,
     domain,
     function,
     show,
+    type_error,
 )
 from .work_budget import charge_long_work, charge_work
 
@@ -74,6 +76,7 @@ class LazySet:
             return self._all
         except AttributeError:
             if not self.finite:
+                _require_sets(self)
                 raise EvaluationError(
                     f"the elements of {self!r} cannot be listed: it is infinite",
                     "choose from a finite set, or replace the set in the configuration, as in "
@@ -155,6 +158,34 @@ class LazySet:
         return all(x in self for x in other)
 
 
+class NonSet(LazySet):
+    """Stands for the 3 in ``SUBSET 3`` or ``[a : 3]``. As in TLC, only its use is an error."""
+
+    __slots__ = ("value",)
+    finite = False
+
+    def __init__(self, value: Value) -> None:
+        self.value = value
+
+    def __contains__(self, x: object) -> bool:
+        raise type_error(self.value, "set")
+
+    def __repr__(self) -> str:
+        return show(self.value)
+
+
+def _as_component(s: Value) -> Any:
+    return s if isinstance(s, (frozenset, LazySet)) else NonSet(s)
+
+
+def _require_sets(s: Any) -> None:
+    """Check that a set is built from sets. **Errors** EvaluationError."""
+    if isinstance(s, NonSet):
+        raise type_error(s.value, "set")
+    for component in _components(s).values():
+        _require_sets(component)
+
+
 def _is_enumerable(s: Any) -> bool:
     return not isinstance(s, LazySet) or s.finite
 
@@ -192,6 +223,7 @@ def _is_certainly_infinite(s: Any) -> bool:
     """Whether a set is certainly infinite."""
     if _is_enumerable(s):
         return False
+    _require_sets(s)
     if isinstance(s, Filtered):
         return s.removed is not None and _is_certainly_infinite(s.of)
     if isinstance(s, Union):
@@ -350,8 +382,8 @@ class Subsets(GeneratedSet):
     __slots__ = ("finite", "of")
 
     def __init__(self, of: Any) -> None:
-        self.of = of
-        self.finite = not isinstance(of, LazySet) or of.finite
+        self.of = _as_component(of)
+        self.finite = _is_enumerable(self.of)
 
     def __contains__(self, x: object) -> bool:
         if not isinstance(x, frozenset | LazySet):
@@ -381,9 +413,11 @@ class Functions(GeneratedSet):
     __slots__ = ("domain", "finite", "range")
 
     def __init__(self, domain: Any, range_: Any) -> None:
-        self.domain = domain
-        self.range = range_
-        self.finite = all(not isinstance(x, LazySet) or x.finite for x in (domain, range_))
+        self.domain = _as_component(domain)
+        self.range = _as_component(range_)
+        if isinstance(domain, frozenset) and not domain and not isinstance(range_, UndefinedValue):
+            self.range = domain  # the only function is the empty one
+        self.finite = _is_enumerable(self.domain) and _is_enumerable(self.range)
 
     def __contains__(self, x: Value) -> bool:
         if not has_kind(x, dict, self) or not equal(keys := domain(x), self.domain):
@@ -408,8 +442,8 @@ class Records(GeneratedSet):
     __slots__ = ("fields", "finite")
 
     def __init__(self, fields: Mapping[str, Any]) -> None:
-        self.fields = fields
-        self.finite = all(not isinstance(x, LazySet) or x.finite for x in fields.values())
+        self.fields = {name: _as_component(of) for name, of in fields.items()}
+        self.finite = all(map(_is_enumerable, self.fields.values()))
 
     def __contains__(self, x: Value) -> bool:
         if not has_kind(x, dict, self) or not equal(domain(x), frozenset(self.fields)):
@@ -436,8 +470,8 @@ class Products(GeneratedSet):
     __slots__ = ("finite", "parts")
 
     def __init__(self, *parts: Any) -> None:
-        self.parts = parts
-        self.finite = all(not isinstance(x, LazySet) or x.finite for x in parts)
+        self.parts = tuple(map(_as_component, parts))
+        self.finite = all(map(_is_enumerable, self.parts))
 
     def __contains__(self, x: Value) -> bool:
         if not has_kind(x, dict, self) or not equal(domain(x), domain(self.parts)):
@@ -461,7 +495,7 @@ class Sequences(LazySet):
     finite = False
 
     def __init__(self, of: Any) -> None:
-        self.of = of
+        self.of = _as_component(of)
 
     def __contains__(self, x: Value) -> bool:
         if isinstance(x, LazyFunction):

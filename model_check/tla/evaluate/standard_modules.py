@@ -37,7 +37,7 @@ from .sets import (
     Subsets,
     is_finite,
 )
-from .strict import cup, each, equal, expect_set, number, truth
+from .strict import cup, each, equal, expect_set, number, set_of, truth
 from .text import to_string
 from .tlc_order import in_tlc_order
 from .values import (
@@ -261,20 +261,36 @@ def is_bag(b: Value) -> bool:
     return all(n.__class__ is int and n > 0 for _, n in function_entries(b))
 
 
+def bag_entries(b: Value) -> list[tuple[Value, int]]:
+    return [(x, number(n)) for x, n in function_entries(b)]
+
+
 def copies_in(b: Value, x: Value) -> int:
-    return apply(b, x) if is_element(x, domain(b)) else 0
+    return number(apply(b, x)) if is_element(x, domain(b)) else 0
 
 
 def bag_sum(a: Value, b: Value) -> Value:
-    counts = dict(function_entries(a))
+    counts = dict(bag_entries(a))
     cup(domain(a), domain(b))  # raises if the domains confuse TRUE with 1
-    for x, n in function_entries(b):
+    for x, n in bag_entries(b):
         counts[x] = counts.get(x, 0) + n
     return function(counts)
 
 
+def bag_difference(a: Value, b: Value) -> Value:
+    domain(b)  # raises unless it is a function, even if ``a`` is empty
+    return make_bag({x: n - copies_in(b, x) for x, n in bag_entries(a)})
+
+
+def is_sub_bag(a: Value, b: Value) -> bool:
+    domain(b)
+    return all(n <= copies_in(b, x) for x, n in bag_entries(a))
+
+
 def sub_bags(b: Value) -> Any:
-    items = list(function_entries(b))
+    if not is_bag(b):
+        raise evaluation_error(f"{show(b)} is not a bag")
+    items = bag_entries(b)
     return frozenset(
         make_bag({x: n for (x, _), n in zip(items, chosen, strict=True)})
         for chosen in itertools.product(*(range(n + 1) for _, n in items))
@@ -286,9 +302,10 @@ def bag_union(s: Any) -> Value:
 
 
 def bag_map(op: Operator, b: Value) -> Value:
-    counts: dict[Value, int] = {}
-    for x, n in function_entries(b):
-        counts[op(x)] = counts.get(op(x), 0) + n
+    images = [(op(x), n) for x, n in bag_entries(b)]
+    counts = dict.fromkeys(set_of([y for y, _ in images]), 0)
+    for y, n in images:
+        counts[y] += n
     return function(counts)
 
 
@@ -296,16 +313,16 @@ BAGS: dict[str, Operator] = {
     "IsABag": is_bag,
     "BagToSet": domain,
     "SetToBag": lambda s: function(dict.fromkeys(expect_set(s), 1)),
-    "BagIn": lambda x, b: number(copies_in(b, x)) > 0,
+    "BagIn": lambda x, b: copies_in(b, x) > 0,
     "EmptyBag": lambda: (),
     "CopiesIn": lambda x, b: copies_in(b, x),
     "\\oplus": bag_sum,
-    "\\ominus": lambda a, b: make_bag({x: n - copies_in(b, x) for x, n in function_entries(a)}),
+    "\\ominus": bag_difference,
     "BagUnion": bag_union,
-    "\\sqsubseteq": lambda a, b: all(n <= copies_in(b, x) for x, n in function_entries(a)),
+    "\\sqsubseteq": is_sub_bag,
     "SubBag": sub_bags,
     "BagOfAll": bag_map,
-    "BagCardinality": lambda b: sum(n for _, n in function_entries(b)),
+    "BagCardinality": lambda b: sum(n for _, n in bag_entries(b)),
     "SumBag": lambda b: sum(x * n for x, n in function_entries(b)),
     "ProductBag": lambda b: math.prod(x**n for x, n in function_entries(b)),
 }

@@ -11,7 +11,7 @@ from typing import Any
 from ..errors import EvaluationError
 from .kinds import are_elements, equal, is_element, require_one_kind
 from .sets import Filtered, LazySet
-from .values import UndefinedValue, Value, contains, show
+from .values import Value, contains, show, type_error
 from .work_budget import charge_long_work, charge_work
 
 __all__ = [
@@ -40,16 +40,6 @@ class BooleanIntegerClash(EvaluationError):
             f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
             "write a model value for anything that is not a number",
         )
-
-
-def type_error(value: Value, wanted: str) -> Exception:
-    if isinstance(value, UndefinedValue):
-        return value.error
-    return EvaluationError(
-        f"{show(value)} is not a {wanted}",
-        "look at what each name can be here: numbers, truth values, sets, functions and strings do "
-        "not mix",
-    )
 
 
 def truth(value: Value) -> bool:

@@ -35,6 +35,7 @@ __all__ = [
     "same_kinds",
     "show",
     "sort_values",
+    "type_error",
     "values_equal",
 ]
 
@@ -226,6 +227,16 @@ def apply(f: Value, argument: Value) -> Value:
     raise EvaluationError(
         f"{show(f)} is not a function, so it cannot be applied to {show(argument)}",
         "guard the expression so that it is only evaluated where there is a function",
+    )
+
+
+def type_error(value: Value, wanted: str) -> Exception:
+    if isinstance(value, UndefinedValue):
+        return value.error
+    return EvaluationError(
+        f"{show(value)} is not a {wanted}",
+        "look at what each name can be here: numbers, truth values, sets, functions and strings do "
+        "not mix",
     )
 
 

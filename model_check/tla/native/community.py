@@ -80,8 +80,20 @@ def for_tuples_only(name: str, make: Operator) -> Operator:
     )
 
 
-def copies_in_bag(t: TermFactory, x: Term, bag: Term) -> Term:
-    return t("if", t("in_domain", bag, x), t.application(bag, x), t.constant(0))
+def copies_in_bag(t: TermFactory, x: Term, bag: Term, *, checked: bool = True) -> Term:
+    """If ``checked``, this is undefined for an ``x`` that clashes with an element. Adding to a bag,
+    like adding to a set, need not check that."""
+    return t(
+        "if", t("in_domain", bag, x, data=(int(checked),)), t.application(bag, x), t.constant(0)
+    )
+
+
+def bag_difference(t: TermFactory, a: Term, b: Term) -> Term:
+    def count(x: Term) -> Term:
+        return t("subtract", t.application(a, x), copies_in_bag(t, x, b))
+
+    is_function = t("has_kind", b, data=(1 << at.TUPLE | 1 << at.FUNCTION,))
+    return t("if", is_function, bag_of(t, t("domain", a), count), t.bad)
 
 
 def bag_of(t: TermFactory, over: Term, count: Operator) -> Term:
@@ -90,7 +102,8 @@ def bag_of(t: TermFactory, over: Term, count: Operator) -> Term:
 
 
 def add_copies(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
-    one = t("function", t("set", x), plus(t, copies_in_bag(t, x, bag), more), data=(t.depth,))
+    count = plus(t, copies_in_bag(t, x, bag, checked=False), more)
+    one = t("function", t("set", x), count, data=(t.depth,))
     return t("merge", one, bag)
 
 
@@ -98,7 +111,8 @@ def bag_remove(t: TermFactory, bag: Term, x: Term) -> Term:
     others = t("minus", t("domain", bag), t("set", x))
     rest = t.loop("function", others, lambda y: t.application(bag, y))
     is_last = t("equal", t.application(bag, x), t.constant(1))
-    return t("if", t("in_domain", bag, x), t("if", is_last, rest, add_copies(t, bag, x, -1)), bag)
+    removed = t("if", is_last, rest, add_copies(t, bag, x, -1))
+    return t("if", t("in_domain", bag, x, data=(1,)), removed, bag)
 
 
 def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:
@@ -112,17 +126,15 @@ def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:
 BY_NAME: dict[str, dict[str, Operator]] = {
     "Bags": {
         "BagIn": lambda t, x, bag: t("less", t.constant(0), copies_in_bag(t, x, bag)),
-        "CopiesIn": copies_in_bag,
+        "CopiesIn": lambda t, x, bag: plus(t, copies_in_bag(t, x, bag), 0),
         "SetToBag": lambda t, s: t.loop("function", s, lambda _: t.constant(1)),
         "BagCardinality": sum_values,
         "\\oplus": lambda t, a, b: t.loop(
             "function",
             t("cup", t("domain", a), t("domain", b)),
-            lambda x: t("plus", copies_in_bag(t, x, a), copies_in_bag(t, x, b)),
+            lambda x: t("plus", *[copies_in_bag(t, x, bag, checked=False) for bag in (a, b)]),
         ),
-        "\\ominus": lambda t, a, b: bag_of(
-            t, t("domain", a), lambda x: t("subtract", t.application(a, x), copies_in_bag(t, x, b))
-        ),
+        "\\ominus": bag_difference,
     },
     "BagsExt": {
         "FoldBag": fold_bag,

@@ -331,7 +331,7 @@ class NodeProgram:
         given = (ld32(place, i) for i in range(len(term.args)))
         try:
             args = [a.value if a.is_constant else heap.decode(next(given)) for a in term.args]
-            return heap.encode(term.data[0](*args))
+            return at.BAD if heap.conflated else heap.encode(term.data[0](*args))
         except MemoryError:
             raise
         except Exception:  # this state goes to the evaluator, which reports the error

@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from ..kinds import is_element
 from ..sets import Functions, force_set
 from ..standard_modules import (
     Operator,
@@ -18,7 +19,7 @@ from ..standard_modules import (
 )
 from ..strict import cap, cup, expect_set, number, set_of, truth, without
 from ..tlc_order import in_tlc_order
-from ..values import Value, apply, contains, domain, function, show
+from ..values import Value, apply, domain, function, show
 
 __all__ = [
     "BAGS_EXT",
@@ -210,14 +211,14 @@ def bag_remove_all(b: Value, x: Value) -> Value:
 
 def bag_remove(b: Value, x: Value) -> Value:
     """Remove one copy. As in the definition, other elements stay, even with a count of 0."""
-    if not contains(domain(b), x):
+    if not is_element(x, domain(b)):
         return b
     count = number(apply(b, x))
     return bag_remove_all(b, x) if count == 1 else merge_functions(function({x: count - 1}), b)
 
 
 BAGS_EXT: dict[str, Operator] = {
-    "BagAdd": lambda b, x: merge_functions(function({x: number(copies_in(b, x)) + 1}), b),
+    "BagAdd": lambda b, x: merge_functions(function({x: copies_in(b, x) + 1}), b),
     "BagRemove": bag_remove,
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,

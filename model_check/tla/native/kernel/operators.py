@@ -246,12 +246,17 @@ def apply_ordered_operator(m: int, a: int, to: int) -> int:
 
 
 # --------------------------------------------------------------------------------- functions
+def key_clashes(m: int, f: int, key: int) -> int:
+    """Whether a value that is not in the domain of a function clashes with an element of it."""
+    if shape(m, f) == TUPLE:
+        return 0 if key & 1 or not size(m, f) or not category(m, key) else 1
+    return element_clashes(m, shape(m, f), key)
+
+
 def apply_in_domain_operator(m: int, x: int, a: int, b: int) -> int:
     """With X, BAD if the argument clashes with an element of the domain."""
     i = argument_index(m, a, b)
-    if i == -1 and x and shape(m, a) == TUPLE:
-        return FALSE if b & 1 or not size(m, a) or not category(m, b) else BAD
-    if i == -1 and x and element_clashes(m, shape(m, a), b):
+    if i == -1 and x and key_clashes(m, a, b):
         return BAD
     return BAD if i < -1 else encode_boolean(i >= 0)
 
@@ -270,7 +275,7 @@ def apply_range_operator(m: int, a: int, to: int) -> int:
 def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     """With X, the new value is needed only within the domain."""
     i = argument_index(m, a, b)
-    if i == -1 and shape(m, a) != TUPLE and element_clashes(m, shape(m, a), b):
+    if i == -1 and key_clashes(m, a, b):
         return BAD
     if i < 0:
         return a if i == -1 and (x or c) else BAD
