@@ -31,7 +31,6 @@ from .types import (
     UnreachableCode,
     cannot_import,
     has_record,
-    has_sequence,
     is_incomplete,
     make_type,
     only_alternative,
@@ -515,7 +514,7 @@ def record_set_membership(
         return make_junction("and", [domain, *entries])
 
     record_other_kinds(t, x.type, "seq")
-    t.types.lessons.mixes_kinds |= has_sequence(x.type)
+    t.types.lessons.mixes_kinds |= bool(t.types.key_kinds_of(x.type) - {"string"})
     records = [r for r in t.record_classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records

@@ -34,7 +34,6 @@ __all__ = [
     "UnreachableCode",
     "cannot_import",
     "has_record",
-    "has_sequence",
     "is_assignable",
     "is_incomplete",
     "locate_errors",
@@ -146,14 +145,6 @@ def is_heterogeneous_tuple(form: TypeForm) -> bool:
 
 def has_record(forms: Iterable[TypeForm]) -> bool:
     return any(f.kind == "record" and f.of.box is None for f in forms)
-
-
-def has_sequence(forms: Iterable[TypeForm]) -> bool:
-    """Whether a value may be a sequence with items, which TLC cannot compare with a record."""
-    return any(
-        (f.kind in ("seq", "tuple") and f.of) or (f.kind == "record" and f.of.box == "seq")
-        for f in forms
-    )
 
 
 def may_be_empty_function(form: TypeForm) -> bool:
@@ -288,12 +279,24 @@ class TypeInference:
                 found.add(form.kind if form.kind in ("int", "bool", "set") else "seq")
         return found
 
+    def key_kinds_of(self, forms: Iterable[TypeForm]) -> set[str]:
+        """Return the kinds of the keys of records, sequences and other functions."""
+        found: set[str] = set()
+        for form in forms:
+            if form.kind == "record":
+                is_boxed = form.of.box is not None
+                found |= self.key_kinds_of(form.of.fields["value"]) if is_boxed else {"string"}
+            elif form.kind in ("seq", "tuple") and form.of:
+                found.add("int")
+            elif form.kind in ("fun", "bag"):
+                found |= self.kinds_of(form.of[0] if form.kind == "fun" else form.of)
+        return found
+
     def record_comparison(self, a: Type, b: Type) -> None:
         """Record it if TLC may be unable to compare values of these types."""
-        ours, theirs = self.kinds_of(a), self.kinds_of(b)
-        self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
-        for one, other in ((a, b), (b, a)):
-            self.lessons.mixes_kinds |= has_record(one) and has_sequence(other)
+        for kinds_of in (self.kinds_of, self.key_kinds_of):
+            ours, theirs = kinds_of(a), kinds_of(b)
+            self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
 
     def order_sort(self, sort: Sort) -> None:
         self.changes += not sort.ordered

@@ -153,6 +153,8 @@ def test_index_zero_is_not_the_last_item(tmp_path):
 @pytest.mark.parametrize(("module", "condition"), [
     (('Far => y[1] >= 0', "EmptyBag", "y' = y (+) SetToBag({2})"), "each use of y"),
     (("Far => SelectSeq(y, LAMBDA v : TRUE) # <<>>", r"[i \in 0..1 |-> x]"), "ill-typed part"),
+    ((r"Far => y \notin [f : Nat]", "[k \\in {TRUE} |-> 1]"), "different kinds"),
+    (("Far => y # [f |-> x]", "[k \\in {TRUE} |-> 1]"), "different kinds"),
 ])  # fmt: skip
 def test_a_lost_evaluation_error_is_declared(module, condition, tmp_path):
     path = write(tmp_path, *module)
