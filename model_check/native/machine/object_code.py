@@ -1,23 +1,17 @@
-"""Compile LLVM assembly to an object file for this processor, and load it.
+"""Compile LLVM assembly to an object file for this processor, and load it with LLVM's JIT.
 
 **Source** llvmlite provides LLVM.
 """
 
 from __future__ import annotations
 
-import os
-import sys
 from collections.abc import Callable
-from contextlib import suppress
 from enum import IntEnum
-from functools import cache
 from importlib import import_module
-from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
 from ....spec.lang.errors import Unsupported
-from .elf_loader import load_elf
 
 try:
     import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
@@ -59,7 +53,6 @@ TRANSLATOR = (
     "compiler.py",
 )
 """The modules that determine the native code of a program."""
-CPU_INFO, CPU_FIELDS = "/proc/cpuinfo", ("vendor_id", "cpu family", "model", "stepping", "flags")
 
 
 def import_llvm() -> Any:
@@ -103,13 +96,7 @@ def toolchain_identity() -> tuple[str, ...]:
     return (*texts, llvmlite.__version__, describe_host_cpu())
 
 
-@cache
 def describe_host_cpu() -> str:
-    """Return the model and features of the processor. Linux on x86 tells them without LLVM."""
-    with suppress(OSError), open(CPU_INFO, encoding="latin-1") as file:
-        lines = [line for line in takewhile(str.strip, file) if line.startswith(CPU_FIELDS)]
-        if any(line.startswith("flags") for line in lines):
-            return "".join([os.uname().machine, str(sys.maxsize), *lines])
     llvm = import_llvm()
     features = llvm.get_host_cpu_features().flatten()
     return f"{llvm.get_default_triple()} {llvm.get_host_cpu_name()} {features}"
@@ -129,10 +116,6 @@ def create_target_machine(level: int = 2) -> Any:
 
 def load_object(code: bytes) -> Any:
     """Load an object file, and return the execution engine that holds it."""
-    return load_elf(code) or load_with_llvm(code)
-
-
-def load_with_llvm(code: bytes) -> Any:
     llvm, target = import_llvm(), create_target_machine()
     empty = llvm.parse_assembly(f'target triple = "{llvm.get_default_triple()}"')
     engine = llvm.create_mcjit_compiler(empty, target)
