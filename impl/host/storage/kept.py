@@ -141,14 +141,14 @@ class Kept(Generic[Durable, Record]):
         if self._bytes >= max(self.snapshot_bytes, self._state_bytes):
             self._take_snapshot()
 
-    def rewrite(self, record: Record, interim: Record) -> None:
+    def rewrite(self, record: Record, meanwhile: Record) -> None:
         """Persist a record that makes up most of the state by writing only a snapshot, not both.
 
-        ``interim`` is logged in its place, and applies until the snapshot is written
+        ``meanwhile`` is logged in its place, and applies until the snapshot is written
         (:meth:`wait`).
         """
         state = self.form.written(self.state, record)
-        self.persist(interim)
+        self.persist(meanwhile)
         self.state = state
         self._take_snapshot()
 
