@@ -34,10 +34,10 @@ def verdict_cache(*, enabled: bool = True) -> Cache:
 
 
 class CacheKeys:
-    """Computes the cache keys of one run, reading each protocol only once."""
+    """Computes the cache keys of one run, reading each IR only once."""
 
     def __init__(self) -> None:
-        self._read: dict[type[Protocol], str] = {}
+        self._read: dict[tuple[type[Protocol], str, int], str] = {}
 
     def key_for(self, subject: Model | Proof, *question: str) -> str:
         """Return the key of a model or proof with the options ``question``. **Errors**
@@ -61,26 +61,27 @@ class CacheKeys:
     def _proof_key_parts(self, proof: Proof) -> Iterator[str]:
         from importlib.metadata import version  # noqa: PLC0415  # slow, and for proofs only
 
+        from .induction.conditions import model_of  # noqa: PLC0415  # for proofs only
+
         proof.check()
         yield version("z3-solver")
         for protocol in (proof.protocol, proof.of):
-            yield self._protocol_digest(
-                Model(name=proof.name, protocol=protocol, network=proof.network)
-            )
+            yield self._protocol_digest(model_of(proof, protocol))
         yield from (key(self._model_key_parts(model)) for model in proof.instances)
         yield from _remaining_fields(proof, "protocol", "of", "instances")
 
     def _protocol_digest(self, model: Model) -> str:
-        """Hash a protocol's IR and source. The network and restarts add no user code to the IR, so
-        one digest serves all models of the protocol."""
-        if model.protocol not in self._read:
+        """Hash a protocol's IR and source. The IR depends on the model's network and restarts:
+        only with restarts does it have ``on_restart``."""
+        variant = model.protocol, repr(model.network), model.restarts
+        if variant not in self._read:
             spec = read(model.protocol, model)
             parts = (spec, spec.init, *spec.actions, *spec.functions, *spec.properties)
             files = dict.fromkeys(part.span.file for part in (*parts, *spec.refinements))
             texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
             declared = restrictions_of(model.protocol), dropped_properties(model.protocol)
-            self._read[model.protocol] = key([repr(spec), repr(declared), *texts])
-        return self._read[model.protocol]
+            self._read[variant] = key([repr(spec), repr(declared), *texts])
+        return self._read[variant]
 
 
 def _remaining_fields(subject: Model | Proof, *done: str) -> Iterator[str]:

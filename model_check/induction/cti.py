@@ -25,6 +25,7 @@ from ..backends.z3.guarded_values import Guarded
 from ..explore.property_checks import PropertyKind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
+from ..passes.strict_quantifiers import fallible_quantifiers
 from .conditions import ObligationKind, ProofObligation
 from .finite_instance import FiniteInstance, ObligationStatus, SolverCounterexample
 
@@ -325,7 +326,18 @@ class _CtiReplayer:
         with self.finite.codec.universe:
             return tuple(self.finite.codec.decode(p.sort, v) for p, v in given)
 
-    def _disagreement_error(self, found: SolverCounterexample) -> InternalError:
+    def _disagreement_error(self, found: SolverCounterexample) -> Exception:
+        """The formula counts the errors of the elements that Python skips; nothing else may
+        differ."""
+        cell = found.cell
+        bodies = (x.body for x in (cell.action, cell.goal) if x is not None)
+        if places := [str(e.span) for body in bodies for e in fallible_quantifiers(body)]:
+            return Unsupported(
+                f"{' or '.join(dict.fromkeys(places))}: in {cell.name}, this raises an error for "
+                "an element that Python skips, and a proof covers every order of the elements\n"
+                "    = guard the condition, as in `len(log) > 0 and log[0]`, so that no element "
+                "raises one"
+            )
         return InternalError(
             f"engines disagree: the formula breaks {found.cell.name}, and running it does not"
         )

@@ -256,7 +256,7 @@ class Some(Expr):
 class Unwrap(Expr):
     of: Expr
     sort: Sort
-    passed_on: bool = field(default=False, repr=False)
+    passed_on: bool = False
     """Whether Python would accept None here, because the value is only stored or passed on."""
 
 
@@ -491,7 +491,7 @@ class All(Expr):
 
     of: Sort
     sort: Sort
-    as_set: bool = field(default=False, compare=False, repr=False)
+    as_set: bool = field(default=False, compare=False)
     """Whether Python has put them into a frozenset, which loses their order."""
 
 
@@ -510,7 +510,7 @@ class Members(Expr):
 
     of: Expr
     sort: Sort
-    as_set: bool = field(default=False, compare=False, repr=False)
+    as_set: bool = field(default=False, compare=False)
     """As for :class:`All`."""
 
 

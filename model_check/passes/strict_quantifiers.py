@@ -20,6 +20,8 @@ from ..ir import walk
 from .memoise import memoise_per_spec
 
 __all__ = [
+    "fallible_quantifiers",
+    "has_fixed_order",
     "has_order_dependent_loop",
     "order_dependent_places",
     "strict_liveness",
@@ -82,6 +84,20 @@ def strict_liveness(spec: n.Spec) -> tuple[n.Property, ...]:
         if p.kind in n.LIVENESS
     )
     return tuple(p for p in strict if p not in spec.properties)
+
+
+def has_fixed_order(g: n.Generator, *, symmetric: bool) -> bool:
+    """Return whether Python defines the order of a generator and, if ``symmetric``, no permutation
+    of elements changes it."""
+    return not (_is_over_set_or_permutable if symmetric else _is_over_set)(g)
+
+
+def fallible_quantifiers(body: Block) -> Iterator[n.Fold]:
+    """Yield each ``all`` and ``any``, not only over sequences, that may raise for some elements."""
+    for e in walk.subexpressions(body):
+        if isinstance(e, n.Fold) and e.op in (n.Op.ALL, n.Op.ANY) and _may_raise_for_some(e):
+            if not all(isinstance(g.domain.sort, s.SeqSort) for g in e.generators):
+                yield e
 
 
 def has_order_dependent_loop(action: n.Action) -> bool:

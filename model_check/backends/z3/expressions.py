@@ -27,6 +27,7 @@ from ...ir.sorts import (
     records_of,
 )
 from ...ir.walk import loop_components
+from ...passes.strict_quantifiers import has_fixed_order
 from ..codec import Codec, Value
 from .circuit import FALSE, TRUE, Circuit, Literal
 from .dependencies import InputAnalysis
@@ -586,7 +587,8 @@ class ExpressionEncoder:
     def _encode_witness_exists(self, e: n.Fold, names: Names, state: State) -> Literal:
         """Return the literal that some element makes ``any`` true, or ``all`` false."""
         circuit = self.circuit
-        in_order = all(
+        fixed = all(has_fixed_order(g, symmetric=not self.stops_early) for g in e.generators)
+        in_order = fixed and all(
             isinstance(g.domain.sort, SeqSort) or (self.stops_early and isinstance(g.domain, n.All))
             for g in e.generators
         )
@@ -605,7 +607,7 @@ class ExpressionEncoder:
             true = self.encode(e.body, bound, state)
             counted = guard_errors_by_short_circuit(counted)
             found.append(circuit.and_(c, true if e.op is n.Op.ANY else circuit.negate(true)))
-            if found[-1] == TRUE:
+            if fixed and found[-1] == TRUE:  # in another order, the rest would come first
                 break
         guard_errors_by_short_circuit(counted)
         return circuit.or_all(found)

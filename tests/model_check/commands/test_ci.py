@@ -146,6 +146,53 @@ def test_no_change_leaves_a_stale_green(project, monkeypatch, most, file) -> Non
     assert "1 of them known" in said
 
 
+RESTARTING = """\
+import os
+from ballotproof import *
+
+MOST = int(os.environ["MOST"])
+
+
+class Node(Sort): ...
+
+
+class Recovering(Protocol):
+    count: Volatile[Map[Node, int]]
+
+    def init(self) -> None:
+        self.count = fill(Node, 0)
+
+    @action
+    def clear(self, n: Node) -> None:
+        self.count[n] = 0
+
+    def on_restart(self, n: Node) -> None:
+        self.count[n] = MOST
+
+    @invariant
+    def small(self) -> bool:
+        return all(self.count[n] <= 2 for n in Node)
+
+
+MODELS = [
+    Model(name=f"r{k}", protocol=Recovering, sizes={Node: 1}, restarts=k) for k in (0, 1)
+]
+PROOFS = [
+    Proof(name="all", protocol=Recovering, of=Recovering, instances=MODELS[:1], restarts=True)
+]
+"""
+
+
+def test_a_constant_that_only_on_restart_reads_is_part_of_the_key(project, monkeypatch) -> None:
+    write({"specs/recovering.py": RESTARTING})
+    monkeypatch.setenv("MOST", "2")
+    assert ci()[0] == 0
+    monkeypatch.setenv("MOST", "10")
+    code, said = ci()
+    assert code == 12
+    assert "3 checked, 1 of them known from before; 2 not as" in said
+
+
 @pytest.mark.parametrize(
     "argument",
     [
