@@ -228,10 +228,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _confirm_view(self, found: Exploration) -> Exploration:
         """Of the states that a VIEW merges, only the first is explored, and native code has its
         own order. Make sure that TLC's order finds no violation either."""
+        if not (hidden := self.system.formulas.rival_variables):
+            return found  # all orders agree
         if found.transitions <= REPEATED_STEPS and found.depth <= REPEATED_DEPTH:
             return self._confirm_in_tlc_order(found)
-        if not (hidden := self.system.formulas.rival_variables):
-            return found
         self._release_states(found)
         system = self._build_system(symmetry=True, also_shown=hidden)
         limits = replace(self.limits, states=_state_budget_without_view(found.states))

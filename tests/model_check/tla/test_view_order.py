@@ -57,3 +57,10 @@ def test_one_search_is_enough_without_rivals(idle, more, tmp_path):
     verdict, search = check_as_large(tmp_path, "FALSE", idle, more)
     assert (verdict.evidence.engine, search.kernel.formulas.rival_variables) == ("native", ())
     assert "if VIEW is sound" in report_of(verdict)
+
+
+def test_a_small_search_without_rivals_is_not_repeated(tmp_path):
+    path = put(tmp_path, MODULE.replace("GUARD", "FALSE").replace("IDLE", "TRUE"), GIVEN)
+    with patch.object(tla, "OrderedSearch") as repeated:
+        verdict, _ = checked(path, "native")
+    assert (isinstance(verdict, Holds), repeated.call_count) == (True, 0)
