@@ -146,6 +146,9 @@ class Specialiser:
                     yield t.conjunction(guard, yes) if no is t.false else t("if", guard, yes, no)
                 case ast.For():
                     yield self.translate_choice(statement, names)
+                case ast.Expr(ast.Call(ast.Name("enter_recursive_action"))):
+                    yield t.bad  # beyond the inlined calls, the evaluator takes over the state
+                    return
                 case ast.Expr(value) | ast.Return(ast.expr() as value):
                     yield self.translate_natively(value, names)
                 case _:
@@ -266,8 +269,6 @@ class Specialiser:
     def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
-            case "enter_recursive_action", []:
-                raise NotCompilable("a recursive action")
             case "for_display", [ast.Lambda(_, shown)]:
                 return self.translate_expression(shown, names)
             case "level", []:

@@ -30,4 +30,4 @@ def test_the_evaluator_answers_as_tlc(tmp_path):
 
 def test_native_code_answers_as_tlc(tmp_path):
     verdicts = compare_with_recorded(range(0, 100, 7), Engine.NATIVE, tmp_path)
-    assert verdicts["unsupported"] == 4  # these have a recursive action
+    assert verdicts["unsupported"] == 2  # these use TLCGet or TLCSet during the search

@@ -245,3 +245,21 @@ def test_other_actions_are_not_computed(tmp_path):
     model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"))
     found = natively(model, SimulationSettings(seed=1, number=9000, steps=1))
     assert found.evidence.found_by_walk > 0
+
+
+def test_the_evaluator_takes_over_where_a_recursive_action_is_deep(tmp_path):
+    module = r"""EXTENDS Naturals VARIABLE x
+RECURSIVE Add(_, _)
+Add(n, sum) == IF n = 0 THEN x' = sum % 11 ELSE Add(n - 1, sum + 1)
+Init == x = 0
+Next == Add(x, x + 1) \/ (x = 0 /\ Add(2, 0))
+Inv == x # 9"""
+    model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"))
+    whole = check(model, engine=Engine.INTERPRET, keep_going=True)
+    walks = SimulationSettings(seed=1, number=20, steps=12)
+    for found in (
+        check(model, engine=Engine.NATIVE, keep_going=True),
+        natively(model, walks, keep_going=True),
+    ):
+        assert (found.evidence.engine, found.evidence.states) == ("native", whole.evidence.states)
+        assert traces_of(found)["Inv"].states()[-1] == {"x": 9}
