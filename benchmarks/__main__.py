@@ -85,13 +85,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
         )
         for name in given.row or ROWS:
             start_s = time.monotonic()
-            rows = ROWS[name](settings)
-            if given.write:
-                write(name, rows, given.repeats)
-            for row in rows:
+            rows = list[Row]()
+            for row in ROWS[name](settings):
+                rows.append(row)
                 bar = f"   [at least {row.bar}]" if row.bar else ""
                 note = f"   ({row.note})" if row.note else ""
                 print(f"{row.what}: {row.figure}{bar}{note}", flush=True)
+            if given.write:
+                write(name, rows, given.repeats)
             print(f"  {name} took {time.monotonic() - start_s:.0f} s", file=sys.stderr, flush=True)
     except Failed as failure:
         print(f"benchmarks: {failure}", file=sys.stderr)

@@ -6,7 +6,7 @@ A row says what was measured, the figures, and a bar: what the project has set i
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 
 from . import (
@@ -308,12 +308,15 @@ def profile(settings: Settings) -> list[Row]:
     return rows
 
 
-ROWS: dict[str, Callable[[Settings], list[Row]]] = {
+ROWS: dict[str, Callable[[Settings], Iterable[Row]]] = {
     "counts": same_counts,
     "tlc": against_tlc,
     "tla": tla.modules,
     "real-search": real_models.search,
+    "real-liveness": real_models.liveness,
     "real-simulation": real_models.simulation,
+    "real-trace": real_models.trace_validation,
+    "real-memory": real_models.memory,
     "ten-short": ten.short,
     "ten-long": ten.long,
     "ten-middle": ten.middle,

@@ -4,9 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks import paired, real_models
+from benchmarks import paired
 from benchmarks.process import ROOT, Failed, Took
-from benchmarks.row import Settings
 
 
 def pretend(monkeypatch: pytest.MonkeyPatch, seconds: float, states: int) -> None:
@@ -37,8 +36,3 @@ def test_checkouts_must_count_the_same_states(monkeypatch: pytest.MonkeyPatch) -
     old, new = (paired.Checkout(ROOT, Path(name)) for name in ("old", "new"))
     with pytest.raises(Failed, match="the old checkout has"):
         paired.compare(old, new, paired.Command("It", ()), 1.0)
-
-
-def test_real_models_say_what_they_need() -> None:
-    (row,) = real_models.search(Settings())
-    assert row.figure == "not measured: needs --checkouts and --tlc-class-path"

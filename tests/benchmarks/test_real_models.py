@@ -1,0 +1,53 @@
+"""The comparison with TLC on real models, without TLC and without those models."""
+
+from pathlib import Path
+
+import pytest
+
+from benchmarks import real_models
+from benchmarks.process import Failed
+from benchmarks.real_models import RealModel
+from benchmarks.row import Settings
+from benchmarks.tlc_oracle import our_answer
+
+
+@pytest.fixture
+def checkouts(tmp_path: Path) -> Path:
+    (folder := tmp_path / "owner+name").mkdir()
+    (folder / "It.tla").write_text(
+        r"""---- MODULE It ----
+EXTENDS Naturals CONSTANTS Max, P VARIABLES n, p
+Init == n = 0 /\ p \in P
+Next == n' = (n + 1) % Max /\ p' = p
+===="""
+    )
+    (folder / "It.cfg").write_text("CONSTANTS Max = 9 P = {a,\n b} INIT Init NEXT Next")
+    return tmp_path
+
+
+@pytest.mark.parametrize(
+    ("model", "states"),
+    [
+        (RealModel("owner+name/It"), 18),
+        (RealModel("owner+name/It", depth=4), 8),
+        (RealModel("owner+name/It", constants={"Max": "5", "P": "{a, b, c}"}), 15),
+    ],
+)
+def test_a_copy_has_the_changed_bounds(model: RealModel, states: int, checkouts: Path) -> None:
+    with model.copy_from(checkouts) as module:
+        assert our_answer(module).states == states
+
+
+def test_a_failed_model_loses_no_other_row(checkouts: Path) -> None:
+    models = [RealModel(f"owner+name/{name}") for name in ("It", "Missing", "It")]
+    settings, figures = Settings(checkouts=checkouts, tlc_class_path=""), [10.0, 30.0]
+    rows = real_models.measure("it", "", models, lambda *_: (figures.pop(), "so"), settings)
+    assert [next(rows).figure[:7] for _ in models] == ["30 time", "FAILED:", "10 time"]
+    assert next(rows).figure == "20 times in CPU time; worst 10"
+    with pytest.raises(Failed, match="1 of 3 models failed"):
+        next(rows)
+
+
+def test_real_models_say_what_they_need() -> None:
+    (row,) = real_models.search(Settings())
+    assert row.figure == "not measured: needs --checkouts and --tlc-class-path"
