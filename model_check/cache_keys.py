@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import linecache
 from collections.abc import Iterator
-from dataclasses import fields
+from dataclasses import fields, replace
 
 from ..spec.lang.errors import shown_path
 from ..spec.lang.model import Model
@@ -61,12 +61,11 @@ class CacheKeys:
     def _proof_key_parts(self, proof: Proof) -> Iterator[str]:
         from importlib.metadata import version  # noqa: PLC0415  # slow, and for proofs only
 
-        from .induction.conditions import model_of  # noqa: PLC0415  # for proofs only
-
         proof.check()
         yield version("z3-solver")
         for protocol in (proof.protocol, proof.of):
-            yield self._protocol_digest(model_of(proof, protocol))
+            model = Model(name=proof.name, protocol=protocol, network=proof.network)
+            yield self._protocol_digest(replace(model, restarts=1 if proof.restarts else 0))
         yield from (key(self._model_key_parts(model)) for model in proof.instances)
         yield from _remaining_fields(proof, "protocol", "of", "instances")
 
