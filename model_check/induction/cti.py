@@ -25,7 +25,7 @@ from ..backends.z3.guarded_values import Guarded
 from ..explore.property_checks import PropertyKind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
-from ..passes.strict_quantifiers import fallible_quantifiers
+from ..passes.strict_quantifiers import fallible_quantifiers, has_order_dependent_loop
 from .conditions import ObligationKind, ProofObligation
 from .finite_instance import FiniteInstance, ObligationStatus, SolverCounterexample
 
@@ -331,7 +331,10 @@ class _CtiReplayer:
         differ."""
         cell = found.cell
         bodies = (x.body for x in (cell.action, cell.goal) if x is not None)
-        if places := [str(e.span) for body in bodies for e in fallible_quantifiers(body)]:
+        places = [str(e.span) for body in bodies for e in fallible_quantifiers(body)]
+        if cell.action is not None and has_order_dependent_loop(cell.action):
+            places.append(str(cell.action.span))
+        if places:
             return Unsupported(
                 f"{' or '.join(dict.fromkeys(places))}: in {cell.name}, this raises an error for "
                 "an element that Python skips, and a proof covers every order of the elements\n"

@@ -25,6 +25,7 @@ __all__ = [
     "has_order_dependent_loop",
     "order_dependent_places",
     "strict_liveness",
+    "strict_loops",
     "strict_quantifiers",
 ]
 
@@ -58,7 +59,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
             return replace(p, body=tuple(walk.map_statement(rewrite, x) for x in p.body))
         return p
 
-    flags = (n.Var(f"enabled!{i}", s.BOOL) for i in count())
+    flags = _fresh_flags()
     actions = tuple(
         replace(a, body=_make_loops_strict(a.body, flags, unordered)) for a in spec.actions
     )
@@ -72,6 +73,15 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
         for r in made.refinements
     )
     return replace(made, refinements=tuple(refinements))
+
+
+def strict_loops(body: Block) -> Block:
+    """Postpone the guards of each loop over a set that can raise an error to the loop's end."""
+    return _make_loops_strict(body, _fresh_flags(), _is_over_set)
+
+
+def _fresh_flags() -> Iterator[n.Var]:
+    return (n.Var(f"enabled!{i}", s.BOOL) for i in count())
 
 
 def strict_liveness(spec: n.Spec) -> tuple[n.Property, ...]:

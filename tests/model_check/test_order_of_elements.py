@@ -34,7 +34,7 @@ class Late(Protocol):
     @action
     def take(self, a: Node) -> None:
         require(self.count == 1077)
-        require(any(n == {first} or (1,)[self.index] > 0 for n in {domain}))
+        {statement}
 
     @invariant
     def outside(self) -> bool:
@@ -46,26 +46,34 @@ PROOFS = [Proof(name="p", protocol=Late, of=Late, instances=MODELS)]
 """
 
 
-def run(file: Path, *command: str, base: str, first: str, domain: str) -> tuple[int, str]:
-    file.write_text(SPEC.format(base=base, first=first, domain=domain))
-    result = CliRunner().invoke(main, [*command, str(file)])
-    return result.exit_code, result.output
+ANY = "require(any(n == {} or (1,)[self.index] > 0 for n in {}))"
+LOOP = "for x in frozenset({{1, 8}}): require(x != {} and (1,)[self.index] > 0)"
 
 
 @pytest.mark.parametrize(
-    ("base", "first", "domain", "expected"),
+    ("name", "base", "statement"),
     [
-        ("Sort", "a", "Node", "take/defined"),  # Python raises, but not for the first node
-        ("TotalOrder", "Node.first()", "frozenset(Node)", "take/defined"),
-        ("TotalOrder", "Node.first()", "Node", "inductive on this instance"),
+        ("second_of_an_orbit", "Sort", ANY.format("a", "Node")),
+        ("sort_as_a_set", "TotalOrder", ANY.format("Node.first()", "frozenset(Node)")),
+        ("loop_low", "Sort", LOOP.format(1)),
+        ("loop_high", "Sort", LOOP.format(8)),
     ],
 )
-def test_a_bounded_proof_looks_past_a_deciding_element(tmp_path, base, first, domain, expected):
-    file = tmp_path / f"late_{base}_{len(domain)}.py"
-    code, said = run(file, "prove", "--bounded", base=base, first=first, domain=domain)
-    assert expected in said
-    assert code != 70
-    assert (code == 0) == (expected == "inductive on this instance")
+def test_a_bounded_proof_looks_past_a_deciding_element(tmp_path, name, base, statement) -> None:
+    code, said = prove_bounded(tmp_path / f"{name}.py", base, statement)
+    assert "take/defined" in said
+    assert code not in (0, 70)
+
+
+def test_a_bounded_proof_stops_where_the_order_is_fixed(tmp_path) -> None:
+    statement = ANY.format("Node.first()", "Node")
+    assert prove_bounded(tmp_path / "fixed_order.py", "TotalOrder", statement)[0] == 0
+
+
+def prove_bounded(file: Path, base: str, statement: str) -> tuple[int, str]:
+    file.write_text(SPEC.format(base=base, statement=statement))
+    result = CliRunner().invoke(main, ["prove", "--bounded", str(file)])
+    return result.exit_code, result.output
 
 
 def test_only_source_locations_are_missing_from_the_text_that_cache_keys_hash() -> None:

@@ -21,6 +21,7 @@ from ...ir.sorts import (
     Sort,
     records_of,
 )
+from ...passes.strict_quantifiers import strict_loops
 from ..codec import Value
 from .circuit import FALSE, TRUE, Literal
 from .expressions import ExpressionEncoder, Names, State
@@ -86,6 +87,7 @@ class ActionEncoder(ExpressionEncoder):
         orbit under ``alike``."""
         natural = [p for p in action.parameters if not p.drawn]
         order = [p.name for p in action.parameters]
+        body = strict_loops(action.body)  # Python may take the elements of a set in any order
 
         def enumerate_parameters(
             i: int, chosen: dict[str, Value], names: dict[str, Guarded], alike: Stabiliser
@@ -97,9 +99,7 @@ class ActionEncoder(ExpressionEncoder):
                     now = {**chosen, p.name: v}
                     yield from enumerate_parameters(i + 1, now, {**names, p.name: bound}, still)
                 return
-            for enabled, after, drawn in self._execute_body(
-                action.body, 0, names, state, TRUE, alike
-            ):
+            for enabled, after, drawn in self._execute_body(body, 0, names, state, TRUE, alike):
                 all_chosen = {**chosen, **drawn}
                 yield ActionOutcome(tuple(all_chosen[x] for x in order), enabled, after)
 
