@@ -143,7 +143,7 @@ def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterat
         value = attributes.get(name, (cls, None))[1]
         if inspect.isdatadescriptor(value) and not inspect.ismemberdescriptor(value):
             yield f"a descriptor for the field {name}"
-    positional = cls.__match_args__
+    positional = getattr(cls, "__match_args__", ())
     if type(positional) is not tuple or not all(x in fields for x in positional):
         yield "a __match_args__ that is not a tuple of field names"
     for other in others:

@@ -20,7 +20,7 @@ from ...ir.sorts import (
     records_of,
 )
 from .function import EmittedIterable, FunctionBuilder, emit_expression
-from .text import format_connective, format_tuple
+from .text import format_connective, format_known_test, format_tuple
 
 __all__ = [
     "conjuncts",
@@ -54,7 +54,7 @@ def _(e: n.In, f: FunctionBuilder) -> str:
         case n.Range():
             return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
         case n.All() if not isinstance(e.of.sort, OptionSort):
-            return "True"
+            return format_known_test(x, True)
         case n.SetOf() if c.items and not bag:
             return f"({x} in {format_tuple([emit_expression(i, f) for i in c.items])})"
         case n.Members() | n.Fold(op=n.Op.SET):

@@ -10,6 +10,7 @@ from typing import ClassVar
 
 __all__ = [
     "format_connective",
+    "format_known_test",
     "format_not",
     "format_tuple",
     "is_atom",
@@ -36,6 +37,11 @@ def unique_name(name: str, used: set[str]) -> str:
 def is_atom(text: str) -> bool:
     """Return whether a text is a name or number, which can be repeated at no cost."""
     return text.isidentifier() or text.isdigit()
+
+
+def format_known_test(operand: str, result: bool) -> str:
+    """Format a test whose result is known. Its operand is still evaluated, because it may raise."""
+    return repr(result) if is_atom(operand) else f"({operand}, {result})[1]"
 
 
 def format_not(text: str) -> str:

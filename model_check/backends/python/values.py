@@ -8,7 +8,7 @@ from dataclasses import replace
 from ...ir import nodes as n
 from ...ir.sorts import MapSort, RecordSort, TupleSort, records_of
 from .function import FunctionBuilder, emit_expression
-from .text import format_connective, format_not, format_tuple
+from .text import format_connective, format_known_test, format_not, format_tuple
 
 __all__ = ["emit_key_index", "push_negation"]
 
@@ -185,7 +185,7 @@ def _(e: n.IsRecord, f: FunctionBuilder) -> str:
     if isinstance(e.of, n.Unwrap):  # None is not a record, as for Python's isinstance
         return f.evaluate_once(of, lambda x: f"({x} is not None and {x}[0] == {tag})")
     if isinstance(e.of.sort, RecordSort):
-        return repr(e.of.sort == e.record)
+        return format_known_test(of, e.of.sort == e.record)
     return f"({of}[0] == {tag})"
 
 

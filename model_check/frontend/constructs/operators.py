@@ -17,6 +17,7 @@ from ...ir.sorts import NEVER, is_ordered, is_subsort
 from ..aliasing import is_mutable_set
 from ..builders import bind, bool_to_int, fresh_variable, number, over
 from ..coercion import (
+    COLLECTIONS,
     element_sort_of,
     filter_by_sort,
     guarded_cast,
@@ -308,6 +309,19 @@ def _refuse_membership_type_errors(
         raise m.unsupported_error(right, "looking for an optional value in an enumeration", advice)
 
 
+def _complete_element_sort(
+    m: MethodContext, collection: n.Expr, sought: ir.Sort, node: ast.expr
+) -> n.Expr:
+    """Give elements such as ``(1, None)`` or ``()`` the sort of the value that is sought."""
+    assert isinstance(collection.sort, COLLECTIONS)
+    element = join_sorts(sought, collection.sort.of)
+    if element is not None and not has_unknown_element_sort(element):
+        if (result := try_coerce(collection, type(collection.sort)(element))) is not None:
+            return result
+    example = f"name: ... = {ast.unparse(node)}"
+    raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, node, example=example)
+
+
 def _translate_membership(
     m: MethodContext, e: n.Expr, right: ast.expr, scope: Scope, node: ast.AST
 ) -> n.Expr:
@@ -327,9 +341,12 @@ def _translate_membership(
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
         shown = m.show_type(collection) if network is None else m.show_network_type(network[0])
         raise m.make_error(Diagnostic.NEVER_MEMBER, node, element=e.sort, collection=shown)
-    if has_unknown_element_sort(element):
+    if element == NEVER:
         never = force_evaluation(collection, n.Literal(False, ir.BOOL, span=span))  # `in ()`
         return force_evaluation(e, never)
+    if has_unknown_element_sort(element):
+        collection = _complete_element_sort(m, collection, e.sort, right)
+        element = element_sort_of(collection)
     taken = (
         (None, e) if ir.records_of(e.sort) and ir.records_of(element) else guarded_cast(e, element)
     )

@@ -333,7 +333,8 @@ def _record_alternatives(alternatives: Iterable[Alternative]) -> tuple[ir.Record
 
 def _field_subpatterns(m: MethodContext, pattern: ast.MatchClass) -> list[tuple[str, ast.pattern]]:
     """Pair each subpattern of a class pattern with the name of its field."""
-    positional = m.resolve_object(pattern.cls, Scope({}, NameAllocator())).__match_args__
+    cls = m.resolve_object(pattern.cls, Scope({}, NameAllocator()))
+    positional = getattr(cls, "__match_args__", ())  # absent with ``match_args=False``
     return [
         *zip(positional, pattern.patterns, strict=False),
         *zip(pattern.kwd_attrs, pattern.kwd_patterns, strict=True),

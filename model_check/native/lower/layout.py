@@ -12,6 +12,7 @@ from ....spec.lang.errors import Unsupported
 from ...backends.codec import Codec, State, Value
 from ...ir import nodes as n
 from ...ir.sorts import (
+    NEVER,
     BagSort,
     BoolSort,
     ElementSort,
@@ -116,6 +117,8 @@ class Layout:
     # ------------------------------------------------------------------------------ shapes
     def shape_for_sort(self, sort: Sort, place: str) -> Shape:
         """Return the shape of the values of a sort that are stored at a place."""
+        if sort is NEVER:  # the elements of ``()``, or what ``None`` holds
+            return ScalarShape(sort, 1)
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
                 return ScalarShape(sort, self.codec.sort_size(sort))

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from functools import partial
 
 from ...ir.sorts import (
+    NEVER,
     IntSort,
     OptionSort,
     RecordSort,
@@ -126,8 +127,10 @@ def join_shapes(f: FunctionWriter, shapes: Iterable[Shape]) -> Shape:
 
 
 def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
-    if a == b:
+    if a == b or b.sort is NEVER:
         return a
+    if a.sort is NEVER:
+        return b
     match a, b:
         case IntShape(), IntShape():
             return IntShape(min(a.low, b.low), max(a.high, b.high))
