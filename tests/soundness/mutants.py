@@ -36,6 +36,8 @@ from ballotproof.model_check.frontend.constructs import (
     operators,
     patterns,
 )
+from ballotproof.model_check.ir import nodes as n
+from ballotproof.model_check.ir import sorts as ir
 from ballotproof.spec.lang import resolution, source
 
 __all__ = ["CASES", "MUTANTS", "Mutant", "load"]
@@ -75,6 +77,10 @@ def _giving(value: object) -> Callable[..., Any]:
 
 def _second(_: object, second: object) -> object:
     return second
+
+
+def _no_elements(_: object, collection: n.Expr, sought: ir.Sort, node: object) -> n.Expr:
+    return n.SetOf((), ir.SetSort(sought), span=collection.span)
 
 
 def _key_by_name(d: context.ProtocolContext, function: Any, after: bool = False) -> str:
@@ -151,6 +157,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("set_as_argument", (calls, "_check_assigned_to_field", _giving(None))),
         _mutant("single_key", (calls, "_check_fill_keys", _giving(None))),
         _mutant("lost_member", _DROPS_OPERANDS),
+        _mutant("none_in_element", (operators, "_complete_element_sort", _no_elements)),
         _mutant("lost_part", (operators, "make_test_strict", _second)),
         _mutant("unhashable_element", (operators, "_refuse_membership_type_errors", _giving(None))),
         _mutant(

@@ -42,6 +42,7 @@ EXPECTED = {
     "made_helpers": "Violated",
     "member_by_spelling": "Violated",
     "named_field": "BP402",
+    "none_in_element": "Violated",
     "or_of_sets": "BP338",
     "other_text": "BP141",
     "own_range": "BP105",
