@@ -47,7 +47,10 @@ def with_inherited_proofs(found: Sequence[FoundProof]) -> list[FoundProof]:
         if (parent := f.proof.inherits) is not None:
             add(next((x for x in found if x.proof is parent), replace(f, proof=parent)))
         if made.setdefault(f.identity, f).proof is not f.proof:
-            raise UsageError(f"{f.identity} inherits from a proof of the same name; rename one")
+            raise UsageError(
+                f"{f.identity} inherits from a proof of the same name; "
+                'give one of them another, as in `Proof(name="second layer", ...)`'
+            )
 
     for f in found:
         add(f)

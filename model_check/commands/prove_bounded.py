@@ -121,6 +121,9 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
     if (proof.rankings or proof.refinements) and not options.json:
         rest = " or the ".join(x for x in ("rankings", "refinements") if getattr(proof, x))
         click.echo(f"{found.identity}: --bounded checks the invariants, not the {rest}", err=True)
+    if proof.inherits is not None and not options.json:
+        advice = "inherited invariants may fail here; leave out --bounded"
+        click.echo(f"{found.identity}: --bounded ignores `inherits`, so {advice}", err=True)
     conditions.select_obligations(options.cells)
     return conditions
 

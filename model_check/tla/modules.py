@@ -136,7 +136,7 @@ class ModuleLoader:
                 advice = f"put {name}.tla beside the file, or name its folder in TLA_PATH"
                 raise TlaError(
                     f"there is no module {name}",
-                    f"did you mean {close[0]}?" if close else advice,
+                    f"did you mean {close[0]}? If not, {advice}" if close else advice,
                     at,
                     "TLA102",
                 )

@@ -96,7 +96,10 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
     if not heads:
-        raise UsageError(f"{paths[0]}: the log has no header line (with spec and sizes)")
+        raise UsageError(
+            f"{paths[0]}: the log has no header line; begin it with one such as "
+            '{"spec": "mine.py", "sizes": {"Server": 3}}'
+        )
     for head in heads[1:]:
         if head.unseen is not None and heads[0].unseen is not None:
             head.unseen = heads[0].unseen = list(dict.fromkeys(heads[0].unseen + head.unseen))

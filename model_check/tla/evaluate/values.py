@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import itertools
 import math
+import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
@@ -241,6 +242,11 @@ def type_error(value: Value, wanted: str) -> Exception:
 
 
 def domain_error(f: Value, argument: Value) -> EvaluationError:
+    if isinstance(f, Function) and f == dict(os.environ):  # IOEnv, which may hold secrets
+        return EvaluationError(
+            f"the environment variable {show(argument)} is not set",
+            f"set it, or test `{show(argument)} \\in DOMAIN IOEnv` first",
+        )
     shown = show(f) if not isinstance(f, LazyFunction) else f"a function on {show(f.domain)}"
     return EvaluationError(
         f"{show(argument)} is not in the domain of {shown}",

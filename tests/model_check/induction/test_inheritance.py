@@ -239,6 +239,11 @@ def test_the_abstract_protocol_restarts_only_on_request(engine: Engine) -> None:
     assert check(replace(model, protocol=ResetsAlone), engine=engine).property == "resets"
 
 
+def test_bounded_says_that_it_does_not_inherit() -> None:
+    result = CliRunner().invoke(main, ["prove", __file__, "--bounded", "--jobs", "1"])
+    assert "--bounded ignores `inherits`" in result.stderr
+
+
 def test_the_checker_verifies_the_dependency(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

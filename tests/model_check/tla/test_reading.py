@@ -33,6 +33,22 @@ def test_a_module_is_found_in_the_library_path(tmp_path, monkeypatch):
     assert check(case, tmp_path).exit_code == 12
 
 
+def test_a_missing_module_with_a_similar_name_still_mentions_the_library_path(tmp_path):
+    output = check(Case("violated", "INSTANCE Util\nInv == TRUE", INV), tmp_path).output
+    assert "did you mean IOUtils?" in output
+    assert "TLA_PATH" in output
+
+
+@pytest.mark.parametrize("read", ["IOEnv.UNSET", 'IOEnv["UNSET"]'])
+def test_an_unset_variable_does_not_print_the_environment(read, tmp_path, monkeypatch):
+    monkeypatch.setenv("PRIVATE", "not for the log")
+    monkeypatch.delenv("UNSET", raising=False)
+    case = Case("violated", f'INSTANCE IOUtils\nInv == {read} = ""', INV)
+    output = check(case, tmp_path).output
+    assert 'the environment variable "UNSET" is not set' in output
+    assert "not for the log" not in output
+
+
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 def test_the_apalache_module_is_built_in(engine, tmp_path):
     text = r"""INSTANCE Apalache
