@@ -477,6 +477,11 @@ class ModelBuilder:
         ]
         model.action_constraints = [self.look_up(n) for n in config.action_constraints]
         model.symmetry = [self.look_up(n) for n in config.symmetry]
+        for claim in model.symmetry:
+            if self.levels.level_of(claim.formula, claim.scope) & (NOW | NEXT | TEMPORAL):
+                what = f"the SYMMETRY {claim.name} uses a variable"
+                advice = "write `Permutations(S)` for a constant set S of model values"
+                raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
         model.view = self.look_up(config.view) if config.view else None
         model.alias = self.look_up(config.alias) if config.alias else None
         model.possible = [self.look_up(n) for n in config.possible]

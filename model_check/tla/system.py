@@ -302,9 +302,10 @@ class TlaSystem:
 
     def allows(self, state: State, target: State) -> bool:
         allowed, source = self.formulas.allowed, unwrap(state)
-        if allowed is None or self._is_ignored_self_loop(state, target):
+        if allowed is None:
             return True
-        return self.evaluate(allowed, source.level, source.values, unwrap(target).values) is True
+        holds = self.evaluate(allowed, source.level, source.values, unwrap(target).values) is True
+        return holds or self._is_ignored_self_loop(state, target)
 
     def _is_ignored_self_loop(self, state: State, target: State) -> bool:
         """A step that changes nothing violates nothing, unless more than the state is observed."""
@@ -354,7 +355,7 @@ class TlaSystem:
     def broken_step_invariants(
         self, state: State, target: State, only: Container[str] | None = None
     ) -> Sequence[str]:
-        if self._is_ignored_self_loop(state, target):
+        if self._is_ignored_self_loop(state, target) and not self.machine.x.asks_level:
             return ()
         step, formulas = (unwrap(state), unwrap(target)), self.formulas
         if only is None or only == self.step_invariants:

@@ -16,6 +16,7 @@ from .ast_builder import FILENAME, span_from_traceback
 from .expressions import ExpressionCompiler
 from .frames import CLOSED, Frame, WholeState
 from .order_dependence import OrderDependence
+from .sets import LazySet
 from .symmetry import Exchange, generate_group
 from .tlc_order import TlcOrder
 from .values import Value, show
@@ -161,7 +162,12 @@ class Evaluator:
         """Return the permutations that SYMMETRY generates, except the identity."""
         found: list[Value] = []
         for claim in self.model.symmetry:
-            found += self.evaluate_constant(claim.formula, claim.scope)
+            value = self.evaluate_constant(claim.formula, claim.scope)
+            if not isinstance(value, frozenset | LazySet):
+                advice = "write `Permutations(S)` for a set S of model values"
+                raise EvaluationError(f"the SYMMETRY {claim.name} is no set", advice, claim.at)
+            with self.translating_errors():
+                found += value
         return generate_group(found)
 
     # ------------------------------------------------------------------------------- errors

@@ -112,9 +112,8 @@ class Fallback:
         steps = self.list_steps(state, trail, stuck=kernel.words[at.STUCK] == position + 1)
         allowed: list[tuple[int, Row]] = []
         for name, target in steps:
-            if (target != state or kernel.words[at.STUTTERS]) and self.check_step(
-                state, target, trail
-            ):
+            is_stored = target != state or kernel.words[at.STUTTERS]
+            if self.check_step(state, target, trail) and is_stored:
                 allowed.append((kernel.actions.index(name), kernel.encode(target.values)))
         if not kernel.append_steps(allowed, position):
             self.explain_missing_key([row for _, row in allowed], state.level + 1, trail)

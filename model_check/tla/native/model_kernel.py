@@ -121,6 +121,8 @@ class ModelKernel:
         self.holds = self.machine.compile_conjunction(invariants)
         self.steps_hold = self.machine.compile_conjunction(step_claims, steps=True)
         self.words[at.DEADLOCK] = deadlock
+        sees_level = self.steps_hold and self.machine.x.asks_level
+        self.words[at.CHECKS_STUTTERS] = bool(self.formulas.allowed or sees_level)
         self._lay_out_terms()
 
     def _lay_out_terms(self) -> None:

@@ -35,7 +35,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     tally = ld(m, at.TALLY)
     order = ld(m, at.ORDER)
     summaries = ld(m, at.SUMMARIES)
-    keeps_all = ld(m, at.STUTTERS)
+    keeps_all = ld(m, at.STUTTERS) | ld(m, at.CHECKS_STUTTERS)
     ends = ld(m, at.STACK)
     fill(tally, 0, 6 * ld(m, at.ACTIONS))
     order_by_parent(m, count, ends)
@@ -56,6 +56,11 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
             changing += keeps_all | summary >> at.CHANGES_BIT & 1
         done = ld32(ends, lane)
     return changing
+
+
+def is_stored_step(m: int, step: int) -> int:
+    """Whether the target of a step goes to the store, if ACTION_CONSTRAINT allows the step."""
+    return ld(m, at.STUTTERS) | ld32(ld(m, at.SUMMARIES), step) >> at.CHANGES_BIT & 1
 
 
 def filter_allowed_steps(m: int, listed: int) -> int:
@@ -84,10 +89,13 @@ def filter_allowed_steps(m: int, listed: int) -> int:
             bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, cut, no)
             if yes + no < count or not holds_in_all(m, at.HOLDS, cut, no, cut + COLUMN):
                 return -1
-            sto(main_thread(m), at.CUT, 1)
+            for i in range(no):
+                if is_stored_step(m, ld32(steps, ld32(cut, i))):
+                    sto(main_thread(m), at.CUT, 1)
         for i in range(yes):
-            sto32(ld(m, at.ORDER), kept + i, ld32(steps, ld32(lanes, i)))
-        kept += yes
+            step = ld32(steps, ld32(lanes, i))
+            sto32(ld(m, at.ORDER), kept, step)
+            kept += is_stored_step(m, step)
     return kept
 
 

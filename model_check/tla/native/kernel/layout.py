@@ -41,13 +41,14 @@ STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
 EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)
 
 # Registers that the others copy from it before each task. With STUTTERS, a step that changes no
-# variable is a successor like any other. TURN and INTERN_LOCK are locks.
-COPIED = range(48, 82)
+# variable is a successor like any other; with CHECKS_STUTTERS, it is at least checked. TURN and
+# INTERN_LOCK are locks.
+COPIED = range(48, 83)
 (
     HOST_CALLBACK, HEAP_ROOM, ALL_LANES, PERMUTATIONS, WIDTH, KEY_WIDTH, STEP_BYTES, STATE_OFFSET,
     ROW_BYTES, RECORD_BYTES, MOST_STATES, ACTIONS, COUNTS, NEXT, HOLDS, STEP_HOLDS, WITHIN, ALLOWED,
     KEYS, DEADLOCK, STUTTERS, LEVELS, INIT, THREADS, FIRST, END, BATCH, ACQUIRE, UNLOCK,
-    INTERN_LOCK, TURN, SPINS, VECTOR_BYTES, VECTORS,
+    INTERN_LOCK, TURN, SPINS, VECTOR_BYTES, VECTORS, CHECKS_STUTTERS,
 ) = COPIED  # fmt: skip
 
 # Registers of each thread. TALLY and TOTALS have three words for each action.
