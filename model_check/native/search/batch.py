@@ -241,6 +241,7 @@ class BatchShard(BatchStore):
         self.blocked = False  # whether the next state needs the reference implementation
         self._round_start = 0  # the position at which the last round began
         self.compresses_next_level = True
+        self.clock: Callable[[], float] = time.monotonic  # in seconds; it ends rounds
         self._decompressed: tuple[Any, Any] | None = None  # the rows and parents of ``_window``
 
     # ---------------------------------------------------------------------------- expansion
@@ -395,7 +396,7 @@ class _Round:
         self.threads = 1 if narrowed else shard.generator.count_threads(states)
         self.most_states = -(-states // self.threads)
         self.most_held = shard.resident_count + ROUND_CANDIDATES
-        self.deadline_s = time.monotonic() + ROUND_S
+        self.deadline_s = shard.clock() + ROUND_S
         self.stopped = False
         self.turn = Condition()
 
@@ -431,7 +432,7 @@ class _Round:
 
     def _should_continue(self) -> bool:
         shard = self.shard
-        if self.stopped or self.assigned == self.end or time.monotonic() > self.deadline_s:
+        if self.stopped or self.assigned == self.end or shard.clock() > self.deadline_s:
             return False
         if self.end < min(shard.size, self.assigned + shard.batch_states):
             return False  # the next batch goes beyond the window

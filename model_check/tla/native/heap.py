@@ -48,6 +48,7 @@ class Heap:
         self.models: dict[int, ModelValue] = {}
         self.values: dict[int, Value] = {}
         self.numbers: dict[int, int] = {}  # of those values, by their identity
+        self.pinned: set[int] = set()
         self.conflated = False
 
     @property
@@ -80,6 +81,14 @@ class Heap:
 
     def release(self, address: int) -> None:
         self.held.pop(address, None)
+
+    def pin(self, number: int) -> int:
+        """Keep a value from being freed (:mod:`.garbage_collector`), and return it."""
+        self.pinned.add(number)
+        return number
+
+    def forget_decoded(self) -> None:
+        self.values, self.numbers = {}, {}
 
     def intern(self, shape: int, items: Sequence[int]) -> int:
         if len(items) > at.LONGEST:
@@ -136,7 +145,7 @@ class Heap:
         found = self.values.get(number)
         if found is None:
             if len(self.values) > MOST_KEPT:
-                self.values, self.numbers = {}, {}
+                self.forget_decoded()
             found = self.values[number] = self.decode_uncached(number)
             self.numbers[id(found)] = number
         return found

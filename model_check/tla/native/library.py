@@ -24,7 +24,7 @@ FILES = [
     for name in (
         "threads", "values", "comparability", "operators", "symmetry", "columns", "control",
         "compound_values", "loops", "memoisation", "steps", "batch", "graph", "random_steps",
-        "walks",
+        "walks", "collection",
     )
 ]  # fmt: skip
 FOR_PACKED = [
@@ -42,6 +42,7 @@ CALLED = {
     "add_edges": 5, "drop_outside_edges": 2, "mark_action": 6, "mark_state_atom": 5,
     "mark_step_atom": 5, "build_product": 3,
     "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
+    "mark_values": 6, "sweep_heap": 2, "sweep_value_table": 2, "sweep_memo_table": 3,
 }  # fmt: skip
 """The functions that Python calls or refers to, with their numbers of arguments."""
 CALLED_PACKED = {

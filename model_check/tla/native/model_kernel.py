@@ -88,7 +88,8 @@ class ModelKernel:
     def choose_row_layout(self, *, reduced: bool) -> None:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
         formulas, words = self.formulas, self.words
-        words[at.PERMUTATIONS] = self.heap.encode(((), *map(function_of, formulas.group)))
+        permutations = self.heap.encode(((), *map(function_of, formulas.group)))
+        words[at.PERMUTATIONS] = self.heap.pin(permutations)
         words[at.VECTOR_BYTES] = 32 * ((len(formulas.group) + 1) // 8 + 1)
         words[at.VECTORS] = max(IMAGE_HASH_BYTES // words[at.VECTOR_BYTES], FEWEST_VECTORS)
         if reduced and formulas.view:

@@ -65,6 +65,7 @@ class NodeProgram:
         self.paths: dict[Term, frozenset[Term]] = {}
         self.of_elements: set[Term] = set()  # bodies of loops that read nothing else
         self.nodes: list[tuple[int, str]] = []
+        self.memo_tables: list[tuple[int, int]] = []  # the offset of each header, and the width
         self.python: list[Term] = []
         self.watched: dict[int, int] = {}
         self.action_numbers = [0]  # for each label; labels with the same name are one action
@@ -147,6 +148,7 @@ class NodeProgram:
         header = self.reserve_thread_local(
             8 * at.MEMO_HEADER + 4 * at.FIRST_RESULTS * len(operands)
         )
+        self.memo_tables.append((header, len(operands)))
         self.remembered[term] = self.emit_node("memo", operands, header)
         return self.remembered[term]
 
@@ -217,7 +219,8 @@ class NodeProgram:
             case "record":
                 fields = dict(zip(map(self.heap.encode, data), args, strict=True))
                 args = tuple(fields[key] for key in sorted(fields))
-                op, data = "construct", (self.heap.intern(at.SET, sorted(fields)),)
+                domain = self.heap.pin(self.heap.intern(at.SET, sorted(fields)))
+                op, data = "construct", (domain,)
             case "call":
                 data = (at.SLOTS + data[0].first, self.compile_procedure(data[0]))
             case "python":
@@ -305,7 +308,7 @@ class NodeProgram:
             if isinstance(value, frozenset):  # so that each run meets the elements in one order
                 for x in sort_values(value):
                     self.encode_value(x)
-            return self.heap.encode(value)
+            return self.heap.pin(self.heap.encode(value))
         except MemoryError:
             raise
         except Exception:  # states that need this value go to the evaluator

@@ -110,6 +110,8 @@ class KernelRunner:
                 with self.evaluator:
                     word = heap.decode(of)
                     return self.order.rank(word if isinstance(word, str) else word.name)
+            case at.PIN:
+                heap.pin(of)
             case at.POLL:
                 with self.evaluator:
                     self.look()

@@ -29,6 +29,7 @@ from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
 from .cross_check import SearchCrossCheck
 from .fallback import Fallback, Trail, confirmed_path, disagreement
+from .garbage_collector import GarbageCollector
 from .graph import StateGraph
 from .kernel import layout as at
 from .kernel.words import ld
@@ -88,6 +89,10 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.rivals = RivalDetector(kernel, self.shard) if system.formulas.view else None
         if self.rivals is not None and not fresh:
             self.rivals.assume_rivals()
+        can_free = self.marks is None and self._tables is None  # a checkpoint appends the values
+        self._collector = GarbageCollector(kernel, self.shard) if can_free else None
+        if can_free:  # where rounds end decides which blocks are reused, so runs must agree on it
+            self.shard.clock = lambda: kernel.runner.work_done / 1e9
         self.witnesses: dict[int, int] = {}
         """For each action that was taken, a state that enables it."""
         self.expanded_end = 0
@@ -190,6 +195,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
+        if self._collector is not None:
+            self._collector.collect_if_due()
         is_watched = self.rivals is not None and self.rivals.is_watching
         self.shard.compresses_next_level = not is_watched
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
@@ -266,6 +273,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
             raise LimitReached(StopReason.MEMORY, NEEDS_MEMORY)
+        self._collector = None
         if self.rivals is not None:
             self.rivals.assume_rivals()
         release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile

@@ -47,7 +47,7 @@ MOST_KEPT = 1 << 22
 MOST_EXPANDED = 1 << 12
 """All steps are computed only of this many states, to count the states that enable each action."""
 MOST_VALUE_BYTES = 1 << 29
-"""Values are never freed, so a kernel that has made this many is replaced."""
+"""Walks free their values by replacing a kernel that has made this many."""
 HISTORY_BYTES = 1 << 26
 """Long walks are taken fewer at a time, so that their states fit into this memory."""
 LEAST_PARTS = 4

@@ -35,7 +35,8 @@ COLUMN = 4 * LANES + SLACK
 VALUES = 0
 
 # Registers that only the first thread has. STATES and OUTSIDE count packed states.
-VALUES_USED, HEAP_USED = 8, 9  # a cache line away from VALUES
+# FREE_LISTS has the first free block for each number of words; it is 0 before any collection.
+VALUES_USED, HEAP_USED, FREE_LISTS = 8, 9, 10  # a cache line away from VALUES
 NEXT_LEVEL = 24  # of the states that a hook expands next; 0 if TLCGet does not ask for it
 STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
 EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)
@@ -84,7 +85,7 @@ HEAP = MOST_THREADS * THREAD
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # The requests that the kernel makes of Python.
-COMPUTE, ALLOCATE, RELEASE, RETIRE, POLL, WIDEN, RANK = range(7)
+COMPUTE, ALLOCATE, RELEASE, RETIRE, POLL, WIDEN, RANK, PIN = range(8)
 BETWEEN_POLLS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # The half words before the state of a step in the buffer: the lane of its parent, and its action.

@@ -15,6 +15,7 @@ from . import layout as at
 from .layout import BAD, FUNCTION, ITEMS, SET, TUPLE
 from .values import (
     apply_permutation,
+    call_host,
     copy,
     derived_entry,
     fill,
@@ -105,12 +106,16 @@ def keep_least_hashes(m: int, permutations: int, v: int, to: int) -> int:
     return kept
 
 
-def keep_least_numbers(m: int, permutations: int, count: int, v: int) -> int:
-    """Keep those in a list of permutations that give the image of a value the least number."""
+def keep_least_numbers(m: int, permutations: int, count: int, v: int, pins: int) -> int:
+    """Keep those in a list of permutations that give the image of a value the least number. With
+    ``pins``, images that differ are never freed, since they might return with other numbers."""
     best = 1 << 32
     kept = 0
     for j in range(count):
         image = permute_or_order(m, v, ld32(permutations, j), permutations + 4 * count)
+        if pins and j and image != best:
+            call_host(m, at.PIN, image)
+            call_host(m, at.PIN, best)
         kept *= image >= best
         best = min(best, image)
         sto32(permutations, kept, ld32(permutations, j))
@@ -141,7 +146,7 @@ def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -
     else:
         copy(to + ITEMS, items(m, a), count)
     if count > 1:
-        count = keep_least_numbers(m, to + ITEMS, count, b)
+        count = keep_least_numbers(m, to + ITEMS, count, b, x)
     return finish_draft(to, TUPLE, count)
 
 

@@ -189,6 +189,28 @@ def is_mixed(m: int, p: int, count: int) -> int:
     return 0
 
 
+def block_words(count: int) -> int:
+    """Return the words that a value with this many items takes in the heap."""
+    return count + 3 >> 1
+
+
+def store_draft(c: int, draft: int, words: int) -> int:
+    """Copy a draft into a free block of its size or to the end of the heap, and return where."""
+    lists = ld(c, at.FREE_LISTS)
+    v = ld32(lists, words) if lists else 0
+    if v:
+        following = shape(c, v)
+        sto32(lists, words, following)
+        prefetch(items(c, following), -1)
+        for i in range(2 * words):
+            sto32(items(c, v) - ITEMS, i, ld32(draft, i))
+        return v
+    v = ld(c, at.HEAP_USED)
+    copy(items(c, v) - ITEMS, draft, 2 * words)
+    sto(c, at.HEAP_USED, v + 2 * words)
+    return v
+
+
 def intern_draft(m: int, draft: int, h: int) -> int:
     """Return the value of a draft with this hash, and add it if it is new. The table has room."""
     c = main_thread(m)
@@ -196,8 +218,7 @@ def intern_draft(m: int, draft: int, h: int) -> int:
     if found > 0:
         return found
     count = ld32(draft, 1)
-    v = ld(c, at.HEAP_USED)
-    if v + count + at.SLACK > ld(m, at.HEAP_ROOM):
+    if ld(c, at.HEAP_USED) + count + at.SLACK > ld(m, at.HEAP_ROOM):
         sto(m, at.FULL, 1)
     if count > at.LONGEST or ld(m, at.FULL):
         return BAD
@@ -206,8 +227,7 @@ def intern_draft(m: int, draft: int, h: int) -> int:
             return BAD
     if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
         return BAD
-    copy(items(m, v) - ITEMS, draft, count + 2)
-    sto(c, at.HEAP_USED, (v + count + 3) & -2)
+    v = store_draft(c, draft, block_words(count))
     store_release(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v

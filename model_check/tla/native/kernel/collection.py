@@ -1,0 +1,92 @@
+"""The passes of :mod:`..garbage_collector`. No other thread is in the kernel while they run.
+
+``marks`` has a bit for each word of the heap, which is set where a live value begins. A free block
+keeps its size, and has the next block of that size in the place of its shape.
+"""
+
+from __future__ import annotations
+
+from . import layout as at
+from .values import block_words, item, items, shape, size
+from .words import ld, ld32, prefetch, sto, sto32
+
+
+def is_unmarked(marks: int, v: int) -> int:
+    """Whether a half word is the number of a value in the heap that has no mark."""
+    return not v & 1 and v >= at.FIRST_VALUE and not ld(marks, v >> 7) >> (v >> 1 & 63) & 1
+
+
+def set_mark(marks: int, v: int) -> None:
+    sto(marks, v >> 7, ld(marks, v >> 7) | 1 << (v >> 1 & 63))
+
+
+def push_unmarked(marks: int, v: int, pending: int, count: int) -> int:
+    """Mark a value and append it to a list, unless it has a mark. Return the list's length."""
+    if not is_unmarked(marks, v):
+        return count
+    set_mark(marks, v)
+    sto32(pending, count, v)
+    return count + 1
+
+
+def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride: int) -> None:
+    """Mark some values that lie ``stride`` half words apart, and all their parts. ``pending`` has
+    room for the numbers of all values."""
+    end = 0
+    for i in range(count):
+        end = push_unmarked(marks, ld32(first, i * stride), pending, end)
+    done = 0
+    while done < end:
+        prefetch(items(m, ld32(pending, min(done + 8, end - 1))), -1)
+        v = ld32(pending, done)
+        end = push_unmarked(marks, shape(m, v), pending, end)
+        for i in range(size(m, v)):
+            end = push_unmarked(marks, item(m, v, i), pending, end)
+        done += 1
+
+
+def sweep_heap(m: int, marks: int) -> None:
+    """Put all unmarked blocks into the FREE_LISTS, which are empty. Strings and model values are
+    marked instead, because SYMMETRY hashes their numbers."""
+    lists = ld(m, at.FREE_LISTS)
+    v = at.FIRST_VALUE
+    while v < ld(m, at.HEAP_USED):
+        words = block_words(size(m, v))
+        if shape(m, v) in (at.STRING, at.MODEL):
+            set_mark(marks, v)
+        if is_unmarked(marks, v):
+            sto32(items(m, v) - at.ITEMS, 0, ld32(lists, words))
+            sto32(lists, words, v)
+        v += 2 * words
+
+
+def sweep_value_table(m: int, marks: int) -> None:
+    """Remove the unmarked values from the hash table. The pass begins at an empty entry, so each
+    entry that it inserts again moves only to a place that it has passed."""
+    table = ld(m, at.VALUES) >> 6
+    bits = ld(m, at.VALUES) & 63
+    mask = (1 << bits) - 1
+    start = 0
+    while ld(table, start):
+        start += 1
+    kept = 0
+    for i in range(mask):
+        place = start + 1 + i & mask
+        entry = ld(table, place)
+        sto(table, place, 0)
+        if entry and not is_unmarked(marks, entry & 0xFFFFFFFF):
+            place = entry >> (63 - bits)
+            while ld(table, place):
+                place = place + 1 & mask
+            sto(table, place, entry)
+            kept += 1
+    sto(m, at.VALUES_USED, kept)
+
+
+def sweep_memo_table(marks: int, header: int, width: int) -> None:
+    """Erase the results of a memoising node that are unmarked, or have an unmarked key."""
+    for i in range(ld(header, at.MASK) + 1 if ld(header, at.TABLE) else 0):
+        entry = ld(header, at.TABLE) + 4 * width * i
+        for j in range(width):
+            if is_unmarked(marks, ld32(entry, j)):
+                sto32(entry, 0, at.BAD)
