@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import cached_property
 
 from ..spec.lang.classes import dataclass
-from ..spec.lang.errors import Unsupported
+from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.proof import Proof
 from ..spec.lang.restriction import dropped_properties
 from .answers.verdict import ExitCode
@@ -151,8 +151,13 @@ def prove(
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
-    disagree, or the formulas disagree with plain Python.
+    disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
     """
+    if least and proof.inherits is not None:
+        raise UsageError(
+            f"--minimise does not support `inherits`, which the proof `{proof.name}` has; "
+            "leave out --minimise"
+        )
     start_s, before_s = time.monotonic(), cpu_time_s()
     conditions = with_inherited_invariants(with_rankings(with_refinements(conditions_of(proof))))
     cells = conditions.select_obligations(selection)
@@ -199,7 +204,7 @@ def prove(
         results = inherited | prover.prove(cells, record_result)
         store.write(unwritten)
     minimal = None
-    if least and not inherited and results and all(r.status.holds for r in results.values()):
+    if least and results and all(r.status.holds for r in results.values()):
         minimal = minimise(conditions, results, settings, prover.memory, cores, report)
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):

@@ -84,12 +84,13 @@ class Certifier:
                 name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})"
             )
             return
-        parent = self._names.get(id(p.conditions.proof.inherits))
-        if p.conditions.inherited and not (
-            parent in self.answers and self.answers[parent].verified
-        ):
-            self.record_refusal(name, "the proof that it inherits from is not certified")
-            return
+        parent = None
+        if p.conditions.inherited:
+            earlier = self._names.get(id(p.conditions.proof.inherits), "")
+            if earlier not in self.answers or not self.answers[earlier].verified:
+                self.record_refusal(name, "the proof that it inherits from is not certified")
+                return
+            parent = self.directory.reference_to(earlier)
         try:
             made = produce_certificate(
                 name, p.conditions, p.results, p.scope, settings, report, parent=parent

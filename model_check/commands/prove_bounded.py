@@ -120,6 +120,7 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
         raise
     if (proof.rankings or proof.refinements) and not options.json:
         rest = " or the ".join(x for x in ("rankings", "refinements") if getattr(proof, x))
+        rest += ", and ignores `inherits`" * (proof.inherits is not None)
         click.echo(f"{found.identity}: --bounded checks the invariants, not the {rest}", err=True)
     if proof.inherits is not None and not options.json:
         advice = "inherited invariants may fail here; leave out --bounded"

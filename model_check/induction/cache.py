@@ -105,6 +105,7 @@ def query_digest(
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
     made = [encoder_source_hash(), z3_version(), repr(how), cell.part.value, cell.name]
+    made.append(repr(conditions.assumes_invariants(cell)))  # if not, the queries omit the lemmas
     made += [_serialise_cached(conditions, f) for f in conditions.spec.fields]
     made += [_serialise_cached(conditions, p) for p in conditions.assumptions]
     if cell.action is not None:

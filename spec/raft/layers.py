@@ -8,7 +8,8 @@ does.
 that nondeterministic action by the mechanism that decides when it happens. Each layer refines the
 one before it: :mod:`.abstract`, :class:`LogLayer`, :class:`PreVoteLayer`,
 :class:`CheckQuorumLayer`, :class:`TransferLayer`, :class:`ReadIndexLayer`, and
-:class:`.deployed.Deployed`, which adds leases and has none of these actions left.
+:class:`.deployed.Deployed`, which adds leases and has none of these actions left. The last step is
+proved of :class:`.deployed.DeployedWithHistory`, which adds only history variables.
 
 **Source** Ours.
 

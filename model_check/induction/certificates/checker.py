@@ -33,9 +33,9 @@ that. ``proof``, ``goals`` and ``scope`` say what is claimed of the specificatio
 ``liveness`` lists the premises of the ranking rule for each liveness property. They are step
 invariants, or are under ``ranking``: in an action if about its steps, else about the state.
 ``refinement`` lists in the same way the premises of each refinement mapping.
-``inherits`` names the ``proof`` of a protocol that is refined, which must be verified before, and
-``invariants`` that are the same formulas in both. They have no obligations here, and no obligation
-may then assume an invariant after its step, nor for the initial premise of a refinement.
+``inherits`` has the ``proof`` of a refined protocol, the SHA-256 of its ``system``, which must be
+verified before, and ``invariants`` that are the same in both. They have no obligations here. Then
+no obligation assumes an invariant after its step, nor for the initial premise of a refinement.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
@@ -562,10 +562,10 @@ def load_system(directory: Path, entry: dict[str, str]) -> System:
 
 def check_inheritance(system: System, verified: dict[str, System]) -> str:
     """Verify that the inherited invariants are those of a proof that is verified already."""
-    name = system.data["inherits"]["proof"]
-    require(name in verified, f"it inherits from {name}, which is not verified before it")
+    name, sha256 = system.data["inherits"]["proof"], system.data["inherits"]["system"]
+    require(sha256 in verified, f"it inherits from {name}, which is not verified before it")
     for x in system.inherited:
-        both = [s for s in (system, verified[name]) if x in s.invariants]
+        both = [s for s in (system, verified[sha256]) if x in s.invariants]
         texts = [show(s.terms, s.formula(s.invariants[x])) for s in both]
         require(len(both) == 2 and texts[0] == texts[1], f"{x} is not that invariant of {name}")
     return f"inherited from {name}, trusted to be what is refined: {', '.join(system.inherited)}"
@@ -574,14 +574,14 @@ def check_inheritance(system: System, verified: dict[str, System]) -> str:
 def check_entry(
     directory: Path, entry: dict[str, str], verified: dict[str, System] | None = None
 ) -> list[str]:
-    """Verify one proof, and add it to those ``verified`` so far."""
+    """Verify one proof, and add it to those ``verified`` so far, by the SHA-256 of its system."""
     verified = {} if verified is None else verified
     certificate_file = directory / f"{entry.get('files')}.certificate.json"
     system = load_system(directory, entry)
     report = check_proof(system, load(certificate_file, entry["certificate"]))
     if system.inherited:
         report.append(check_inheritance(system, verified))
-    verified[entry["proof"]] = system
+    verified[entry["system"]] = system
     return [*report, f"SHA-256 of the system: {entry['system']}"]
 
 

@@ -54,17 +54,17 @@ def produce_certificate(
     settings: ProverSettings,
     report: Callable[[int, int, str], None] | None = None,
     *,
-    parent: str | None = None,
+    parent: Mapping[str, str] | None = None,
 ) -> Certificate:
-    """Produce the certificate of a proof from the results of all its obligations. ``parent`` names
-    the proof that it inherits invariants from."""
+    """Produce the certificate of a proof from the results of all its obligations. ``parent``
+    identifies the proof that it inherits invariants from."""
     style = first_attempt_style(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.safety_goals if relies_on_stuttering(conditions, scope) else ()
     statement = CertifiedSystem(name, str(scope), conditions, style, stuttering)
-    if conditions.inherited:
-        statement.data["inherits"] = {"proof": parent, "invariants": list(conditions.inherited)}
+    if parent is not None:
+        statement.data["inherits"] = {**parent, "invariants": list(conditions.inherited)}
     producer = _RefutationProducer(statement, style, settings.resources)
     wanted: list[tuple[Obligation, ProofObligation]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []

@@ -35,7 +35,7 @@ from ballotproof.spec.lang import (
     refines,
     require,
 )
-from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.errors import SpecError, UsageError
 
 QUICK = ProverSettings(resources=200_000, thorough=False)
 
@@ -167,6 +167,53 @@ def test_a_false_refinement_is_not_proved(protocol: type[Mirrors], unproved: str
     assert unproved in [r.name for r in result.unproved]
 
 
+class Level(Protocol):
+    start = Const[int]()
+    level: int
+
+    def init(self) -> None:
+        self.level = self.start if self.start > 0 else 0
+
+    @action
+    def reset(self) -> None:
+        self.level = 1
+
+    @invariant
+    def not_negative(self) -> bool:
+        return self.level >= 0
+
+
+class StartsAnywhere(Level):
+    def init(self) -> None:
+        self.level = self.start
+
+    @refines(Level)
+    def same(self) -> Level:
+        return Level(level=self.level)
+
+
+def test_a_cached_initial_premise_that_assumed_the_invariant_is_not_reused() -> None:
+    """Without ``inherits`` the premise may assume the invariant, whose initiation then fails."""
+    parent, alone = (
+        Proof(
+            name=x.__name__,
+            protocol=x,
+            of=x,
+            refinements=["same"] * (x is StartsAnywhere),
+            instances=[Model(name="zero", protocol=x, constants={"start": 0})],
+        )
+        for x in (Level, StartsAnywhere)
+    )
+    assert [r.name for r in prove(alone, QUICK).unproved] == ["init/not_negative"]
+    result = prove(replace(alone, inherits=parent), QUICK)
+    assert [r.name for r in result.unproved] == ["any state/same_initial"]
+
+
+def test_minimisation_is_refused() -> None:
+    with pytest.raises(UsageError, match="--minimise does not support `inherits`"):
+        prove(PROOFS[0], QUICK, cache=False, least=True)
+
+
 def test_nothing_is_inherited_from_an_open_proof() -> None:
     parent = replace(ABSTRACT, protocol=Unproved, instances=[instance(Unproved)])
     result = prove(heir(Mirrors, parent), QUICK, cache=False)
@@ -273,3 +320,7 @@ def test_the_checker_verifies_the_dependency(
     file.write_text(json.dumps(system))
     child["system"] = hashlib.sha256(file.read_bytes()).hexdigest()
     assert "more is not that invariant of" in rejection(parent, child)
+    other = tmp_path / f"{parent['files']}.system.json"  # another statement under the same name
+    other.write_text(json.dumps({**json.loads(other.read_bytes()), "scope": "one node"}))
+    parent["system"] = hashlib.sha256(other.read_bytes()).hexdigest()
+    assert "which is not verified before it" in rejection(parent, child)
