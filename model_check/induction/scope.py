@@ -22,7 +22,13 @@ from ..frontend.read import abstract_protocols, find_lasting_aliases
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
-from .conditions import ObligationKind, ProofObligation, VerificationConditions, model_of
+from .conditions import (
+    ObligationKind,
+    ProofObligation,
+    VerificationConditions,
+    conditions_of,
+    model_of,
+)
 from .ghosts import is_same_property
 from .message_absence import find_absence_dependencies
 from .queries import Query, QueryEncoder
@@ -95,11 +101,19 @@ class ProofScope:
             yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
+def _uses_majorities(conditions: VerificationConditions) -> bool:
+    """Return whether a proof, or one that it inherits from, uses the axiom of majorities."""
+    parent = conditions.proof.inherits
+    if conditions.majorities or parent is None:
+        return bool(conditions.majorities)
+    return _uses_majorities(conditions_of(parent))
+
+
 def scope_of(conditions: VerificationConditions) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
-    axioms = [*["quorums intersect"] * quorums, *[MAJORITY_AXIOM] * bool(conditions.majorities)]
+    axioms = [*["quorums intersect"] * quorums, *[MAJORITY_AXIOM] * _uses_majorities(conditions)]
     declared = tuple(p.name for p in conditions.assumptions)
     # An extension may redeclare a field without its durable or volatile annotation.
     marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())

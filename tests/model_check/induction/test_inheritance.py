@@ -209,6 +209,20 @@ def test_a_cached_initial_premise_that_assumed_the_invariant_is_not_reused() -> 
     assert [r.name for r in result.unproved] == ["any state/same_initial"]
 
 
+class Counted(Dials):
+    @invariant
+    def no_majority_is_out_of_range(self) -> bool:
+        everyone = frozenset(a for a in Node if self.dial[a] >= 0)
+        return 2 * len(everyone & frozenset(a for a in Node if self.dial[a] > 2)) <= len(everyone)
+
+
+def test_the_headline_names_an_axiom_that_only_the_parent_uses() -> None:
+    parent = replace(ABSTRACT, protocol=Counted, instances=[instance(Counted)])
+    result = prove(heir(Mirrors, parent), QUICK, cache=False)
+    assert result.code == ExitCode.HOLDS
+    assert "majorities" in str(result.scope)
+
+
 def test_minimisation_is_refused() -> None:
     with pytest.raises(UsageError, match="--minimise does not support `inherits`"):
         prove(PROOFS[0], QUICK, cache=False, least=True)
