@@ -80,3 +80,48 @@ def test_only_source_locations_are_missing_from_the_text_that_cache_keys_hash() 
     classes = [x for m in (nodes, sorts) for x in vars(m).values() if is_dataclass(x)]
     hidden = {f.name for x in classes for f in fields(x) if not f.repr}
     assert hidden == {"span", "float_operands"}
+
+
+MEMBERS = """\
+from ballotproof import *
+
+
+class Node(Sort): ...
+
+
+class Quorum(QuorumOf[Node]): ...
+
+
+class Members(Protocol):
+    decides = Const[Node]()
+    count: int
+
+    def init(self) -> None:
+        self.count = 0
+
+    @action
+    def up(self, on: bool) -> None:
+        self.count = self.count + 1 if on else 0
+
+    @action
+    def take(self, q: Quorum) -> None:
+        require(any({test} or 1 // (7 - self.count) > 1 for n in q))
+
+    @invariant
+    def natural(self) -> bool:
+        return self.count >= 0
+
+
+GIVEN = dict(quorums={{Quorum: explicit({{2, 9}})}}, constants={{"decides": {decides}}})
+MODELS = [Model(name="m", protocol=Members, sizes={{Node: 9}}, **GIVEN)]
+"""
+
+
+@pytest.mark.parametrize("test", ["n == self.decides", "(n == self.decides and self.count > 3)"])
+@pytest.mark.parametrize(("decides", "raises"), [(9, True), (2, False)])
+def test_a_circuit_takes_the_members_of_a_quorum_in_order(tmp_path, test, decides, raises) -> None:
+    """CPython iterates over the indices ``frozenset({1, 8})`` in descending order."""
+    file = tmp_path / f"members_{decides}_{len(test)}.py"
+    file.write_text(MEMBERS.format(test=test, decides=decides))
+    result = CliRunner().invoke(main, ["bound", "--depth", "9", str(file)])
+    assert ("BP515" in result.output, result.exit_code == 0) == (raises, not raises)

@@ -503,11 +503,12 @@ class ExpressionEncoder:
         self, domain: n.Expr, names: Names, state: State
     ) -> Iterator[tuple[Value, Literal]]:
         """Yield the possible elements of a domain, each with the condition that it is present. The
-        elements of a sequence come index by index."""
+        elements of a sequence come index by index, and a subset's members in ascending order."""
         held = self.encode(domain, names, state)
         match domain.sort:
             case SetSort():
-                yield from [(v, c) for v, c in held.items() if c != FALSE]
+                order = sorted(held) if isinstance(domain, n.Members) else held
+                yield from [(v, held[v]) for v in order if held[v] != FALSE]
             case BagSort():
                 no = self.circuit.negate
                 yield from [(v, no(counts.get(0, FALSE))) for v, counts in held.items()]
@@ -589,7 +590,8 @@ class ExpressionEncoder:
         circuit = self.circuit
         fixed = all(has_fixed_order(g, symmetric=not self.stops_early) for g in e.generators)
         in_order = fixed and all(
-            isinstance(g.domain.sort, SeqSort) or (self.stops_early and isinstance(g.domain, n.All))
+            isinstance(g.domain.sort, SeqSort)
+            or (self.stops_early and isinstance(g.domain, n.All | n.Members))
             for g in e.generators
         )
         found: list[Literal] = []
