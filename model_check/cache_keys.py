@@ -24,13 +24,23 @@ from .frontend.read import read
 from .native.machine.cache import Cache, folder, key
 from .native.program.programs import source_digest
 
-__all__ = ["CacheKeys", "verdict_cache"]
+__all__ = ["CacheKeys", "is_cacheable", "verdict_cache"]
 
 
 def verdict_cache(*, enabled: bool = True) -> Cache:
     """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
     there = folder() if enabled and source_digest() else None
     return Cache(None if there is None else there / "verdicts")
+
+
+def is_cacheable(subject: Model | Proof) -> bool:
+    """Return whether a key covers all inputs. The functions of rankings and witnesses are not part
+    of a protocol's IR; of such a proof only the obligations are cached."""
+    if isinstance(subject, Model):
+        return True
+    subject.check()
+    parent = subject.inherits
+    return not (subject.rankings or subject.witnesses) and (parent is None or is_cacheable(parent))
 
 
 class CacheKeys:
@@ -67,7 +77,9 @@ class CacheKeys:
             model = Model(name=proof.name, protocol=protocol, network=proof.network)
             yield self._protocol_digest(replace(model, restarts=1 if proof.restarts else 0))
         yield from (key(self._model_key_parts(model)) for model in proof.instances)
-        yield from _remaining_fields(proof, "protocol", "of", "instances")
+        if proof.inherits is not None:
+            yield key(self._proof_key_parts(proof.inherits))
+        yield from _remaining_fields(proof, "protocol", "of", "instances", "inherits")
 
     def _protocol_digest(self, model: Model) -> str:
         """Hash a protocol's IR and source. The IR depends on the model's network and restarts:

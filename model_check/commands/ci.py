@@ -27,7 +27,7 @@ from ..answers.reports import (
     format_markdown,
 )
 from ..answers.verdict import ExitCode, worst_exit_code
-from ..cache_keys import CacheKeys, verdict_cache
+from ..cache_keys import CacheKeys, is_cacheable, verdict_cache
 from ..explore.resources import count_processors
 from ..files import read_text, write_text
 from ..frontend.contents import describe_unlisted_protocols, line_of, list_models_and_proofs
@@ -57,7 +57,7 @@ class ProjectSettings(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 @dataclass(frozen=True, slots=True)
 class Job:
     """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
-    key, because it may read files and the environment during the search."""
+    key, because it may read files and the environment during the search. Nor have some proofs."""
 
     found: FoundModel | FoundProof | Path
     at: SourceLocation
@@ -160,7 +160,7 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                 name = keys.key_for(subject, *asked)
                 if options.strict and isinstance(found, FoundModel):  # looks at other files too
                     name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
-                questions.append(Job(found, at, name))
+                questions.append(Job(found, at, name if is_cacheable(subject) else None))
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked")
                 mistakes += [unchecked_entry(file, reason)] * options.strict

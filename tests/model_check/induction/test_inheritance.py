@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.cache_keys import CacheKeys, is_cacheable
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine
@@ -338,3 +340,20 @@ def test_the_checker_verifies_the_dependency(
     other.write_text(json.dumps({**json.loads(other.read_bytes()), "scope": "one node"}))
     parent["system"] = hashlib.sha256(other.read_bytes()).hexdigest()
     assert "which is not verified before it" in rejection(parent, child)
+
+
+def test_the_cache_key_of_a_proof_covers_the_proofs_that_it_inherits() -> None:
+    def lemmas(*, false: bool) -> Proof:
+        class Lemmas(Dials):
+            pass
+
+        if false:
+            Lemmas.hopeful = Unproved.hopeful
+        return replace(ABSTRACT, protocol=Lemmas, instances=())
+
+    child = partial(heir, Mirrors, witnesses={})
+    heirs = [child(lemmas(false=x)) for x in (False, True)]
+    for proofs in (heirs, [*map(child, heirs)]):
+        assert all(map(is_cacheable, proofs))
+        assert len(set(map(CacheKeys().key_for, proofs))) == 2
+    assert not is_cacheable(child(heir(Mirrors)))  # the witness is not in the IR
