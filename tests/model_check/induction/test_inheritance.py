@@ -213,9 +213,10 @@ def test_a_cached_initial_premise_that_assumed_the_invariant_is_not_reused() -> 
 
 class Counted(Dials):
     @invariant
-    def no_majority_is_out_of_range(self) -> bool:
-        everyone = frozenset(a for a in Node if self.dial[a] >= 0)
-        return 2 * len(everyone & frozenset(a for a in Node if self.dial[a] > 2)) <= len(everyone)
+    def a_majority_has_a_member(self) -> bool:
+        on = frozenset(a for a in Node if self.dial[a] > 0)
+        full = frozenset(a for a in Node if self.dial[a] > 1)
+        return 2 * len(on & full) <= len(on) or any(self.dial[a] > 1 for a in Node)
 
 
 def test_the_headline_names_an_axiom_that_only_the_parent_uses() -> None:
