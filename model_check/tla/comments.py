@@ -9,11 +9,13 @@ __all__ = ["blank_comments", "comment_above", "comment_text", "find_end_of_comme
 
 MODULE_START = re.compile(r"-{4,} *MODULE\b")
 LANDMARK = re.compile(
-    r'(?P<string>"(?:[^"\\\n]|\\.)*")|(?P<line>\\\*.*)|(?P<block>\(\*)|(?P<end>={4,})'
-    rf"|(?P<start>{MODULE_START.pattern})"
+    r'"(?:[^"\\\n]|\\.)*"(?P<string>)|\\\*.*(?P<line>)|\(\*(?P<block>)|====+(?P<end>)'
+    r"|----+ *MODULE\b(?P<start>)"
 )
+"""Each alternative begins with a literal, which lets ``re`` skip quickly to the next candidate."""
 COMMENT_MARK = re.compile(r"\(\*|\*\)")
-ASCII_BUT_NEWLINE = re.compile(r"[\x00-\x09\x0b-\x7f]")
+BLANKS = {code: " " for code in range(128) if code != ord("\n")}
+"""A table for ``str.translate``. Other characters stay, because they take several bytes."""
 
 
 def blank_comments(text: str) -> str:
@@ -23,7 +25,7 @@ def blank_comments(text: str) -> str:
     """
     parts, position = list[str](), 0
     for start, end in find_ignored_text(text):
-        parts += text[position:start], ASCII_BUT_NEWLINE.sub(" ", text[start:end])
+        parts += text[position:start], text[start:end].translate(BLANKS)
         position = end
     return "".join([*parts, text[position:]])
 

@@ -7,6 +7,7 @@ import threading
 from collections.abc import Callable
 from typing import TypeVar
 
+from ...spec.lang.stack import with_deep_stack
 from .errors import TlaError
 
 __all__ = ["with_large_stack"]
@@ -35,7 +36,7 @@ def with_large_stack(work: Callable[[], T]) -> T:
 
     def run() -> None:
         try:
-            results.append(work())
+            results.append(with_deep_stack(work))
         except RecursionError:
             errors.append(
                 TlaError(

@@ -12,7 +12,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -57,8 +56,10 @@ def read_module_words(text: str, name: str) -> ModuleWords:
     names, strings, depth = list[str](), list[str](), 0
     for token in TOKEN.finditer(text, start):
         string, footer, word = token.groups()
-        names += filter(None, [word])
-        strings += [] if string is None else [string]
+        if word:
+            names.append(word)
+        elif string is not None:
+            strings.append(string)
         depth += (word == "MODULE") - bool(footer)
         end = token.end()
         if not depth:
@@ -129,7 +130,8 @@ def _string_literals(node: s.Node) -> Iterator[str]:
     if isinstance(node, s.String):
         yield node.value
         return
-    waiting, parts = [getattr(node, field.name) for field in fields(node)], list[s.Node]()
+    waiting = [getattr(node, name) for name in node.__match_args__]
+    parts: list[s.Node] = []
     for part in waiting:  # grows while it is read
         if isinstance(part, s.Node):
             parts.append(part)

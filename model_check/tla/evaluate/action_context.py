@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable
-from dataclasses import field
+from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
@@ -34,6 +34,10 @@ class ActionContext:
     loops: int = 0
     at: Span = s.NOWHERE
     unfolding: tuple[int, ...] = ()
+
+    def inside_action(self) -> ActionContext:
+        """Return the context after the formula has stopped choosing between actions."""
+        return replace(self, head=False) if self.head else self
 
 
 @dataclass(eq=False, slots=True)

@@ -446,7 +446,7 @@ class ActionCompiler:
         place: ActionContext,
         then: Continuation,
     ) -> list[ast.stmt]:
-        place = replace(place, head=False)
+        place = place.inside_action()
 
         def remaining_conjuncts(i: int) -> Continuation:
             if i == len(parts):
@@ -480,7 +480,7 @@ class ActionCompiler:
         then: Continuation,
     ) -> list[ast.stmt]:
         """Compile ``IF`` and ``CASE``, which take the first arm whose test is true."""
-        place = replace(place, head=False)
+        place = place.inside_action()
 
         def compile_arms(after: Continuation) -> list[ast.stmt]:
             if other is None:
@@ -595,7 +595,7 @@ class ActionCompiler:
         name = code.fresh_name(variable.name)
         inner = self.with_state_being_assigned(frame, parts.with_variable(variable.index, name))
         value = self.x.compile_expression(right, scope, frame)
-        place = replace(place, head=False)
+        place = place.inside_action()
         if e.name == "=":
             return [code.assign(name, value), *then.make(inner, place)]
         if e.name == "\\subseteq":
@@ -823,5 +823,5 @@ class ActionCompiler:
 
         start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
         return self.compile_action(
-            first, scope, start, replace(place, head=False), Continuation(after_first)
+            first, scope, start, place.inside_action(), Continuation(after_first)
         )

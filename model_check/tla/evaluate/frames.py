@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from dataclasses import field, replace
+from dataclasses import field
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
@@ -66,7 +66,8 @@ class PartialState:
         )
 
     def with_variable(self, index: int, name: str) -> PartialState:
-        return replace(self, codes={**self.codes, index: name})
+        codes = {**self.codes, index: name}
+        return PartialState(self.size, self.prime, codes, self.branched, self.ahead)
 
 
 @dataclass(eq=False, slots=True)

@@ -65,6 +65,7 @@ class LevelAnalysis:
         self.open: dict[
             int, DefinedOperator
         ] = {}  # the definitions being analysed, and those inside them
+        self.unfinished: set[int] = set()  # those whose level is only a first estimate
         self.circular = False
         self.instances: dict[tuple[int, int, int], Scope] = {}
         self.parameters: dict[tuple[int, ...], Scope] = {}
@@ -85,6 +86,11 @@ class LevelAnalysis:
                 return 0
             case s.FieldAccess():
                 return self.level_of(e.record, scope)
+            case s.FunctionApplication():
+                level = self.level_of(e.function, scope)
+                for arg in e.args:
+                    level |= self.level_of(arg, scope)
+                return level
             case s.Subexpression():
                 return self.level_of(*self.resolve_subexpression(e, scope))
             case s.Let(definitions, body):
@@ -202,12 +208,14 @@ class LevelAnalysis:
     def definition_level(self, defined: DefinedOperator) -> int:
         key = id(defined)
         if key in self.defined:
-            self.circular = self.circular or key in self.open
+            self.circular = self.circular or key in self.unfinished
             return self.defined[key]
         self.defined[key] = 0
         self.kept.append(defined)
         self.open[key] = defined
+        self.unfinished.add(key)
         self.defined[key] = self._compute_definition_level(defined)
+        self.unfinished.remove(key)
         if key == next(iter(self.open)):
             self._iterate_to_fixpoint()
         return self.defined[key]

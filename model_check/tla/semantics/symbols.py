@@ -61,13 +61,18 @@ class Level:
         return highest_level([rest, *(given[x] for x in self.symbols if x in given)])
 
 
+LOWEST = Level()
+
+
 def highest_level(levels: Iterable[Level]) -> Level:
     """Return the level of an expression whose parts have these levels."""
-    value, symbols = CONSTANT, frozenset[Symbol]()
+    found = LOWEST
     for level in levels:
-        value = max(value, level.value)
-        symbols |= level.symbols
-    return Level(value, symbols)
+        if found.value <= level.value and found.symbols <= level.symbols:
+            found = level
+        elif level.value > found.value or not level.symbols <= found.symbols:
+            found = Level(max(found.value, level.value), found.symbols | level.symbols)
+    return found
 
 
 @dataclass(eq=False, slots=True)
