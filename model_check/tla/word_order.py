@@ -130,7 +130,8 @@ def _string_literals(node: s.Node) -> Iterator[str]:
     if isinstance(node, s.String):
         yield node.value
         return
-    waiting = [getattr(node, name) for name in node.__match_args__]
+    names: tuple[str, ...] = node.__match_args__  # every field but the location
+    waiting = [getattr(node, name) for name in names]
     parts: list[s.Node] = []
     for part in waiting:  # grows while it is read
         if isinstance(part, s.Node):
