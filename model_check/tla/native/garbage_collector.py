@@ -30,7 +30,7 @@ __all__ = ["GarbageCollector"]
 
 FEWEST_VALUES = 3 << 16
 """At least this many values are made between two collections."""
-GROWTH, GROWTH_IF_FUTILE = 0.25, 7
+GROWTH, GROWTH_IF_FUTILE = 0.5, 7
 """So is this multiple of the live values. A collection is futile if most new values survive."""
 MOST_SURVIVING = 0.75
 

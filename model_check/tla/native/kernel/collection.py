@@ -11,9 +11,13 @@ from .values import block_words, item, items, shape, size
 from .words import ld, ld32, prefetch, sto, sto32
 
 
+def mark_of(marks: int, v: int) -> int:
+    return ld(marks, v >> 7) >> (v >> 1 & 63) & 1
+
+
 def is_unmarked(marks: int, v: int) -> int:
     """Whether a half word is the number of a value in the heap that has no mark."""
-    return not v & 1 and v >= at.FIRST_VALUE and not ld(marks, v >> 7) >> (v >> 1 & 63) & 1
+    return not v & 1 and v >= at.FIRST_VALUE and not mark_of(marks, v)
 
 
 def set_mark(marks: int, v: int) -> None:
@@ -51,6 +55,7 @@ def sweep_heap(m: int, marks: int) -> None:
     lists = ld(m, at.FREE_LISTS)
     v = at.FIRST_VALUE
     while v < ld(m, at.HEAP_USED):
+        prefetch(items(m, v), 256)
         words = block_words(size(m, v))
         if shape(m, v) in (at.STRING, at.MODEL):
             set_mark(marks, v)
@@ -72,14 +77,15 @@ def sweep_value_table(m: int, marks: int) -> None:
     kept = 0
     for i in range(mask):
         place = start + 1 + i & mask
-        entry = ld(table, place)
+        prefetch(marks, (ld(table, place + 32 & mask) & 0xFFFFFFFF) >> 7)
+        is_live = mark_of(marks, ld(table, place) & 0xFFFFFFFF)
+        entry = ld(table, place) * is_live  # a condition would be a jump that is hard to predict
         sto(table, place, 0)
-        if entry and not is_unmarked(marks, entry & 0xFFFFFFFF):
-            place = entry >> (63 - bits)
-            while ld(table, place):
-                place = place + 1 & mask
-            sto(table, place, entry)
-            kept += 1
+        place += ((entry >> (63 - bits)) - place) * is_live
+        while ld(table, place):
+            place = place + 1 & mask
+        sto(table, place, entry)
+        kept += is_live
     sto(m, at.VALUES_USED, kept)
 
 
