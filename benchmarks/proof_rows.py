@@ -104,7 +104,7 @@ def second_opinions(settings: Settings) -> list[Row]:
 
 
 def certificates(settings: Settings) -> list[Row]:
-    """Every shipped proof. Each ratio is of commands that ran one after the other."""
+    """The proofs that take seconds. Each ratio is of commands that ran one after the other."""
     rows = []
     for name in ("paxos.single_decree", "raft.replication", "raft.election", "raft.history",
                  *PAXOS_FAMILY):  # fmt: skip
