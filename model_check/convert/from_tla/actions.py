@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import takewhile
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
@@ -25,6 +26,7 @@ from .code import (
 )
 from .fields import FieldWriter
 from .identifiers import attribute_name
+from .lost_errors import may_fail
 from .restrictions import format_location
 from .sets import Comprehension
 from .statements import (
@@ -35,6 +37,7 @@ from .statements import (
     ParameterChoice,
     Statement,
     StatementScheduler,
+    assertions_in,
     evaluated_text,
     reachability_condition,
 )
@@ -71,7 +74,7 @@ class ActionTranslator:
 
     def __init__(self, texts: BaseTranslator, *, first: bool = False) -> None:
         self.t, self.first = texts, first
-        self.asserts = False
+        self.assertions: list[Assertion] = []
         self.drawn: dict[str, Type] = {}  # shared by all cases of Init, which become one method
 
     def may_assign(self, e: s.Expr, scope: Scope) -> bool:
@@ -126,8 +129,8 @@ class ActionTranslator:
             before = "\n".join(StatementScheduler(t.helpers).schedule(m.body))
             if any(x.text in before for x in t.risky):
                 t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
-        may_fail = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
-        if may_fail and not self.may_assign(e, scope) and self.has_choice(e, scope):
+        is_risky = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
+        if is_risky and not self.may_assign(e, scope) and self.has_choice(e, scope):
             self.enter_method(m)
             later = len(t.risky)
             if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
@@ -175,6 +178,7 @@ class ActionTranslator:
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
             how = part.how[1].how if part.how[:1] == ("not",) else part.how
             if how[:1] == ("class",) and how[1] in m.parameters and not m.nested:
+                self.declare_skipped_conjuncts(m.append(*map(GuardOrLocal, said)), how[1])
                 m = replace(
                     m, parameters={**m.parameters, **part.yes}, facts={**m.facts, **part.yes}
                 )
@@ -183,6 +187,23 @@ class ActionTranslator:
             elif part is not TRUE:
                 said.append(part)
         return [m.append(*[GuardOrLocal(part) for part in said])]
+
+    def declare_skipped_conjuncts(self, m: PartialMethod, parameter: str) -> None:
+        """Declare what may be undefined before a test that narrows the type of a parameter. TLC
+        evaluates it for the values of the other types too."""
+        since = takewhile(
+            lambda x: not (isinstance(x, ParameterChoice) and x.name == parameter), reversed(m.body)
+        )
+        before = evaluated_text([x for x in since if not (isinstance(x, GuardOrLocal) and x.name)])
+        if any(x.text in before for x in self.t.risky):
+            self.t.narrowing.partial.add(
+                f"the conjuncts of {m.name} before the type test of {parameter}"
+            )
+
+    def declare_lost_assertions(self, checked: Sequence[PartialMethod]) -> None:
+        """Declare as left out each ``Assert`` that is in none of the ``checked`` methods."""
+        kept = {id(x) for m in checked for x in assertions_in(m.body)}
+        self.t.asserts.update({x.at: None for x in self.assertions if id(x) not in kept})
 
     def translate_effect(
         self, e: s.Expr, scope: Scope, m: PartialMethod
@@ -201,9 +222,11 @@ class ActionTranslator:
                     return ways
                 # Only part of an action.
                 return [replace(x, name=m.name, comment=m.comment) for x in ways]
-            case s.Apply("Assert", (test, _)) if not self.first:
-                self.asserts = True
-                return [m.append(Assertion(t.translate_set_or_condition(test, scope)))]
+            case s.Apply("Assert", (test, message)) if not self.first:
+                if may_fail(t, message, scope, lambda _: False):  # TLC always evaluates it
+                    t.narrowing.partial.add(f"the message at {format_location(e.at)}")
+                self.assertions.append(Assertion(t.translate_set_or_condition(test, scope), e.at))
+                return [m.append(self.assertions[-1])]
             case _ if len(m.nexts) == len(t.names) and not count_uses(e, "Assert"):
                 return None
             case s.SubscriptedAction(action, subscript, angle):
@@ -323,6 +346,7 @@ class ActionTranslator:
         if test is TRUE or test is FALSE:
             return self.translate_conjunct(then if test is TRUE else orelse, scope, m)
         inner, earlier = replace(m, body=(), unnamed=False, nested=True), len(t.risky)
+        assertions = len(self.assertions)
         yes = self.translate_conjunct(then, scope, replace(inner, facts={**m.facts, **test.yes}))
         no = self.translate_conjunct(orelse, scope, replace(inner, facts={**m.facts, **test.no}))
         if len(yes) == len(no) == 1 and not self.first:
@@ -332,7 +356,7 @@ class ActionTranslator:
                     n: partial(t.make_conditional, test, a.nexts[n], b.nexts[n]) for n in a.nexts
                 }
                 return [replace(m, nexts={**nexts, **m.nexts}).append(Branch(test, a.body, b.body))]
-        del t.risky[earlier:]
+        del t.risky[earlier:], self.assertions[assertions:]
         found = self.translate_conjuncts([then], scope, self.add_guard(test, m))
         return found + self.translate_conjuncts([orelse], scope, self.add_guard(make_not(test), m))
 
@@ -409,14 +433,15 @@ def is_never_empty(over: TypedCode) -> bool:
 def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     if t.state != "self":
         raise cannot_import("ENABLED in the next state")
-    nexts = t.nexts
+    nexts, actions = t.nexts, ActionTranslator(t)
     try:
         with t.nested_scope():
-            ways = ActionTranslator(t).translate_conjunct(
+            ways = actions.translate_conjunct(
                 e, scope, PartialMethod("", used=t.used, facts=t.facts, nested=True)
             )
     finally:
         t.nexts, t.state = nexts, "self"
+    actions.declare_lost_assertions([])
     return make_junction(
         "or", {x.text: x for x in (reachability_condition(m.body) for m in ways)}.values()
     )

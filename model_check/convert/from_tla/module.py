@@ -217,7 +217,7 @@ class _ModuleTranslator:
                 )
             )
         found += [
-            Omission("an Assert", "an Assert that is not a conjunct of an action", at)
+            Omission("an Assert", "an Assert that is not a conjunct of a possible step", at)
             for at in self.t.asserts
         ]
         found += [

@@ -77,7 +77,8 @@ class ProtocolWriter:
                 self.t.narrowing.assume(f"no step of {m.name} leaves a variable unspecified")
                 self.t.narrowing.assumes_values = True
         self.steps = dict(zip(self.add_actions(found), found, strict=True))
-        self.asserts = methods.asserts
+        methods.declare_lost_assertions(found)
+        self.asserts = bool(methods.assertions)
 
     def add_actions(self, found: Sequence[PartialMethod], kept: Sequence[str] = ()) -> list[str]:
         """Add actions and return their names. The ``kept`` parameters stay even if unused."""

@@ -7,9 +7,10 @@ written only after every statement that reads its old value.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ....spec.lang.errors import Span
 from .code import FALSE, OR, TRUE, UNION, TypedCode, make_junction, make_not, mentions_name
 from .context import HelperMethod
 from .types import BOOL
@@ -22,6 +23,7 @@ __all__ = [
     "ParameterChoice",
     "Statement",
     "StatementScheduler",
+    "assertions_in",
     "evaluated_text",
     "has_guard_after",
     "reachability_condition",
@@ -61,6 +63,7 @@ class Assertion:
     """An ``Assert``. It generates no code in the action; an invariant checks it instead."""
 
     code: TypedCode
+    at: Span
     text: str = ""
 
 
@@ -100,6 +103,14 @@ def written_fields(x: Statement) -> set[str]:
     if isinstance(x, Branch):
         return set[str]().union(*map(written_fields, x.then + x.orelse))
     return {x.variable} if isinstance(x, FieldUpdate) else set()
+
+
+def assertions_in(parts: Sequence[Statement]) -> Iterator[Assertion]:
+    for x in parts:
+        if isinstance(x, Branch):
+            yield from assertions_in(x.then + x.orelse)
+        elif isinstance(x, Assertion):
+            yield x
 
 
 def reachability_condition(parts: Sequence[Statement], *, failure: bool = False) -> TypedCode:
@@ -145,7 +156,8 @@ def evaluated_text(parts: Sequence[Statement]) -> str:
 
 
 def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
-    """Whether a guard or a choice follows an update that contains one of these texts."""
+    """Whether a guard or a choice follows an update that contains one of these texts. A branch
+    with an update in it counts as an update, with its test and its guards."""
     is_after = False
     for x in parts:
         is_local = isinstance(x, GuardOrLocal) and x.name
@@ -159,8 +171,8 @@ def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
 
 def _contains(x: Statement, text: str) -> bool:
     if isinstance(x, Branch):
-        return any(_contains(y, text) for y in x.then + x.orelse)
-    return isinstance(x, FieldUpdate) and text in str(x)
+        return text in x.test.text or any(_contains(y, text) for y in x.then + x.orelse)
+    return text in (str(x) if isinstance(x, FieldUpdate) else x.text)
 
 
 def has_only_updates(x: Statement) -> bool:

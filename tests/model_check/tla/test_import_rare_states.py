@@ -206,3 +206,27 @@ def test_the_domain_of_a_bag_has_each_element_once(tmp_path):
 def test_a_first_index_that_is_computed_from_a_constant_fixes_it(tmp_path):
     claim = r"Far => 3 \in DOMAIN [[a |-> N] EXCEPT !.a = [i \in (@ + 1)..(@ + 1) |-> 0]].a"
     assert "N is 2" in with_large_stack(lambda: import_as_text(load(write(tmp_path, claim))))
+
+
+MESSAGES = """{[type |-> "a", n |-> 1], [type |-> "b", n |-> 2]}"""
+
+
+@pytest.mark.parametrize(("first", "step", "declared"), [
+    ("0", r"""ENABLED (Assert(~Far, "") /\ y' = 1) /\ y' = y""", "an Assert"),
+    ("0", r"""IF Far THEN Assert(FALSE, "") /\ FALSE ELSE y' = y""", "an Assert"),
+    ("0", r"""(y' = y \/ (Assert(~Far, "") /\ \E i \in {} : y' = i))""", "an Assert"),
+    ("0", rf"Assert(TRUE, {UNDEFINED}) /\ y' = y", "the message at"),
+    ("0", rf"(IF {UNDEFINED} = 1 THEN y' = 1 ELSE y' = 2) /\ ~Far", "the assignments of Next"),
+    ("0", rf"(IF Far THEN y' = 1 /\ {UNDEFINED} = 1 ELSE y' = 2) /\ ~Far", "the assignments of"),
+    (MESSAGES, r"""\E m \in y : <<1>>[IF Far THEN m.n ELSE 1] = 1 /\ m.type = "a" /\ y' = y""",
+     "before the type test of m"),
+    (MESSAGES, r"""\E m \in y : m.type = "a" /\ <<1>>[IF Far THEN m.n ELSE 1] = 1 /\ y' = y""", ""),
+    ("0", r"""Assert(x >= 0, <<"x", x>>) /\ (IF Far THEN FALSE ELSE y' = y)""", ""),
+])  # fmt: skip
+def test_an_error_that_a_method_would_skip_is_declared(first, step, declared, tmp_path):
+    path = write(tmp_path, "TRUE", first, step)
+    path.write_text(path.read_text("utf-8").replace("Bags", "Bags, TLC"), "utf-8")
+    assert check_far(path) == (65 if declared else 0)
+    text = with_large_stack(lambda: import_as_text(load(path)))
+    restrictions = text.partition("restrict(")[2]
+    assert declared in restrictions if declared else not restrictions, text
