@@ -32,6 +32,7 @@ __all__ = [
     "strip_optional",
     "try_coerce",
     "union_of_records",
+    "unwrap_operand",
     "unwrap_optional",
 ]  # fmt: skip
 
@@ -166,6 +167,10 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             body = try_coerce(e.body, sort.of)
             if body is not None and type(e.sort) is type(sort):
                 return n.Fold(e.op, body, e.generators, sort, span=e.span)
+        case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() | n.Slice() if isinstance(
+            sort, ir.OptionSort
+        ):
+            pass  # the result becomes optional, not the operands
         case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() if has_unknown_element_sort(
             e.sort
         ):
@@ -282,6 +287,12 @@ def unwrap_optional(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
     if isinstance(e.sort, ir.OptionSort):
         return n.Unwrap(e, e.sort.of, passed_on, span=e.span)
     return e
+
+
+def unwrap_operand(e: n.Expr) -> n.Expr:
+    """Unwrap an operand for which Python raises an error if it is None. It gets a test of its own,
+    because what the operation is translated to may not look at it, as in ``tuple(log)``."""
+    return unwrap_optional(e, passed_on=True)
 
 
 def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:

@@ -16,7 +16,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import statements_in
+from ..ir.walk import may_fail, statements_in
 from .builders import boolean, box, fresh_variable, number, unbox
 from .coercion import strip_optional
 from .context import HelperHasEffects, InPlaceChange, MethodContext, ProtocolContext, Reference
@@ -24,7 +24,6 @@ from .dict_encoding import looked_up, viewed_map, with_entry
 from .local_uses import is_changed_through
 from .python_sorts import DictSort, is_mutable
 from .scope import LocalBinding, Scope
-from .strictness import may_fail
 
 __all__ = [
     "ELEMENT",

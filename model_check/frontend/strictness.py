@@ -4,18 +4,12 @@ from __future__ import annotations
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import children, subexpressions
+from ..ir.walk import children, may_fail, subexpressions
 from .coercion import has_unknown_element_sort, strip_optional
 
-__all__ = ["force_evaluation", "make_test_strict", "may_fail"]
+__all__ = ["force_evaluation", "make_test_strict"]
 
-MAY_FAIL = (n.At, n.Slice, n.Div, n.Mod, n.Unwrap, n.Fold, n.Call)
 STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.Minus)
-
-
-def may_fail(e: n.Expr) -> bool:
-    """Return whether evaluating an expression may be a run-time error."""
-    return any(isinstance(x, MAY_FAIL) for x in subexpressions(e))
 
 
 def make_test_strict(e: n.Expr, test: n.Expr) -> n.Expr:

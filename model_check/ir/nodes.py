@@ -257,7 +257,7 @@ class Unwrap(Expr):
     of: Expr
     sort: Sort
     passed_on: bool = False
-    """Whether Python would accept None here, because the value is only stored or passed on."""
+    """Whether None needs a test of its own, because the value may only be stored or passed on."""
 
 
 @dataclass(frozen=True, slots=True)

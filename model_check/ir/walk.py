@@ -218,8 +218,8 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
 
 
 def may_fail(e: n.Expr) -> bool:
-    """Return whether an expression has a part that is an error for some values."""
-    partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod)
+    """Return whether an expression has a part that is an error for some values, or a call."""
+    partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod, n.Call)
     return any(
         isinstance(x, partial)
         or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)

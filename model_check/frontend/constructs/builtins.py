@@ -15,6 +15,7 @@ from ..coercion import (
     is_ordered_domain,
     join_sorts,
     strip_narrowing,
+    unwrap_operand,
     unwrap_optional,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
@@ -80,7 +81,7 @@ def translate_min_max(
             collection = translate_iterable(m, argument, scope)
             e = fold_elements(FOLDS[name], collection, element_sort_of(collection), scope, span)
         case [_, _, *_] if not node.keywords:
-            parts = [unwrap_optional(translate_expression(m, a, scope)) for a in node.args]
+            parts = [unwrap_operand(translate_expression(m, a, scope)) for a in node.args]
             result = parts[0]
             if isinstance(result.sort, ir.TupleSort | ir.RecordSort):
                 return translate_extremum(m, name, node, scope)
@@ -126,7 +127,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
             argument = of
         case _:
             pass
-    e = unwrap_optional(translate_expression(m, argument, scope))
+    e = unwrap_operand(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
     if isinstance(sort := e.sort, ir.TupleSort):

@@ -22,7 +22,13 @@ from ....spec.lang.values import Bag, Map, Set, Sort, fill
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import DEFAULT_DICT
-from ..coercion import element_sort_of, guarded_cast, int_literal, strip_optional, unwrap_optional
+from ..coercion import (
+    element_sort_of,
+    guarded_cast,
+    int_literal,
+    strip_optional,
+    unwrap_operand,
+)
 from ..constants import translate_python_constant
 from ..context import Callee, MethodContext, Missing, is_record_class, is_sort_or_enum
 from ..dict_encoding import map_to_pairs
@@ -264,7 +270,7 @@ def _translate_method_call(
     network = resolve_network_field(m, of, scope)
     if network is None:
         return _translate_query(
-            m, unwrap_optional(translate_expression(m, of, scope)), func, node, scope
+            m, unwrap_operand(translate_expression(m, of, scope)), func, node, scope
         )
     shown = m.show_network_type(network[0])
     if name != "of":

@@ -19,7 +19,7 @@ from ..coercion import (
     join_sorts,
     show_sort,
     try_coerce,
-    unwrap_optional,
+    unwrap_operand,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
 from ..dict_encoding import has_key, look_up, map_to_pairs, viewed_map
@@ -142,7 +142,7 @@ def translate_subscript(
     m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     span = m.span(node)
-    of = unwrap_optional(translate_expression(m, node.value, scope))
+    of = unwrap_operand(translate_expression(m, node.value, scope))
     match of.sort, node.slice:
         case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (
             negative_literal(step) == 1 and sort != NEVER and not isinstance(of.sort, DequeSort)
@@ -270,7 +270,7 @@ def translate_iteration(
             and not m.is_next_state(of, scope)
             and m.resolve_object(node.func, scope) is Missing
         ):
-            entries = unwrap_optional(translate_expression(m, of, scope))
+            entries = unwrap_operand(translate_expression(m, of, scope))
             if isinstance(entries.sort, DictSort | ir.MapSort):
                 return _iterate_over_entries(m, entries, part, node, scope)
         case ast.Name() if type(numbers := m.resolve_object(node, scope)) is range:
@@ -291,7 +291,7 @@ def translate_iteration(
     cls = m.resolve_class(node, scope)
     if is_sort_or_enum(cls):
         return _each_of(all_elements(m, cls, span))
-    e = unwrap_optional(translate_expression(m, node, scope))
+    e = unwrap_operand(translate_expression(m, node, scope))
     match e.sort:
         case ir.SubsetSort(of=element):
             return _each_of(n.Members(e, ir.SetSort(element), span=span))

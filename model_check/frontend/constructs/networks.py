@@ -8,10 +8,10 @@ from ....spec.lang.errors import Span
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.walk import may_fail
 from ..coercion import int_literal, nonempty_test
 from ..context import MethodContext
 from ..scope import Scope
-from ..strictness import may_fail
 from .names import access_record_field
 
 __all__ = [

@@ -14,6 +14,7 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered, is_subsort
+from ...ir.walk import may_fail
 from ..aliasing import is_mutable_set
 from ..builders import bind, bool_to_int, fresh_variable, number, over
 from ..coercion import (
@@ -27,6 +28,7 @@ from ..coercion import (
     strip_narrowing,
     strip_optional,
     try_coerce,
+    unwrap_operand,
     unwrap_optional,
 )
 from ..context import MethodContext
@@ -42,13 +44,14 @@ from ..narrowing import narrow_by_test
 from ..python_sorts import (
     CounterSort,
     DequeSort,
+    DictSort,
     ListSort,
     MutableSetSort,
     UnorderedListSort,
     retag,
 )
 from ..scope import Scope
-from ..strictness import force_evaluation, make_test_strict, may_fail
+from ..strictness import force_evaluation, make_test_strict
 from .collections import (
     collect_elements,
     translate_iteration,
@@ -309,6 +312,13 @@ def _refuse_membership_type_errors(
         raise m.unsupported_error(right, "looking for an optional value in an enumeration", advice)
 
 
+def _refuse_unhashable(m: MethodContext, e: n.Expr, node: ast.AST) -> None:
+    """Refuse to look for a list or a dict in a set, for which Python raises a TypeError."""
+    sort = strip_optional(e.sort)
+    if isinstance(sort, ListSort | DictSort):
+        raise m.unsupported_error(node, f"looking for a {sort} in a set", "it cannot be hashed")
+
+
 def _complete_element_sort(
     m: MethodContext, collection: n.Expr, sought: ir.Sort, node: ast.expr
 ) -> n.Expr:
@@ -336,6 +346,8 @@ def _translate_membership(
         return translate_key_test(m, iteration.keys_of, e, scope, node)[0]
     else:
         collection = collect_elements(iteration, scope)
+        if collection is iteration.domain and isinstance(collection.sort, ir.SetSort):
+            _refuse_unhashable(m, e, node)
     element = element_sort_of(collection)
     none = isinstance(e, n.Literal) and e.value is None
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
@@ -400,7 +412,7 @@ def translate_binary_operator(
     m: MethodContext, node: ast.BinOp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     sign = SIGNS[type(node.op)]
-    a = unwrap_optional(
+    a = unwrap_operand(
         m.require_immutable_operand(translate_expression(m, node.left, scope), node.left, sign)
     )
     b = m.require_immutable_operand(translate_expression(m, node.right, scope), node.right, sign)
@@ -434,9 +446,9 @@ def _repeat_sequence(
 def _apply_operator(
     m: MethodContext, node: ast.BinOp, a: n.Expr, b: n.Expr, expect: ir.Sort | None
 ) -> n.Expr:
-    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_optional(b))
+    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_operand(b))
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
-        b = _coerce_right_operand(a, node.op, unwrap_optional(b), expect)
+        b = _coerce_right_operand(a, node.op, b, expect)
     b = unwrap_optional(b)
     sort = a.sort
     if isinstance(sort, ir.SeqSort | ir.SetSort) and type(sort) is type(b.sort):

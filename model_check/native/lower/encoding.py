@@ -8,7 +8,7 @@ from typing import Any
 
 from ....spec.lang.errors import InternalError
 from ...backends.codec import Codec, Value
-from ...ir.sorts import BagSort, BoolSort, RecordSort
+from ...ir.sorts import NEVER, BagSort, BoolSort, RecordSort
 from .bounds import OutOfBounds
 from .shapes import (
     BitSetShape,
@@ -207,6 +207,8 @@ def iterate_int_components(shape: Shape, x: Value) -> Iterator[tuple[IntShape, i
 def all_values(shape: Shape, codec: Codec) -> Iterator[Value]:
     """Yield all values of an enumerable shape in order. The first part varies slowest."""
     match shape:
+        case ScalarShape() if shape.sort is NEVER:
+            yield 0  # a placeholder: the layout gives this sort one value, which is never stored
         case ScalarShape():
             yield from codec.all_values(shape.sort)
         case IntShape():
