@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from ...native.machine.runtime import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
-from ..evaluate.values import Function, LazyFunction, ModelValue, Value
+from ..evaluate.values import Function, LazyFunction, ModelValue, Value, sort_values
 from .kernel import layout as at
 from .library import native_function
 
@@ -114,16 +114,27 @@ class Heap:
         if kind is tuple:
             return self.intern(at.TUPLE, [self.encode(x) for x in value])
         if kind is Function:
-            pairs = sorted([(self.encode(k), self.encode(v)) for k, v in value.items()])
+            pairs = sorted([(self.encode(k), self.encode(value[k])) for k in sort_values(value)])
             domain = self.intern(at.SET, [k for k, _ in pairs])
             return self.intern(domain, [v for _, v in pairs])
         if is_enumerable(value):
-            return self.intern(at.SET, sorted({self.encode(x) for x in value}))
+            return self.intern(at.SET, sorted(self._encode_elements(value)))
         if kind is LazyFunction and is_enumerable(value.domain):
             return self.encode(value.force())
         raise NotCompilable(
             f"a number beyond {at.LARGEST:,}" if kind is int else "a value without end"
         )
+
+    def _encode_elements(self, elements: Iterable[Value]) -> set[int]:
+        """Numbers decide the order of a search, so new ones must not follow that of Python's
+        hashes. Elements that were decoded have their numbers, and need not be sorted."""
+        found, others = set[int](), list[Value]()
+        for x in elements:
+            if number := self.numbers.get(id(x)):
+                found.add(number)
+            else:
+                others.append(x)
+        return found.union(map(self.encode, sort_values(others) if len(others) > 1 else others))
 
     def encode_atom(self, value: str | ModelValue) -> int:
         if isinstance(value, str):

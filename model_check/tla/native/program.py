@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from ctypes import memmove
 
 from ..evaluate.tlc_order import in_tlc_order
-from ..evaluate.values import Value, sort_values
+from ..evaluate.values import Value
 from .heap import Heap, NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld32, sto
@@ -305,9 +305,6 @@ class NodeProgram:
 
     def encode_value(self, value: Value) -> int:
         try:
-            if isinstance(value, frozenset):  # so that each run meets the elements in one order
-                for x in sort_values(value):
-                    self.encode_value(x)
             return self.heap.pin(self.heap.encode(value))
         except MemoryError:
             raise

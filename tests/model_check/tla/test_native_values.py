@@ -15,7 +15,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.evaluate import kinds
 from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
 from ballotproof.model_check.tla.evaluate.values import ModelValue, function
-from ballotproof.model_check.tla.native.heap import NotCompilable
+from ballotproof.model_check.tla.native.heap import Heap, NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.kernel.words import invoke_node, ld, ld32, sto32
@@ -254,3 +254,20 @@ Init == f = <<[a |-> 0]>> /\ n \in 1..3
 Next == n' = n /\ f' = [f EXCEPT ![1].a = {value}, {later}]"""
     with patch.object(TlaSearch, "_validate", return_value=None):
         assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), "native") is None
+
+
+@pytest.mark.parametrize("collect", [frozenset, lambda keys: function({k: k[::-1] for k in keys})])
+def test_numbers_do_not_depend_on_the_order_of_python(collect):
+    """They decide which state of an orbit is expanded, and so the count if a CHOOSE breaks the
+    SYMMETRY. Python's order of strings and model values changes from run to run."""
+    parts = [(i, i * i + 100) for i in range(40)]
+    first, second = collect(parts), collect(parts[::-1])
+    assert first == second
+    assert list(first) != list(second)
+
+    def numbers_after(value):
+        heap = Heap(1 << 26)
+        heap.encode(("nested", value))
+        return [heap.encode(x) for part in parts for x in (part, part[::-1])]
+
+    assert numbers_after(first) == numbers_after(second)
