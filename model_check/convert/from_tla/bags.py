@@ -89,10 +89,15 @@ def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[S
             raise t.types.retry_without_bags()
 
 
-def count_copies(t: ValueBuilder, x: Thing, bag: Thing) -> Thing:
-    if only_alternative(t.to_code(bag).type).kind != "bag":
+def expect_bag(t: ValueBuilder, bag: TypedCode) -> TypedCode:
+    """Only a ``Bag`` is known to have positive counts; any other function may have zeros."""
+    if only_alternative(bag.type).kind != "bag":
         raise t.types.retry_without_bags()
-    return t.read_entry(bag, t.to_code(x))
+    return bag
+
+
+def remove_copy(t: ValueBuilder, bag: TypedCode, x: TypedCode) -> TypedCode:
+    return add_or_remove("remove", t, bag, singleton_bag(t, t.make_set([x])))
 
 
 OPERATORS: dict[str, Callable[..., Thing]] = {
@@ -102,6 +107,7 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "\\ominus": partial(add_or_remove, "remove"),
     "BagCardinality": bag_size,
     "BagToSet": ValueBuilder.domain,
-    "BagIn": lambda t, x, bag: t.make_membership(x, t.domain(bag)),
-    "CopiesIn": count_copies,
+    "BagIn": lambda t, x, bag: t.make_membership(x, t.domain(expect_bag(t, bag))),
+    "CopiesIn": lambda t, x, bag: t.read_entry(expect_bag(t, bag), x),
+    "BagRemove": remove_copy,
 }

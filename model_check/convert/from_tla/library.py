@@ -28,24 +28,30 @@ Print(x, value) == value
 Permutations(S) == Injection(S, S)
 Power(base, n) == FoldLeft(LAMBDA made, x : made * x, 1, [i \in 1..n |-> base])
 BitAnd(a, b) ==
-  LET bits == {i \in 0..30 : i <= a /\ i <= b}
-  IN MapThenSumSet(LAMBDA i : (2^i) * ((a \div (2^i)) % 2) * ((b \div (2^i)) % 2), bits)
+  LET p == IF a < 0 THEN -1 - a ELSE a  \* the complement of a negative number
+      q == IF b < 0 THEN -1 - b ELSE b
+      bits == {i \in 0..30 : i <= p /\ i <= q}
+      both == MapThenSumSet(LAMBDA i : (2^i) * ((p \div (2^i)) % 2) * ((q \div (2^i)) % 2), bits)
+  IN (IF (a < 0) = (b < 0) THEN 1 ELSE -1) * both
+       + (IF a >= 0 THEN (IF b >= 0 THEN 0 ELSE a) ELSE IF b >= 0 THEN b ELSE a + b + 1)
 BitOr(a, b) == (a + b) - (a & b)
 BitXor(a, b) == (a + b) - 2 * (a & b)
-shiftR(a, n) == a \div (2^n)
+shiftR(a, n) ==  \* TLC shifts a word of 32 bits, and fills it with zeros
+  LET k == n % 32 IN (a \div (2^k)) + (IF a < 0 /\ k > 0 THEN 2^(32 - k) ELSE 0)
 
 EmptyBag == <<>>
 IsABag(B) == \A x \in DOMAIN B : B[x] > 0
 SetToBag(S) == [x \in S |-> 1]
 BagToSet(B) == DOMAIN B
-BagIn(x, B) == x \in DOMAIN B
+BagIn(x, B) == x \in DOMAIN B /\ B[x] > 0
 CopiesIn(x, B) == IF x \in DOMAIN B THEN B[x] ELSE 0
 BagCardinality(B) == SumFunction(B)
 BagSum(A, B) == [x \in DOMAIN A \cup DOMAIN B |-> CopiesIn(x, A) + CopiesIn(x, B)]
 BagDifference(A, B) == [x \in {y \in DOMAIN A : A[y] > CopiesIn(y, B)} |-> A[x] - CopiesIn(x, B)]
 IsSubBag(A, B) == \A x \in DOMAIN A : A[x] <= CopiesIn(x, B)
 BagAdd(B, item) == B (+) SetToBag({item})
-BagRemove(B, item) == B (-) SetToBag({item})
+BagRemove(B, item) ==
+  [x \in {y \in DOMAIN B : y # item \/ B[y] # 1} |-> IF x = item THEN B[x] - 1 ELSE B[x]]
 BagRemoveAll(B, item) == Restrict(B, DOMAIN B \ {item})
 SumBag(B) == MapThenSumSet(LAMBDA x : x * B[x], DOMAIN B)
 FoldBag(op(_, _), base, B) ==
@@ -99,7 +105,8 @@ AreConnectedIn(m, n, G) ==
                  {m} \cap G.node, [i \in 1..Cardinality(G.node) |-> i])
 IsStronglyConnected(G) == \A m, n \in G.node : AreConnectedIn(m, n, G)
 IsStronglyConnectedUndirected(G) ==
-  G.node # {} /\ IsStronglyConnected([node |-> G.node, edge |-> UNION {e \X e : e \in G.edge}])
+  LET pairs == UNION {e \X e : e \in {d \in G.edge : Cardinality(d) = 2}}
+  IN G.node # {} /\ IsStronglyConnected([node |-> G.node, edge |-> pairs])
 """
 
 

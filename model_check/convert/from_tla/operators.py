@@ -61,7 +61,7 @@ def is_partial(e: s.Apply) -> bool:
         return not (isinstance(e.args[1], s.Number) and e.args[1].value)
     if e.name in ("Print", "PrintT"):  # the first argument is dropped
         return not isinstance(e.args[0], s.String | s.Number)
-    return e.name in ("Tail", "SubSeq")
+    return e.name in ("Tail", "SubSeq", "FoldBag", "SumBag")
 
 
 def is_accepted(operand: Thing, kind: str) -> bool:

@@ -117,8 +117,10 @@ def bag_remove(t: TermFactory, bag: Term, x: Term) -> Term:
 
 def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:
     def fold_copies(x: Term, start: Term) -> Term:
-        times = t("interval", t.constant(1), t.application(bag, x))
-        return fold_set(t, lambda _, so_far: op(so_far, x), start, times)
+        count = t.application(bag, x)
+        times = t("interval", t.constant(1), count)
+        folded = fold_set(t, lambda _, so_far: op(so_far, x), start, times)
+        return t("if", t("less", t.constant(0), count), folded, t.bad)
 
     return fold_set(t, fold_copies, base, t("domain", bag))
 

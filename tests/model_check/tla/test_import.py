@@ -169,6 +169,26 @@ CALLS = {
     "FlattenSet": "{ToSet(x), {3}}", "CommonPrefixes": "{x, <<1, 2>>}",
     "LongestCommonPrefix": "{x, <<1, 2>>}",
 }  # fmt: skip
+UNUSUAL_OPERANDS = {
+    "NegativeBits": r"\A a, b \in -5..5 : OurBitAnd(a, b) = (a & b)",
+    "ShiftAsTlc": r"OurshiftR(-8, 1) = 2147483644 /\ OurshiftR(8, 33) = 4",
+    "ZeroCounts": r"\A B \in [1..2 -> 0..2], i \in 1..3 :"
+    r" OurBagRemove(B, i) = BagRemove(B, i) /\ OurBagIn(i, B) = BagIn(i, B)",
+    "EdgeOfThree": "~OurIsStronglyConnectedUndirected([node |-> 1..3, edge |-> {1..3}])",
+}
+
+
+@pytest.mark.parametrize(
+    ("first", "claim"),
+    [
+        ("<<0, 2>>", "~BagIn(1, x)"),
+        ("<<0, 2>>", "DOMAIN BagRemove(x, 2) = {1, 2}"),
+        ("-1", "(x & 3) = 3"),
+    ],
+)
+def test_an_operator_keeps_its_value_on_unusual_operands(first, claim, tmp_path):
+    module = f"VARIABLE x\nInit == x = {first}\nNext == x' = x\nInv == {claim}"
+    assert not made_of(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv").left
 
 
 def test_the_library_says_what_the_built_in_operators_do(tmp_path):
@@ -180,6 +200,7 @@ def test_the_library_says_what_the_built_in_operators_do(tmp_path):
         theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
         if name not in ("Print", "IsStronglyConnectedUndirected"):
             claims.append((f"Same{name}", f"Our{name}{given} = ({theirs})"))
+    claims += UNUSUAL_OPERANDS.items()
     module = "EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs"
     module += re.sub(r"(?m)^(?=\w)", "Our", library.TEXT) + "VARIABLE x\nNext == x' = x\n"
     module += "Init == \\E n \\in 1..3 : x \\in [1..n -> 1..2]\n"

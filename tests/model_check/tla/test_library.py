@@ -16,6 +16,7 @@ Rec[i \\in {"a", "b"}] == IF i = "a" THEN n ELSE Rec["a"]
 """
 
 TRUE = [
+    r'IsSuffix(<<>>, "") /\ IsSuffix("", <<n>>) /\ Reverse("") = <<>>',
     r"RemoveAt(<<n, 2>>, 0) = <<n, 2>>",
     r"ReplaceAt(0 :> n, 0, 7) = (0 :> 7)",
     r"ReplaceSubSeqAt(0, <<n>>, <<2>>, <<2, 3>>) = <<n, 2, 3>>",
@@ -38,6 +39,12 @@ TRUE = [
 ]
 
 ERRORS = [
+    "Ancestors(In, 9)",
+    "Descendants(Out, 9)",
+    "AntiFunction(<<n, n>>)",
+    "SumBag(<<0, n + 1>>)",
+    "FoldBag(+, 0, <<0, n + 1>>)",
+    "IndexFirstSubSeq(<<9>>, <<n>>)",
     r"InsertAt(<<1, 2>>, 0, n)",
     r"InsertAt(<<1, 2>>, 4, n)",
     r"RemoveAt(<<n, 2>>, -1)",

@@ -99,6 +99,12 @@ def inverse(f: Value, s: Any, t: Any) -> Value:
     return function({y: from_value.get(y, ordered[0]) for y in t})
 
 
+def anti_function(f: Value) -> Value:
+    if not is_injective(f):
+        raise evaluation_error(f"AntiFunction of {show(f)}, which is not injective")
+    return inverse(f, domain(f), function_range(f))
+
+
 FUNCTIONS: dict[str, Operator] = {
     "Restrict": restrict,
     "RestrictDomain": lambda f, test: function(
@@ -113,7 +119,7 @@ FUNCTIONS: dict[str, Operator] = {
     "Range": function_range,
     "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in function_entries(f)}),
     "Inverse": inverse,
-    "AntiFunction": lambda f: inverse(f, domain(f), function_range(f)),
+    "AntiFunction": anti_function,
     "IsInjective": is_injective,
     "IsSurjective": lambda f, _, t: function_range(f) == t,
     "IsBijection": lambda f, s, t: f in functions_between(s, t, one=True, onto=True),
@@ -180,7 +186,7 @@ FINITE_SETS_EXT: dict[str, Operator] = {
 def expect_bag(b: Value) -> list[tuple[Value, int]]:
     found = [(x, n) for x, n in function_entries(b)]
     for x, n in found:
-        if n.__class__ is not int or n < 0:
+        if n.__class__ is not int or n <= 0:
             raise evaluation_error(f"{show(b)} is not a bag: {show(x)} is in it {show(n)} times")
     return found
 
@@ -188,6 +194,7 @@ def expect_bag(b: Value) -> list[tuple[Value, int]]:
 def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Value) -> Value:
     """Fold over a bag. Each element is folded once per copy, starting from ``base``, and those
     results are then folded again."""
+    expect_bag(b)
 
     def fold_copies(x: Value) -> Value:
         value = base
@@ -199,6 +206,7 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
 
 
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:
+    expect_bag(b)
     for x in in_tlc_order(domain(b)):
         for _ in range(copies_in(b, x)):
             base = op(base, x)

@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..sets import Records, Subsets
-from ..standard_modules import Operator, function_entries
+from ..standard_modules import Operator, evaluation_error, function_entries
 from ..strict import cap, expect_set, truth
-from ..values import Function, Value, apply, function
+from ..values import Function, Value, apply, function, show
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
 
@@ -56,6 +56,12 @@ def successors(graph: Value, n: Value) -> frozenset[Value]:
 
 def predecessors(graph: Value, n: Value) -> frozenset[Value]:
     return frozenset(m for m in graph["node"] if (m, n) in graph["edge"])
+
+
+def descendants(graph: Value, n: Value) -> frozenset[Value]:
+    if graph["node"] and n not in graph["node"]:
+        raise evaluation_error(f"{show(n)} is not a node of the graph")
+    return reachable_from([n], directed_adjacency(graph))
 
 
 def are_connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
@@ -157,8 +163,8 @@ GRAPHS: dict[str, Operator] = {
     "AllSuccessors": lambda g, s: frozenset(m for n in expect_set(s) for m in successors(g, n)),
     "Predecessors": predecessors,
     "AllPredecessors": lambda g, s: frozenset(m for n in expect_set(s) for m in predecessors(g, n)),
-    "Ancestors": lambda g, n: reachable_from([n], directed_adjacency(transpose(g))),
-    "Descendants": lambda g, n: reachable_from([n], directed_adjacency(g)),
+    "Ancestors": lambda g, n: descendants(transpose(g), n),
+    "Descendants": descendants,
     "InDegree": lambda g, n: len(predecessors(g, n)),
     "OutDegree": lambda g, n: len(successors(g, n)),
     "Roots": lambda g: g["node"] - frozenset(b for _, b in edges_of(g)),

@@ -22,7 +22,7 @@ from ..standard_modules import (
 )
 from ..strict import cup, expect_set, number, truth
 from ..tlc_order import in_tlc_order
-from ..values import Value, apply, contains, domain, function, values_equal
+from ..values import Value, apply, contains, domain, function, show, values_equal
 from .folds import fold, function_fold, function_range
 
 __all__ = ["SEQUENCES_EXT"]
@@ -30,6 +30,12 @@ __all__ = ["SEQUENCES_EXT"]
 
 def is_prefix(a: Value, b: Value) -> bool:
     return values_equal(expect_sequence_or_string(b)[: len(expect_sequence_or_string(a))], a)
+
+
+def is_suffix(a: Value, b: Value) -> bool:
+    """The definition reverses both into sequences, so an empty string is an empty sequence."""
+    a, b = expect_sequence_or_string(a), expect_sequence_or_string(b)
+    return not a or is_prefix(a[::-1], b[::-1])
 
 
 def prefixes(q: Value) -> frozenset[Value]:
@@ -109,6 +115,12 @@ def occurrences(s: Value, t: Value) -> Iterator[int]:
     return (i for i in range(len(t) - len(s) + 1) if t[i : i + len(s)] == s)
 
 
+def index_first(s: Value, t: Value) -> int:
+    for offset in occurrences(s, expect_sequence_or_string(t)):
+        return offset + 1
+    raise evaluation_error(f"IndexFirstSubSeq: {show(s)} does not occur in {show(t)}")
+
+
 def replace_first(r: Value, s: Value, t: Value) -> Value:
     found = next(occurrences(s, expect_sequence_or_string(t)), None)
     return t if found is None else concat(concat(t[:found], r), t[found + len(s) :])
@@ -149,7 +161,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "IsSorted": lambda q, op: all(
         truth(op(a, b)) for a, b in itertools.combinations(expect_sequence(q), 2)
     ),
-    "Reverse": lambda q: expect_sequence_or_string(q)[::-1],
+    "Reverse": lambda q: expect_sequence_or_string(q)[::-1] or (),
     "Remove": lambda q, x: tuple(y for y in expect_sequence(q) if not values_equal(x, y)),
     "ReplaceAll": lambda q, old, new: tuple(
         new if values_equal(x, old) else x for x in expect_sequence(q)
@@ -171,12 +183,8 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "Last": lambda q: apply(q, len(expect_sequence(q))),
     "IsPrefix": is_prefix,
     "IsStrictPrefix": lambda a, b: is_prefix(a, b) and a != b,
-    "IsSuffix": lambda a, b: is_prefix(
-        expect_sequence_or_string(a)[::-1], expect_sequence_or_string(b)[::-1]
-    ),
-    "IsStrictSuffix": lambda a, b: (
-        is_prefix(expect_sequence_or_string(a)[::-1], expect_sequence_or_string(b)[::-1]) and a != b
-    ),
+    "IsSuffix": is_suffix,
+    "IsStrictSuffix": lambda a, b: is_suffix(a, b) and not equal(a, b),
     "Prefixes": prefixes,
     "Suffixes": lambda q: frozenset(q[i:] for i in range(len(expect_sequence_or_string(q)) + 1)),
     "CommonPrefixes": lambda s: prefixes(common_prefix(s)) if s else frozenset(),
@@ -195,7 +203,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "AllSubSeqs": lambda q: frozenset(
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(expect_sequence(q), k)
     ),
-    "IndexFirstSubSeq": lambda s, t: next(occurrences(s, expect_sequence_or_string(t))) + 1,
+    "IndexFirstSubSeq": index_first,
     "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(expect_sequence_or_string(s)), r),
     "ReplaceFirstSubSeq": replace_first,
     "ReplaceAllSubSeqs": replace_every,
