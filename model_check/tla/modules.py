@@ -167,7 +167,6 @@ class RootModule:
         self.unclear: dict[str, Constant] = {}
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
-        self.scopes: dict[str, Scope] = {}
         self.scope = self.elaborate(self.module, None, {}, None, {})
 
     # --------------------------------------------------------------------------- scopes
@@ -188,8 +187,6 @@ class RootModule:
         if module.name in together:
             return together[module.name]
         scope = together[module.name] = Scope(dict(EVERYWHERE), outer, module, context=context)
-        if given is None:
-            self.scopes[module.name] = scope
         for name in module.extends:
             extended, around = self.find_module(name, scope, module.at)
             if extended is None:

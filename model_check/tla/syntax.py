@@ -54,9 +54,11 @@ NOWHERE = Span("<built>", 1, 0, 1, 0)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Node:
-    """Base of all nodes. Equality ignores where a node came from."""
+    """Base of all nodes. Equality ignores where a node came from, and its ``bullets``: the
+    number of junction lists around it that have no other item."""
 
     at: Span = field(default=NOWHERE, compare=False, repr=False)
+    bullets: int = field(default=0, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +84,8 @@ class Apply(Node):
 
 @dataclass(frozen=True, slots=True)
 class Subexpression(Node):
-    """A subexpression reference such as ``Inv!2``. Each step is a number, or ``:`` for all."""
+    """A subexpression reference such as ``Inv!2``. Each step is a number or ``>>``;
+    ``Inv!:`` has none."""
 
     whole: Apply
     steps: tuple[str, ...]

@@ -102,9 +102,10 @@ class SyntaxTreeBuilder:
                 last = child.end_point[0]
         name = node.child_by_field_name("name")
         assert name is not None
+        contents: dict[str, Any] = {k: tuple(v) for k, v in parts.items()}
         return s.Module(
             name=self.source_text(name),
-            **{k: tuple(v) for k, v in parts.items()},
+            **contents,
             comment="\n".join(header),
             at=self.span_of(name),
         )
@@ -347,12 +348,12 @@ class SyntaxTreeBuilder:
         prefix, last = self.named_children(node)
         path, steps = self.parse_prefix(prefix)
         steps.append(self.source_text(last))
-        if any(x != ":" and not x.isdigit() and x not in ("<<", ">>") for x in steps):
+        steps = [] if steps == [":"] else ["1" if x == "<<" else x for x in steps]
+        if any(not x.isdigit() and x != ">>" for x in steps):
             return self.reject_subexpression(node)
         name, args = path.pop()
         whole = s.Apply(name, args, tuple(path), at=self.span_of(prefix))
-        named = {"<<": "1", ">>": "2"}
-        return s.Subexpression(whole, tuple(named.get(x, x) for x in steps), at=self.span_of(node))
+        return s.Subexpression(whole, tuple(steps), at=self.span_of(node))
 
     def reject_subexpression(self, node: Node) -> s.Expr:
         raise unsupported_construct(
@@ -404,7 +405,9 @@ class SyntaxTreeBuilder:
         items = tuple(
             self.convert_expression(self.named_children(c)[-1]) for c in self.named_children(node)
         )
-        return items[0] if len(items) == 1 else s.Apply(name, items, at=self.span_of(node))
+        if len(items) == 1:
+            return replace(items[0], bullets=items[0].bullets + 1)
+        return s.Apply(name, items, at=self.span_of(node))
 
     def parse_quantifier(self, node: Node) -> s.Expr:
         quantifier = node.child_by_field_name("quantifier")

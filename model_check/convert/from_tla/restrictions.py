@@ -85,6 +85,10 @@ class Restrictions:
         for part, around in waiting:  # grows while it is read
             if isinstance(part, s.Subexpression):
                 waiting.append((part.whole, around))
+                if id(part) not in seen:  # it is not affected by a replacement of the whole
+                    seen.add(id(part))
+                    with suppress(TlaError):
+                        waiting.append(self.levels.resolve_subexpression(part, around))
             elif isinstance(part, s.Apply):
                 waiting += [(x, around) for _, args in part.path for x in args]
                 with suppress(TlaError):  # a name that is bound inside the expression

@@ -305,47 +305,34 @@ class LevelAnalysis:
         return self.instances[key]
 
     def resolve_subexpression(self, e: s.Subexpression, scope: Scope) -> tuple[s.Expr, Scope]:
-        """Return the subexpression that a reference such as ``Inv!2`` denotes."""
-        meaning, _ = self.resolve_name(e.whole, scope)
+        """Return the subexpression that a reference such as ``Inv!2`` denotes. It is part of the
+        module's text, whatever the configuration replaces ``Inv`` by."""
+        meaning = self.resolve_name(e.whole, scope)[1].find(e.whole.name)
         if not isinstance(meaning, DefinedOperator) or isinstance(
             meaning.definition.body, s.Instance
         ):
-            meaning = self.find_theorem(e, scope)
+            what = f"the parts of {e.whole.name} cannot be named here"
+            raise TlaError(what, "name a definition of a module", e.at, "TLA104")
         body, inside = meaning.definition.body, meaning.scope
-        assert not isinstance(body, s.Instance)
-        if meaning.definition.parameters:
-            names = [p.name for p in meaning.definition.parameters]
+        names = [p.name for p in meaning.definition.parameters]
+        if len(names) != len(e.whole.args):
+            what = f"{e.whole.name} takes {len(names)} arguments, not {len(e.whole.args)}"
+            raise TlaError(what, "give one for each parameter", e.at, "TLA106")
+        if names:
             given = dict(zip(names, e.whole.args, strict=True))
             inside = inside.child_scope({n: Substitution(a, scope) for n, a in given.items()})
         for step in e.steps:
-            if step == ":":
-                continue
-            parts = [x for x, _ in children(body)]
-            if isinstance(body, s.Apply) and body.infix and len(parts) > 2:
-                parts = [replace(body, args=body.args[:-1]), body.args[-1]]  # (a /\ b) /\ c
-            numbered_otherwise = isinstance(body, s.Case | s.Let) or (
-                isinstance(body, s.FunctionApplication) and len(body.args) > 1
-            )
-            if numbered_otherwise or bound_names(body) or not 0 < int(step) <= len(parts):
+            parts = numbered_parts(body)
+            number = int(step) if step != ">>" else 2 if len(parts) == 2 else 0
+            if not 0 < number <= len(parts):
                 raise TlaError(
                     f"{e.whole.name} has no part {step} that stands by itself",
                     "give that part a definition of its own, and use its name",
                     e.at,
                     "TLA104",
                 )
-            body = parts[int(step) - 1]
+            body = parts[number - 1]
         return body, inside
-
-    def find_theorem(self, e: s.Subexpression, scope: Scope) -> DefinedOperator:
-        """Find a named assumption or theorem."""
-        for module, around in self.root.scopes.items():
-            read = self.root.library.read.get(module)
-            if read is None:
-                continue
-            for name, body in (*read.assumptions, *read.theorems):
-                if name == e.whole.name:
-                    return DefinedOperator(s.Definition(name, (), body), around)
-        raise TlaError(f"there is no {e.whole.name}", "name a definition", e.at, "TLA104")
 
 
 RANDOM = ("RandomElement", "RandomSubset", "RandomSetOfSubsets")
@@ -422,6 +409,23 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
             yield from ((action, False), (subscript, False))
         case _:
             pass
+
+
+def numbered_parts(e: s.Expr) -> list[s.Expr]:
+    """Return what ``!1``, ``!2`` and so on select; nothing where that is not supported."""
+    if e.bullets:
+        return [replace(e, bullets=e.bullets - 1)]
+    match e:
+        case s.Apply(_, args) if e.infix and len(args) > 2:
+            return [replace(e, args=args[:-1]), args[-1]]  # (a /\ b) /\ c
+        case s.Apply(_, _, path) if any(given for _, given in path):
+            return []
+        case s.Fairness(_, subscript, action):
+            return [subscript, action]
+        case s.Case() | s.Let() | s.FunctionApplication(_, (_, _, *_)):
+            return []
+        case _:
+            return [] if bound_names(e) else [x for x, _ in children(e)]
 
 
 def count_uses(e: s.Expr, name: str, *, repeated: bool = False) -> int:
