@@ -6,7 +6,10 @@ the ranges that SANY gives them.
 
 from __future__ import annotations
 
-__all__ = ["binds_tighter", "is_associative_chain"]
+from ...spec.lang.errors import Span
+from .errors import TlaError
+
+__all__ = ["binds_tighter", "grouping_error", "is_associative_chain"]
 
 RANGES = {
     name: bounds
@@ -52,3 +55,10 @@ def binds_tighter(inner: str, outer: str) -> bool:
 def is_associative_chain(inner: str, outer: str) -> bool:
     """Whether ``a inner b outer c`` is read from left to right as one repeated operator."""
     return inner == outer and inner in ASSOCIATIVE
+
+
+def grouping_error(inner: str, outer: str, at: Span) -> TlaError:
+    """Return the error for two operators whose ranges overlap."""
+    names = " and ".join(f"`{name.replace('-.', '-')}`" for name in (inner, outer))
+    what = f"TLA+ does not say how {names} are grouped here"
+    return TlaError(what, "add parentheses", at, "TLA101")

@@ -14,7 +14,7 @@ from ...spec.lang.errors import Span
 from . import syntax as s
 from .comments import comment_above, comment_text
 from .errors import TlaError, unsupported_construct
-from .precedence import binds_tighter, is_associative_chain
+from .precedence import binds_tighter, grouping_error, is_associative_chain
 from .spellings import OPERATORS
 
 if TYPE_CHECKING:
@@ -24,6 +24,7 @@ __all__ = ["SyntaxTreeBuilder"]
 
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
 OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")
+SELECTIONS = ("function_evaluation", "record_value")
 SETS = {
     "nat_number_set": "Nat",
     "int_number_set": "Int",
@@ -46,6 +47,7 @@ class SyntaxTreeBuilder:
         self.ascii = source.isascii()
         self.lines = [] if self.ascii else source.split(b"\n")
         self.rows = source.decode().split("\n")
+        self.moved_prefixes: set[int] = set()  # the nodes of :meth:`misplaced_prefix`
 
     # ---------------------------------------------------------------------------- places
     def span_of(self, node: Node) -> Span:
@@ -265,6 +267,10 @@ class SyntaxTreeBuilder:
         return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
     def convert_expression(self, node: Node) -> s.Expr:
+        if prefix := self.misplaced_prefix(node):
+            self.moved_prefixes.add(prefix.id)
+            name = self.operator_name(prefix.children[0])
+            return s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
         read = READERS.get(node.type)
         if read is not None:
             return read(self, node)
@@ -273,6 +279,29 @@ class SyntaxTreeBuilder:
             "write the expression out, or define an operator for it",
             self.span_of(node),
         )
+
+    def misplaced_prefix(self, node: Node) -> Node | None:
+        r"""Return the prefix operation at the start of ``node`` if it extends over all of ``node``.
+
+        The grammar reads ``~(a) \in S`` as if ``~(a)`` were a call. It means ``~((a) \in S)``.
+        """
+        first, symbols = node, list["Node | None"]()
+        while first.type in (*SELECTIONS, "bound_infix_op", "bound_postfix_op"):
+            symbols.append(first.child_by_field_name("symbol"))
+            first = first.children[0]
+        if not (symbols and (name := self.prefix_read_as_call(first))):
+            return None
+        looser = [x for x in symbols if x and not binds_tighter(OPERATORS[x.type], name)]
+        if looser and not binds_tighter(name, outer := OPERATORS[looser[-1].type]):
+            raise grouping_error(name, outer, self.span_of(first.children[0]))
+        return None if looser else first
+
+    def prefix_read_as_call(self, node: Node) -> str | None:
+        """Return the operator of a node such as ``~(a)``. Only ``-.(a)`` is a call in SANY too."""
+        if node.type != "bound_nonfix_op" or node.children[0].type != "prefix_op_symbol":
+            return None
+        name = self.operator_name(node.children[0])
+        return None if name == "-." or node.id in self.moved_prefixes else name
 
     def parse_number(self, node: Node) -> s.Expr:
         if node.type == "nat_number":
@@ -311,6 +340,8 @@ class SyntaxTreeBuilder:
     def parse_nonfix_application(self, node: Node) -> s.Expr:
         """Convert a symbol applied like a named operator: ``-(x)``, ``+(x, y)``."""
         symbol, *args = self.named_children(node)
+        if node.id in self.moved_prefixes:
+            return self.convert_expression(args[0])
         return s.Apply(
             self.operator_name(symbol),
             tuple(map(self.convert_expression, args)),
@@ -383,6 +414,11 @@ class SyntaxTreeBuilder:
 
     def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
         """Reject operators that need parentheses in TLA+, which the grammar groups anyway."""
+        last = left
+        while last is not None and last.type in ("bound_infix_op", "bound_prefix_op"):
+            last = last.children[-1]
+            if (prefix := self.prefix_read_as_call(last)) and binds_tighter(name, prefix):
+                raise grouping_error(prefix, name, self.span_of(last))
         for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
             if side is None or side.type not in OPERATIONS or side.type == closed:
                 continue
@@ -392,13 +428,7 @@ class SyntaxTreeBuilder:
             if not binds_tighter(inner, name) and not (
                 side is left and is_associative_chain(inner, name)
             ):
-                raise TlaError(
-                    f"TLA+ does not say how `{inner.replace('-.', '-')}` and "
-                    f"`{name.replace('-.', '-')}` are grouped here",
-                    "add parentheses",
-                    self.span_of(symbol),
-                    "TLA101",
-                )
+                raise grouping_error(inner, name, self.span_of(symbol))
 
     def parse_junction_list(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"
