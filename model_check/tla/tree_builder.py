@@ -338,10 +338,13 @@ class SyntaxTreeBuilder:
         return s.Apply(self.source_text(name), found, at=self.span_of(node))
 
     def parse_nonfix_application(self, node: Node) -> s.Expr:
-        """Convert a symbol applied like a named operator: ``-(x)``, ``+(x, y)``."""
+        """Convert a symbol applied like a named operator: ``-.(x)``, ``+(x, y)``."""
         symbol, *args = self.named_children(node)
         if node.id in self.moved_prefixes:
             return self.convert_expression(args[0])
+        if self.operator_name(symbol) == "-" and node.parent and node.parent.type != "prefixed_op":
+            what = "`-` before a parenthesis is negation, which takes one operand"
+            raise TlaError(what, "write `a - b`", self.span_of(node), "TLA101")
         return s.Apply(
             self.operator_name(symbol),
             tuple(map(self.convert_expression, args)),

@@ -33,3 +33,9 @@ def test_the_operand_extends_as_far_as_precedence_says(text: str, meaning: str) 
 def test_a_parenthesis_does_not_hide_a_conflict(text: str) -> None:
     with pytest.raises(TlaError, match="are grouped here"):
         parse_expression(text)
+
+
+def test_minus_is_a_call_only_in_an_instance() -> None:
+    assert parse_expression("I!-(a, b)") != parse_expression("I!-(b, a)")
+    with pytest.raises(TlaError, match="is negation"):
+        parse_expression("-(a, b)")
