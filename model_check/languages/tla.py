@@ -605,6 +605,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
             yield NO_SYMMETRY
         if unused := ", ".join(self.model.unused):
             yield UnusedCodeWarning(f"in the configuration, and not in the module: {unused}")
+        if self.plan.walks is not None:
+            for claim in (*self.model.postconditions, *self.model.possible):
+                message = f"{claim.name} is about a whole search, so `simulate` does not check it"
+                yield UnusedCodeWarning(message, claim.at, "run `ballotproof check`")
         yield from map(UnusedCodeWarning, self.model.root.library.warnings)
 
     def describe_search(self, found: Exploration) -> Evidence:
