@@ -6,6 +6,7 @@ The strings matched here are the node types of tree-sitter-tlaplus
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
@@ -25,6 +26,8 @@ __all__ = ["SyntaxTreeBuilder"]
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
 OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")
 SELECTIONS = ("function_evaluation", "record_value")
+LONGER_TOKEN = re.compile(rb"<-|\\(?:[bB][01]|[oO][0-7]|[hH][0-9a-fA-F])")
+"""Tokens of SANY that the grammar splits into an operator and the start of its operand."""
 SETS = {
     "nat_number_set": "Nat",
     "int_number_set": "Int",
@@ -32,6 +35,7 @@ SETS = {
     "string_set": "STRING",
     "boolean_set": "BOOLEAN",
 }
+NAMES = ("identifier_ref", "boolean", *SETS)
 COMMENTS = ("comment", "block_comment")
 NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line")
 
@@ -303,6 +307,27 @@ class SyntaxTreeBuilder:
         name = self.operator_name(node.children[0])
         return None if name == "-." or node.id in self.moved_prefixes else name
 
+    def leading_prefix(self, node: Node) -> str | None:
+        """Return the prefix operator of an operand such as ``~a``, ``~(a)`` or ``~(f)[i]``."""
+        while node.type in (*SELECTIONS, "bound_postfix_op"):
+            node = node.children[0]
+        if node.type == "bound_prefix_op":
+            return OPERATORS[node.children[0].type]
+        return self.prefix_read_as_call(node)
+
+    def check_no_binder(self, *items: Node, may_be_all: bool = False) -> None:
+        r"""Reject a leading ``x, y \in S``, which SANY takes for a binder after ``{`` or ``[``."""
+        item = part = next((x for x in items if x.type not in NAMES), None)
+        while part is not None and part.type == "bound_infix_op":
+            left, symbol = self.named_children(part)[:2]
+            pattern = left.type == "tuple_literal" and item is items[0]
+            names = self.named_children(left)[1:-1] if pattern else [left]
+            plain = may_be_all and part is items[0] and all(x.type in NAMES for x in names)
+            if symbol.type == "in" and (pattern or left.type in NAMES) and not plain:
+                what = f"after a bracket, `{self.source_text(part)}` is the start of a binder"
+                raise TlaError(what, "put it in parentheses", self.span_of(part), "TLA101")
+            part = left
+
     def parse_number(self, node: Node) -> s.Expr:
         if node.type == "nat_number":
             return s.Number(int(self.source_text(node)), at=self.span_of(node))
@@ -402,6 +427,9 @@ class SyntaxTreeBuilder:
         symbol = node.child_by_field_name("symbol")
         assert symbol is not None
         name = OPERATORS[symbol.type]
+        if token := LONGER_TOKEN.match(self.source, symbol.start_byte):
+            what = f"`{token[0].decode()}` is one token in TLA+"
+            raise TlaError(what, f"put a space after `{name}`", self.span_of(symbol), "TLA101")
         sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
         self.check_precedence(name, *sides)
         args = [self.convert_expression(side) for side in sides if side is not None]
@@ -420,7 +448,7 @@ class SyntaxTreeBuilder:
         last = left
         while last is not None and last.type in ("bound_infix_op", "bound_prefix_op"):
             last = last.children[-1]
-            if (prefix := self.prefix_read_as_call(last)) and binds_tighter(name, prefix):
+            if (prefix := self.leading_prefix(last)) and not binds_tighter(prefix, name):
                 raise grouping_error(prefix, name, self.span_of(last))
         for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
             if side is None or side.type not in OPERATIONS or side.type == closed:
@@ -475,9 +503,9 @@ class SyntaxTreeBuilder:
         return s.Choose(bound, self.parse_child(node, "expression"), at=self.span_of(node))
 
     def parse_set_literal(self, node: Node) -> s.Expr:
-        return s.SetLiteral(
-            tuple(map(self.convert_expression, self.named_children(node))), at=self.span_of(node)
-        )
+        items = self.named_children(node)
+        self.check_no_binder(*items, may_be_all=True)
+        return s.SetLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
 
     def parse_tuple_literal(self, node: Node) -> s.Expr:
         items = [c for c in self.named_children(node) if "bracket" not in c.type]
@@ -491,6 +519,7 @@ class SyntaxTreeBuilder:
         )
 
     def parse_set_map(self, node: Node) -> s.Expr:
+        self.check_no_binder(*node.children_by_field_name("map"))
         bounds = self.parse_bounds(node.children_by_field_name("generator"))
         return s.SetMap(self.parse_child(node, "map"), bounds, at=self.span_of(node))
 
@@ -504,6 +533,7 @@ class SyntaxTreeBuilder:
 
     def parse_function_set(self, node: Node) -> s.Expr:
         domain, _, values = self.named_children(node)
+        self.check_no_binder(domain)
         return s.FunctionSet(
             self.convert_expression(domain), self.convert_expression(values), at=self.span_of(node)
         )
@@ -565,6 +595,11 @@ class SyntaxTreeBuilder:
         parts = [c for c in self.named_children(node) if "bracket" not in c.type]
         action, subscript = map(self.convert_expression, parts)
         angle = node.type == "step_expr_no_stutter"
+        if not angle:
+            self.check_no_binder(parts[0])
+        if parts[1].type == "bound_op":
+            what = "a subscript with arguments needs parentheses"
+            raise TlaError(what, "write `_(f(x))`", self.span_of(parts[1]), "TLA101")
         return s.SubscriptedAction(action, subscript, angle, at=self.span_of(node))
 
     def parse_fairness(self, node: Node) -> s.Expr:
