@@ -151,7 +151,7 @@ Next == x' = 0
 Inv == x = 0 /\ 10 \div (6 - N) \in Int""",
     ),
     "a later disjunct is not evaluated": ImportMutant(
-        (ActionTranslator, "translate_guard", "if may_fail and", "if False and"),
+        (ActionTranslator, "translate_guard", "if is_risky and", "if False and"),
         "N = 2",
         r"""CONSTANT N  VARIABLE q
 Init == q = <<1>>
