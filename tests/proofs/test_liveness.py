@@ -91,11 +91,8 @@ def test_the_network_must_not_lose_messages() -> None:
     lossy = BagNetwork(capacity=2, loses=True)
     verdict = check(replace(small_model(ELECTION), network=lossy), engine=Engine.INTERPRET)
     assert isinstance(verdict, Violated)
-    try:
-        made = prove(replace(ELECTION, network=lossy), QUICK, cache=False)
-    except Unsupported:
-        return
-    assert made.code is ExitCode.INCONCLUSIVE
+    with pytest.raises(Unsupported, match="no first-order form: a value of sort Bag"):
+        prove(replace(ELECTION, network=lossy), QUICK, cache=False)
 
 
 class LaterRival(UnrivalledPaxos):
